@@ -19,6 +19,7 @@ use self::commands::{
 use crate::api::{crds, to_yaml};
 use crate::gate::counterexample;
 use crate::gate::remote::block_on;
+use crate::telemetry::{self, LogFormat};
 
 /// Manages a Kafka schema registry from Kubernetes resources or schema files.
 #[derive(Debug, Parser)]
@@ -148,6 +149,12 @@ Exit codes: 0 done, 1 something could not be checked, 2 error.")]
 /// Runs the selected command.
 pub fn main(arguments: Arguments) -> ExitCode {
     let print = |text: String| Ok(output::print(&text).map(|()| 0)?);
+    // The operator starts its own log. The other commands have one only on request.
+    if !matches!(arguments.command, Command::Run(_))
+        && let Ok(filter) = std::env::var("SCHEMA_REGISTRAR_LOG")
+    {
+        telemetry::start_logs(LogFormat::Text, &filter);
+    }
     let result = match arguments.command {
         Command::Run(arguments) => return operator::run(&arguments),
         Command::Compare(arguments) => return compare::run(&arguments),

@@ -126,8 +126,8 @@ engine_advice! {
     /// Protobuf: a number has a new name, and possibly a new meaning.
     NumberReused {
         audience: Author, in_policies: true,
-        example: r#"number 1 of message "Order" changed from int32 "id" to int64 "total" since version 3; if they are unrelated, data is misread in either upgrade order"#,
-        remedy: r#"if they are unrelated, give "total" an unused number and reserve 1 and "id"; otherwise keep the name "id" or update the code with this schema"#,
+        example: r#"number 1 of message "Order" changed from int32 "id" to int64 "total" since version 3, and each side reads the other's values"#,
+        remedy: r#"unless this is only a rename, give "total" an unused number and reserve 1 and "id""#,
     }
     /// Protobuf: a field has a new number, so its existing values are lost.
     NumberChanged {
@@ -361,7 +361,7 @@ other_findings! {
         reporter: Operator, audience: Author,
         remedy: "set `spec.compatibility`",
     }
-    /// A level is no longer declared, but the registry keeps it.
+    /// A level or `compatibilityPolicy: LENIENT` is no longer declared, but the registry keeps it.
     LEVEL_RETAINED = "LevelRetained" {
         reporter: Both, audience: Author,
         remedy: "declare the level that the subject should have, or set [`resetRemovedSettings: true`](../guides/levels.md#undo-it-with-git-revert)",

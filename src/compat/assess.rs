@@ -206,6 +206,8 @@ impl Request<'_> {
             hint::suggest(&self.candidate, &older.collect::<Vec<_>>(), &violations, most, &self.terms, &mut budget);
         for (one, fix) in breaking.iter_mut().zip(hints) {
             (one.hint, one.fixed_text) = fix.map(|fix| (fix.hint, fix.text)).unzip();
+            // A fix that only changes a setting has no diff.
+            one.fixed_text.take_if(|text| **text == *self.candidate.text);
         }
         if let (Some(first), Some(newest)) =
             (breaking.first_mut().filter(|it| passes_latest && it.hint.is_none()), live.last())

@@ -108,7 +108,7 @@ fn names_context(path: &str) -> bool {
 }
 
 /// Percent-encodes a name as one path segment.
-pub(super) fn segment(name: &str) -> String {
+pub(crate) fn segment(name: &str) -> String {
     utf8_percent_encode(name, SEGMENT).to_string()
 }
 

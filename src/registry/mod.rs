@@ -40,8 +40,9 @@ pub(crate) mod tls;
 mod transport;
 mod wire;
 
-#[doc(hidden)]
 pub use crate::released::registry::*;
+#[doc(hidden)]
+pub(crate) use base_url::segment;
 pub use base_url::{BaseUrl, BaseUrlError};
 pub use breaker::Breaker;
 pub use calls::{CallCount, CallCounts, Outcome, Route};

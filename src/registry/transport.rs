@@ -262,13 +262,16 @@ impl Client {
             None => self.inner.counts.add(call.route, outcome),
         }
         let Endpoint(method, template) = call.endpoint();
-        if call.route.is_write() {
+        let subject = || {
             let position = template.rsplit('/').position(|segment| segment == "{subject}");
-            let subject = position.and_then(|position| url.path_segments()?.nth_back(position));
+            let encoded = position.and_then(|position| url.path_segments()?.nth_back(position));
+            percent_encoding::percent_decode_str(encoded.unwrap_or_default()).decode_utf8_lossy()
+        };
+        if call.route.is_write() {
             tracing::info!(
                 host = host_and_port(url),
                 route = %format_args!("{method} {template}"),
-                subject = &*percent_encoding::percent_decode_str(subject.unwrap_or_default()).decode_utf8_lossy(),
+                subject = &*subject(),
                 status = result.as_ref().map_or(0, |reply| reply.status),
                 outcome = outcome.as_str(),
                 "registry write"
@@ -277,6 +280,7 @@ impl Client {
         debug!(
             host = host_and_port(url),
             route = %format_args!("{method} {template}"),
+            subject = &*subject(),
             status = result.as_ref().map_or(0, |reply| reply.status),
             elapsed_ms = started.elapsed().as_millis(),
             "registry call: {}",

@@ -8,6 +8,8 @@ mod protobuf;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
 
+use serde_json::{Map, Value};
+
 use crate::api::SchemaType;
 use crate::schema::CanonicalForm;
 
@@ -115,22 +117,69 @@ fn old_and_new(old: &str, new: &str) -> String {
         None if value.trim().is_empty() => "(none)".to_owned(),
         None => value.trim().to_owned(),
     };
-    let read = |text| serde_json::from_str::<serde_json::Map<_, _>>(text).ok();
-    let Some((old, new)) = read(old).zip(read(new)) else { return format!("{} -> {}", shown(old), shown(new)) };
-    let keys: BTreeSet<_> = old.keys().chain(new.keys()).filter(|key| old.get(*key) != new.get(*key)).collect();
-    let value = |it: Option<&serde_json::Value>| shown(&it.map(ToString::to_string).unwrap_or_default());
-    listed(&Vec::from_iter(
-        keys.into_iter().map(|key| format!("{key} {} -> {}", value(old.get(key)), value(new.get(key)))),
-    ))
+    let Some((old, new)) = as_object(old).zip(as_object(new)) else {
+        return format!("{} -> {}", shown(old), shown(new));
+    };
+    let value = |value: Option<&Value>| shown(&value.map(ToString::to_string).unwrap_or_default());
+    let describe = |(key, old, new)| format!("{key} {} -> {}", value(old), value(new));
+    listed(&Vec::from_iter(differing_attributes(&old, &new).into_iter().map(describe)))
 }
 
 /// Names the keys that differ between two JSON objects, as a prefix such as `the default of `.
 fn changed_attributes(one: &str, other: &str) -> Option<String> {
-    let read = |text| serde_json::from_str::<serde_json::Map<_, _>>(text).ok();
-    let (one, other) = (read(one)?, read(other)?);
-    let keys: BTreeSet<_> =
-        one.keys().chain(other.keys()).filter(|key| one.get(*key) != other.get(*key)).cloned().collect();
+    let (one, other) = (as_object(one)?, as_object(other)?);
+    let keys: BTreeSet<_> = differing_attributes(&one, &other).into_iter().map(|(key, ..)| key.to_owned()).collect();
     Some(format!("the {} of ", listed(&Vec::from_iter(keys))))
+}
+
+fn as_object(text: &str) -> Option<Map<String, Value>> {
+    serde_json::from_str(text).ok()
+}
+
+/// A key with its old and its new value.
+type Attribute<'a> = (&'a str, Option<&'a Value>, Option<&'a Value>);
+
+fn differing_attributes<'a>(old: &'a Map<String, Value>, new: &'a Map<String, Value>) -> Vec<Attribute<'a>> {
+    let keys: BTreeSet<_> = old.keys().chain(new.keys()).filter(|key| old.get(*key) != new.get(*key)).collect();
+    let mut all = Vec::new();
+    for key in keys {
+        let (old, new) = (old.get(key), new.get(key));
+        match old
+            .zip(new)
+            .filter(|_| AVRO_TYPE_KEYS.contains(&&**key))
+            .and_then(|(old, new)| annotations_of_one_type(old, new))
+        {
+            Some(annotations) => all.extend(annotations),
+            None => all.push((&**key, old, new)),
+        }
+    }
+    all
+}
+
+/// The keys of an Avro schema that hold a type.
+const AVRO_TYPE_KEYS: [&str; 3] = ["type", "items", "values"];
+
+/// The differences between two Avro types, if those are only annotations such as a `doc`. None if the types differ.
+fn annotations_of_one_type<'a>(old: &'a Value, new: &'a Value) -> Option<Vec<Attribute<'a>>> {
+    let annotations: Vec<_> = match (old, new) {
+        _ if old == new => Vec::new(),
+        (Value::Object(old), Value::Object(new)) => differing_attributes(old, new),
+        (Value::Array(old), Value::Array(new)) if old.len() == new.len() => {
+            let branches = old.iter().zip(new).map(|(old, new)| annotations_of_one_type(old, new));
+            branches.collect::<Option<Vec<_>>>()?.concat()
+        }
+        // `"string"` and `{"type": "string", "doc": "…"}` are one type.
+        (plain, Value::Object(new)) if new.get("type") == Some(plain) => {
+            new.iter().filter(|(key, _)| *key != "type").map(|(key, value)| (&**key, None, Some(value))).collect()
+        }
+        (Value::Object(old), plain) if old.get("type") == Some(plain) => {
+            old.iter().filter(|(key, _)| *key != "type").map(|(key, value)| (&**key, Some(value), None)).collect()
+        }
+        _ => return None,
+    };
+    let defines_type =
+        |key: &str| AVRO_TYPE_KEYS.contains(&key) || matches!(key, "logicalType" | "precision" | "scale");
+    (!annotations.iter().any(|(key, ..)| defines_type(key))).then_some(annotations)
 }
 
 impl Changes {

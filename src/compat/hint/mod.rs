@@ -39,7 +39,10 @@ pub(crate) fn suggest(
     }
     let mut verifier = FixVerifier::new(candidate, older, violations, reported, terms, budget);
     let own: Vec<Vec<VerifiedFix>> = reported.iter().map(|violation| verifier.verified_fixes(violation)).collect();
-    let hint = |at: usize| best_hint(&verifier, reported, &own, at).or_else(|| verifier.verified_revert(at));
+    let hint = |at: usize| {
+        let by_policy = verifier.verified_lenient_policy(&reported[at]);
+        by_policy.or_else(|| best_hint(&verifier, reported, &own, at)).or_else(|| verifier.verified_revert(at))
+    };
     (0..reported.len()).map(hint).collect()
 }
 

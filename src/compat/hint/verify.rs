@@ -12,6 +12,7 @@ use crate::compat::model::budget::Budget;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::finding::Finding;
 use crate::compat::model::levels::{Violation, directions};
+use crate::compat::model::profile::Policy;
 use crate::schema::{Reading, Version};
 
 /// A fix that introduces no new violation of the level.
@@ -25,6 +26,7 @@ pub(crate) struct VerifiedFix {
 }
 
 /// The effect of a fix on the violations.
+#[derive(Default)]
 struct FixOutcome {
     /// For each reported violation, whether the fix resolves it.
     resolved: Vec<bool>,
@@ -86,18 +88,34 @@ impl<'a, 'e> FixVerifier<'a, 'e> {
         let changes = self.generate_fixes(self.candidate.text, older, &violation.difference, violation.direction);
         let mut verified = Vec::new();
         for change in changes {
-            let mut change = self.fix_remaining_causes(change, violation);
-            if is_allowed_by_lenient(self.candidate.schema_type, &violation.difference, violation.direction, self.terms)
-            {
-                // Suggest LENIENT first, because a property that is declared without a type cannot get one later.
-                change.hint.insert_str(
-                    0,
-                    "set compatibilityPolicy: LENIENT in a SubjectConfig to accept new optional properties, or ",
-                );
-            }
+            let change = self.fix_remaining_causes(change, violation);
             verified.extend(self.verified(change));
         }
         verified
+    }
+
+    /// Returns the hint to set the policy LENIENT, if the registry has it and it resolves the violation.
+    ///
+    /// It outranks the other fix, because a property that is declared without a type cannot get one later.
+    pub(super) fn verified_lenient_policy(&mut self, violation: &Violation) -> Option<VerifiedFix> {
+        const SET_POLICY: &str =
+            "set compatibilityPolicy: LENIENT in a SubjectConfig, which accepts new optional properties";
+        let Violation { difference, direction, .. } = violation;
+        let Candidate { schema_type, text, .. } = *self.candidate;
+        if !is_allowed_by_lenient(schema_type, difference, *direction, self.terms) {
+            return None;
+        }
+        let older = self.older_of(violation)?;
+        let lenient = Terms { policy: Policy::Lenient, ..*self.terms };
+        let unedited = Fix { hint: SET_POLICY.to_owned(), text: text.to_owned() };
+        let made_optional = minimal_fixes(schema_type, text, older, difference, *direction, &lenient)
+            .into_iter()
+            .map(|fix| Fix { hint: format!("{}, and {SET_POLICY}", fix.hint), ..fix });
+        let Fix { hint, text } = [unedited].into_iter().chain(made_optional).find(|fix| {
+            let remaining = self.read(&fix.text).and_then(|new| self.findings_under(&lenient, &new, older, *direction));
+            remaining.is_some_and(|remaining| remaining.iter().all(|other| other.path != difference.path))
+        })?;
+        Some(VerifiedFix { hint, text: text.into(), outcome: Rc::default() })
     }
 
     /// Returns a hint to revert the affected element, if that resolves the violation at index `at`.
@@ -216,6 +234,16 @@ impl<'a, 'e> FixVerifier<'a, 'e> {
 
     /// Returns the breaking findings between an edited schema and an earlier version.
     fn breaking_findings(&mut self, new: &Parsed, older: &Older<'_>, direction: Direction) -> Option<Vec<Finding>> {
+        self.findings_under(self.terms, new, older, direction)
+    }
+
+    fn findings_under(
+        &mut self,
+        terms: &Terms<'_>,
+        new: &Parsed,
+        older: &Older<'_>,
+        direction: Direction,
+    ) -> Option<Vec<Finding>> {
         if self.budget.is_spent() {
             return None;
         }
@@ -223,7 +251,7 @@ impl<'a, 'e> FixVerifier<'a, 'e> {
             Direction::Backward => (new, older.schema),
             Direction::Forward => (older.schema, new),
         };
-        let Terms { profile, policy, .. } = *self.terms;
+        let Terms { profile, policy, .. } = *terms;
         let mut found = formats::differences_within(reader, writer, profile, policy, self.budget).ok()?;
         // With long paths, building the findings costs more than the comparison.
         self.budget.spend(found.iter().map(Finding::bytes).sum());

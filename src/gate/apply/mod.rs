@@ -53,7 +53,7 @@ use crate::gate::verdict::policies::Policies;
 use crate::gate::verdict::precedents::content_of;
 use crate::gate::verdict::preflight::{CheckedResources, check_resources};
 use crate::gate::verdict::resets::Resets;
-use crate::gate::verdict::{consumer_entries, file_outcomes, live, moved_files};
+use crate::gate::verdict::{consumer_entries, file_outcomes, live, moved_files, warnings};
 use crate::reconcile::apply::{Applied, Run};
 use crate::reconcile::dry_run::manifests::Manifests;
 use crate::reconcile::dry_run::one_shot::Planned;
@@ -379,6 +379,7 @@ impl Apply<'_> {
         let judge = Judge::new(head, None, Assumptions { level: None, profile: options.profile });
         let mut selected = judge.add_warnings_and_drop_unreported(selected);
         self.mark_old_advice(&mut selected);
+        self.warn_of_retained_policies(&mut selected);
         let mut files = file_outcomes::file_entries(head, None, &selected, &Vec::new(), &self.selection.skipped);
         if self.unit.environment.is_none() {
             file_outcomes::attach_findings(&mut files, self.file_warnings());
@@ -409,6 +410,17 @@ impl Apply<'_> {
             for finding in &mut entry.findings {
                 finding.is_old = is_about_lookups(&finding.code)
                     || ([REGISTRY_IGNORED_CHANGE, codes::EARLIER_VERSION].contains(&&*finding.code) && is_unedited());
+            }
+        }
+    }
+
+    fn warn_of_retained_policies(&self, checked: &mut CheckedResources) {
+        let Ok(Some(applied)) = self.earlier.applied_revision() else { return };
+        for (_, entry) in checked.iter_mut().filter(|(resource, _)| resource.schema().is_some()) {
+            let subject = entry.subject.clone().unwrap_or_default();
+            let old = applied.schemas_of_subject(&subject).next();
+            if let Some((old, new)) = old.zip(self.unit.head.schemas_of_subject(&subject).next()) {
+                warnings::warn_of_retained_policy(old, new, entry);
             }
         }
     }

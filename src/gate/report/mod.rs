@@ -278,9 +278,8 @@ impl Entry {
 
     /// Its file, title and summary. The title is left out if it would only repeat the file's name.
     pub fn heading(&self) -> String {
-        let is_named_by_file = self.is_plain
-            && self.environments.is_empty()
-            && self.subject.as_ref().is_some_and(|subject| std::path::Path::new(&self.file).ends_with(subject));
+        let is_named_by_file =
+            self.is_plain && self.environments.is_empty() && self.subject.as_ref() == Some(&self.file);
         let title = if is_named_by_file { String::new() } else { self.title() };
         let parts: Vec<_> = [&*self.file, &title, &self.summary].into_iter().filter(|part| !part.is_empty()).collect();
         parts.join(": ")

@@ -18,6 +18,7 @@ use crate::gate::report::{Action, Diagnostic, Entry, Report};
 use crate::reconcile::common::force::ForceMark;
 use crate::reconcile::producer::running_builds::is_import_path;
 use crate::reconcile::settings::level::{list_changes, list_loosenings_by_entries};
+use crate::registry::Comparison;
 use crate::repository::formats::variables;
 use crate::repository::inventory::FileState;
 use crate::repository::past::levels;
@@ -31,6 +32,9 @@ use crate::repository::resources::resource::{Object, Resource, ResourceId, Role}
 pub fn add_schema_warnings(placed: &PlacedSchema, past: &SchemaPast, assumptions: Assumptions, entry: &mut Entry) {
     warn_of_loosened_level(placed, past, assumptions, entry);
     warn_of_retained_level(placed, past, assumptions, entry);
+    if let Some(old) = past.predecessors.first() {
+        warn_of_retained_policy(old, placed, entry);
+    }
     warn_of_read_only_subject(placed, entry);
     warn_of_unknown_level(placed, entry);
     deployment::warn_of_assumed_level(placed, past, assumptions, entry);
@@ -113,6 +117,16 @@ fn warn_of_retained_level(placed: &PlacedSchema, past: &SchemaPast, assumptions:
     let Some(level) = levels::undeclared_level(placed, old, assumptions.level) else { return };
     let message = levels::retained_message(placed, level);
     entry.warn(codes::LEVEL_RETAINED, message, placed.resource.document.locate_field("/spec"));
+}
+
+/// Warns if LENIENT is no longer declared, as after a git revert. Nothing resets that setting.
+pub fn warn_of_retained_policy(old: &PlacedSchema, new: &PlacedSchema, entry: &mut Entry) {
+    let is_declared = levels::subject_configs_for(new).iter().any(|config| config.compatibility_policy.is_some());
+    if !is_declared && Comparison::of(&levels::subject_settings(new, Some(old))).is_lenient {
+        let message = "compatibilityPolicy: LENIENT is no longer declared, but the registry keeps it; to end it, declare \
+                       compatibilityPolicy: STRICT";
+        entry.warn(codes::LEVEL_RETAINED, message.to_owned(), new.resource.document.locate_field("/spec"));
+    }
 }
 
 fn warn_of_unknown_level(placed: &PlacedSchema, entry: &mut Entry) {

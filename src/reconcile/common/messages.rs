@@ -1,7 +1,8 @@
 //! Message fragments that several kinds use. Pure.
 
-use crate::api::AdviceStatus;
+use crate::api::{AdviceStatus, ManagedKind};
 use crate::compat::advice::Advice;
+use crate::reconcile::index::ownership::FOREIGN_OWNER;
 use crate::reconcile::one_line;
 use crate::schema::Version;
 
@@ -26,10 +27,29 @@ pub fn missing_registry(name: &str, step: &str) -> String {
     format!("registry resource {name:?} does not exist or does not admit this namespace; {step}")
 }
 
-pub fn subject_conflict_message(what: &str, owner: &str) -> String {
+/// `owner` is the name of a resource in the same namespace, or [`FOREIGN_OWNER`].
+pub fn subject_conflict_message(kind: ManagedKind, subject: &str, owner: &str) -> String {
+    const IDENTITY: &str = "if they use different registries, set spec.identity on the SchemaRegistry";
+    let (what, kind, short_name) = match kind {
+        ManagedKind::SubjectConfig => (format!("the level of subject {subject:?}"), "SubjectConfig", "rsubject"),
+        _ => (format!("subject {subject:?}"), "Schema", "rschema"),
+    };
+    if owner != FOREIGN_OWNER {
+        return format!(
+            "{what} is owned by {kind} {owner:?} in this namespace, which is older; make your change there, and delete \
+             this {kind}; {IDENTITY}"
+        );
+    }
     format!(
-        "{what} is owned by {owner}, which is older; delete one of the two; if they use different registries, set spec.identity on the SchemaRegistry"
+        "{what} is owned by {owner}, which is older; delete this {kind}, and either create one for another subject or \
+         ask that team; {IDENTITY}; to find the owner, an administrator can run: kubectl get {short_name} -A | grep -F -e {}",
+        shell_quote(subject)
     )
+}
+
+pub fn shell_quote(word: &str) -> String {
+    let is_plain = word.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-._/:=,".contains(&byte));
+    if is_plain { word.to_owned() } else { format!("'{}'", word.replace('\'', r"'\''")) }
 }
 
 pub fn waiting_for_registry(name: &str) -> String {

@@ -9,4 +9,5 @@ pub mod messages;
 pub mod missing_registry;
 pub mod naming;
 pub mod object;
+pub mod rules;
 pub mod state;

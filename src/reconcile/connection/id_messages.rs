@@ -8,6 +8,7 @@ use crate::api::{DELETED_IDS_ANNOTATION, SchemaRegistry};
 use crate::ids::known::Annotations;
 use crate::ids::set::IdSet;
 use crate::matching::{is_transient, matches_subject};
+use crate::reconcile::common::messages::shell_quote;
 use crate::reconcile::key_of;
 use crate::registry::Implementation;
 
@@ -242,7 +243,7 @@ fn restore_from_backups(resource: &SchemaRegistry, flags: &[&str]) -> Option<Str
     Some(restore_command(resource, &words))
 }
 
-fn restore_from_statuses(resource: &SchemaRegistry) -> String {
+pub fn restore_from_statuses(resource: &SchemaRegistry) -> String {
     // `namespace/name`, or `/name` for a ClusterSchemaRegistry.
     let name = key_of(resource).qualified();
     restore_command(resource, &["--cluster", "--connection", name.trim_start_matches('/')])
@@ -261,11 +262,6 @@ fn restore_command(resource: &SchemaRegistry, source: &[&str]) -> String {
 
     let quoted: Vec<_> = words.into_iter().map(shell_quote).collect();
     quoted.join(" ")
-}
-
-fn shell_quote(word: &str) -> String {
-    let is_plain = word.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-._/:=,".contains(&byte));
-    if is_plain { word.to_owned() } else { format!("'{}'", word.replace('\'', r"'\''")) }
 }
 
 #[cfg(test)]

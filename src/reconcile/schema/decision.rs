@@ -215,6 +215,40 @@ pub enum RevertHindrance {
 }
 
 impl Plan {
+    /// Whether a user has to look at the latest version, or at a deleted one.
+    pub(crate) fn is_about_another_version(&self) -> bool {
+        matches!(
+            self,
+            Plan::InSync(InSync::Drifted(_))
+                | Plan::Blocked(
+                    Blocked::Drifted { .. }
+                        | Blocked::NotLatest { .. }
+                        | Blocked::NotAdopted { .. }
+                        | Blocked::OverwritesForeign { .. }
+                        | Blocked::VersionMissing { .. }
+                )
+        )
+    }
+
+    /// The kind of plan, for a log. Its details are left out, because a registry's message may quote the schema.
+    pub(crate) fn summary(&self) -> &'static str {
+        match self {
+            Plan::Paused => "paused",
+            Plan::Keep => "keep the status",
+            Plan::InSync(_) => "in sync",
+            Plan::Act(Step::Judge(_)) => "compare with the earlier versions",
+            Plan::Act(Step::Check(_)) => "ask the registry for its verdict",
+            Plan::Act(Step::Register(_)) | Plan::Normalize => "register",
+            Plan::Override(_) => "register with the override",
+            Plan::SetLevel(_) => "set the level",
+            Plan::Planned(_) | Plan::PlannedLevel(_) => "would write",
+            Plan::RecordLevel(_) | Plan::RecordOverride | Plan::RecordConsumers => "record in status before a write",
+            Plan::Wait(_) => "wait",
+            Plan::Refused(_) => "reject",
+            Plan::Blocked(_) => "blocked",
+        }
+    }
+
     /// Whether the plan is a step to run, as opposed to a final result.
     pub(crate) fn is_step(&self) -> bool {
         matches!(self, Plan::Act(_) | Plan::SetLevel(_) | Plan::Normalize | Plan::Override(_)) || self.is_record()

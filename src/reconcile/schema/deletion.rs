@@ -136,7 +136,9 @@ pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<Sche
     loop {
         let observed = observe(schema, applied, &subject, &session, &writer, &mut state.own).await?;
         let how = if observed.is_hard { "permanently deleted" } else { "soft-deleted" };
-        let step = match plan(&observed) {
+        let plan = plan(&observed);
+        tracing::debug!(kind = "Schema", subject = subject.as_str(), rule = ?plan, "plan: delete the subject");
+        let step = match plan {
             // Karapace answers "not found" to an account that may not delete.
             Plan::Write(step) if sent.contains(&step) => {
                 return Err(Obstacle::waiting("the registry still returns it; check the account's permissions"));

@@ -9,7 +9,6 @@ use tokio::time::Instant;
 
 use super::apply::Application;
 use super::observe::{self, deleted_version, findable, normalize};
-use super::plan::plan;
 use super::report::consumers::names_consumers;
 use super::report::{status, verdicts};
 use super::state::Journal;
@@ -63,7 +62,14 @@ pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<Sche
     let (mut observed, opened) = observe::observe(schema, &before, restore_error, env, state).await;
     let Some((target, mut writer)) = opened else {
         start_or_continue_wait(&before, &mut observed, env, &mut state.own);
-        return Outcome { before, plan: plan(&observed), observed, registered: None, compared: None, check: None };
+        return Outcome {
+            before,
+            plan: plan_and_log(schema, &observed),
+            observed,
+            registered: None,
+            compared: None,
+            check: None,
+        };
     };
 
     let state = &mut state.own;
@@ -95,6 +101,14 @@ pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<Sche
     }
     let compared = if env.run.returns_comparisons { target.compared.into_inner() } else { None };
     Outcome { before, observed, plan, registered, compared, check: writer.into_check() }
+}
+
+fn plan_and_log(schema: &Schema, observed: &Observed) -> Plan {
+    let (rule, plan) = super::plan::plan_with_rule(observed);
+    let subject = observed.spec.subject.as_ref().map_or("", |subject| subject.as_str());
+    let object = crate::reconcile::key_of(schema).qualified();
+    tracing::debug!(kind = "Schema", object, subject, rule, "plan: {}", plan.summary());
+    plan
 }
 
 /// Sets the deadline of a wait. Another text gets a new one, and so does a rollout in which an old pod has gone.
@@ -129,7 +143,7 @@ async fn run_steps(
     loop {
         let last_failure = state.failed(observed, Instant::now());
         observed.update(Update::Attempts { last_failure, has_unread_write: state.unread_write.is_some() });
-        let plan = plan(observed);
+        let plan = plan_and_log(schema, observed);
 
         // Write a registered version to status before registering another one.
         let is_second_write = state.shown.is_some() && matches!(plan, Plan::Act(Step::Register(_)) | Plan::Override(_));
@@ -175,6 +189,10 @@ async fn observe_for_status(
             let may_register = false;
             updates.extend(normalize::observe(observed, target, may_register).await);
         }
+    }
+
+    if plan.is_about_another_version() {
+        updates.push(Update::OtherVersion(observe::review::describe_other_version(observed, target).await));
     }
 
     if verdicts::can_be_overridden(plan) {

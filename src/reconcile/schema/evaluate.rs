@@ -9,7 +9,7 @@ use super::report::advice::fetched_url;
 use super::state::{EvaluationKey, LevelToCheck};
 use super::update::Update;
 use super::{EngineAnswer, Evaluation, Explained, Observed, SchemaState, Target};
-use crate::api::{Level, LevelVerdict, SchemaType};
+use crate::api::{Follow, Level, LevelVerdict, SchemaType};
 use crate::compat::advice::{self, Code};
 use crate::compat::assess::{Assessed, Assessment, Detail, Request, Versions, assess};
 use crate::compat::formats::{self, Unreadable};
@@ -107,8 +107,10 @@ async fn compare(to_check: LevelToCheck, observed: &Observed, target: &Target, h
     // The references whose text differs from the one that the latest version uses.
     let changed = history.changed_references(&references);
     let has_same_text = observed.latest().is_some_and(|latest| latest.has_same_text);
-    let reference_advice =
-        if has_same_text && reading == Reading::New { advice::reference_bump(&changed) } else { None };
+    // With `follow: Always`, such a version is what the spec asks for, and it moves the other references too.
+    let is_intended = observed.inputs.declared.iter().any(|declared| declared.follow == Follow::Always);
+    let is_bump = has_same_text && reading == Reading::New && !is_intended;
+    let reference_advice = if is_bump { advice::reference_bump(&changed) } else { None };
 
     let registry_misses_change = !changed.is_empty() && target.session.quirks().ignores_referenced_changes;
     let work = Work {

@@ -187,6 +187,19 @@ pub struct Provenance {
     pub(crate) accepted_earlier: Option<EarlierVersion>,
     /// Whether the stored status is Ready because of that version.
     pub(crate) is_ready_at_earlier: bool,
+    /// Set after planning, if the result is about another version than the spec.
+    pub(crate) other_version: Option<OtherVersion>,
+}
+
+/// What a user needs to act on a latest version that is not the spec, or on a missing one.
+#[derive(Clone, Debug)]
+pub struct OtherVersion {
+    /// The changes from the latest version to the spec, if they are known.
+    pub changes_to_spec: Option<Changes>,
+    /// Prints the text of the latest version.
+    pub fetch_command: String,
+    pub restore_command: String,
+    pub needs_credentials: bool,
 }
 
 /// A live version that has the spec's text, shared types and contract, and is not the latest.
@@ -554,6 +567,11 @@ impl Observed {
     /// Whether a last applied version that is gone is registered again.
     pub(crate) fn replaces_missing_version(&self) -> bool {
         self.spec.drift_policy == DriftPolicy::Revert || self.settings.is_disposable
+    }
+
+    /// Whether the registry still serves the id of a last applied version that is gone.
+    pub(crate) fn is_applied_version_soft_deleted(&self) -> bool {
+        self.provenance.recorded_ids.as_ref().is_some_and(|ids| !ids.is_applied_id_gone)
     }
 
     /// The violations that keep the pending change from being registered.

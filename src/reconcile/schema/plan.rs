@@ -16,7 +16,7 @@
 mod change;
 pub(super) mod earlier_version;
 
-use self::change::{failed, plan_change, read_only, set_level, unavailable, waiting_for_config};
+use self::change::{failed, plan_change, plan_change_with_rule, read_only, set_level, unavailable, waiting_for_config};
 use super::adoption::{check_additive, rejected_by};
 use super::decision::RevertHindrance;
 use super::observed::{Latest, Sameness, SubjectSnapshot};
@@ -25,6 +25,7 @@ use crate::api::{Adoption, DriftPolicy, Management};
 use crate::compat::diff::Changes;
 use crate::reconcile::Claim;
 use crate::reconcile::InputError;
+use crate::reconcile::common::rules::named_rules;
 use crate::schema::{SubjectError, Version};
 
 /// The number of reverts in an hour after which the resource is Stalled.
@@ -32,20 +33,25 @@ pub const REVERTS_AN_HOUR: usize = 3;
 
 /// Returns the next step or the final result for a Schema.
 pub fn plan(observed: &Observed) -> Plan {
-    let plan = first_match(RULES, observed).unwrap_or_else(|| plan_edit(observed));
-    match plan {
+    plan_with_rule(observed).1
+}
+
+/// Like [`plan`], with the name of the rule that applied.
+pub(super) fn plan_with_rule(observed: &Observed) -> (&'static str, Plan) {
+    let for_version = first_match(RULES, observed).unwrap_or_else(|| plan_edit(observed));
+    let for_level = || level_beside_obstacle(observed).map(|plan| ("level_beside_obstacle", plan));
+    let for_settings = match for_version.1 {
         // A new resource may be outdated, and so may its level.
-        Plan::InSync(InSync::EarlierVersion) if observed.last_applied.is_none() => plan,
-        Plan::InSync(_) => first_match(SETTINGS_RULES, observed).unwrap_or(plan),
+        Plan::InSync(InSync::EarlierVersion) if observed.last_applied.is_none() => None,
+        Plan::InSync(_) => first_match(SETTINGS_RULES, observed),
         // A later commit may have set the level.
-        Plan::Blocked(Blocked::ChangedSincePlan { .. }) => plan,
-        Plan::Blocked(Blocked::Drifted { .. }) => level_beside_obstacle(observed).unwrap_or(plan),
+        Plan::Blocked(Blocked::ChangedSincePlan { .. }) => None,
+        Plan::Blocked(Blocked::Drifted { .. }) => for_level(),
         // The spec may be outdated, so its level only tightens.
-        Plan::Blocked(_) | Plan::Refused(_) if is_tightening(observed) => {
-            level_beside_obstacle(observed).unwrap_or(plan)
-        }
-        _ => plan,
-    }
+        Plan::Blocked(_) | Plan::Refused(_) if is_tightening(observed) => for_level(),
+        _ => None,
+    };
+    for_settings.unwrap_or(for_version)
 }
 
 /// An obstacle to the version must not leave an adopted subject without its level. Status still reports the obstacle.
@@ -61,9 +67,9 @@ fn is_tightening(observed: &Observed) -> bool {
     observed.settings.levels.change.is_some_and(|change| !change.is_loosening())
 }
 
-type Rule = fn(&Observed) -> Option<Plan>;
+type Rule = (&'static str, fn(&Observed) -> Option<Plan>);
 
-const RULES: &[Rule] = &[
+const RULES: &[Rule] = named_rules![
     paused,
     restoring_level,
     subject_conflict,
@@ -85,18 +91,18 @@ const RULES: &[Rule] = &[
 ];
 
 /// What may keep a text that is not the latest version from becoming it.
-const EDIT_RULES: &[Rule] = &[not_adopted, overwrites_foreign, rollback];
+const EDIT_RULES: &[Rule] = named_rules![not_adopted, overwrites_foreign, rollback];
 
 /// Settings are written only for a subject that this resource has adopted.
-const SETTINGS_RULES: &[Rule] = &[set_level, normalize];
+const SETTINGS_RULES: &[Rule] = named_rules![set_level, normalize];
 
-fn first_match(rules: &[Rule], observed: &Observed) -> Option<Plan> {
-    rules.iter().find_map(|rule| rule(observed))
+fn first_match(rules: &[Rule], observed: &Observed) -> Option<(&'static str, Plan)> {
+    rules.iter().find_map(|(name, rule)| Some((*name, rule(observed)?)))
 }
 
 /// Plans making the spec the latest version.
-fn plan_edit(observed: &Observed) -> Plan {
-    first_match(EDIT_RULES, observed).unwrap_or_else(|| plan_change(observed, first_or_next(observed)))
+fn plan_edit(observed: &Observed) -> (&'static str, Plan) {
+    first_match(EDIT_RULES, observed).unwrap_or_else(|| plan_change_with_rule(observed, first_or_next(observed)))
 }
 
 /// Nothing else happens until the level that an override lowered is known to be restored.
@@ -285,7 +291,7 @@ fn replacement(observed: &Observed, deleted: Version) -> Option<Change> {
 fn corrects_deleted_version(observed: &Observed, deleted: Version) -> bool {
     observed.is_pending()
         && !observed.settings.is_disposable
-        && observed.provenance.recorded_ids.as_ref().is_some_and(|ids| !ids.is_applied_id_gone)
+        && observed.is_applied_version_soft_deleted()
         && observed.latest().is_none_or(|latest| latest.version != deleted)
 }
 
@@ -335,7 +341,7 @@ fn accepts_earlier_version(observed: &Observed) -> Option<Plan> {
     if !observed.accepts_earlier_versions() {
         return None;
     }
-    earlier_version::plan(observed, earlier.version, plan_edit(observed))
+    earlier_version::plan(observed, earlier.version, plan_edit(observed).1)
 }
 
 /// A new resource whose spec is an older version, or not in the history: stale YAML never moves a subject backwards.

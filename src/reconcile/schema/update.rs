@@ -75,6 +75,7 @@ pub enum Update {
     /// Why a rejected change is not offered an override.
     OverrideUnavailable(String),
     BreaksDeletedVersion(AdviceStatus),
+    OtherVersion(super::observed::OtherVersion),
     Deadline(Deadline),
 }
 
@@ -212,6 +213,7 @@ impl Observed {
             Update::Consumers(verdicts) => self.consumers.verdicts = Some(verdicts),
             Update::Policies(review) => self.policies = Some(review),
             Update::Takeover(takeover) => self.provenance.takeover = Some(takeover),
+            Update::OtherVersion(other) => self.provenance.other_version = Some(other),
             Update::BreaksDeletedVersion(advice) => self.inputs.deleted_version_advice = Some(advice),
             Update::OverrideUnavailable(why) => self.settings.override_unavailable = Some(why),
             Update::Deadline(deadline) => self.deadline = Some(deadline),

@@ -45,6 +45,22 @@ pub enum Decision {
     NotHeld(Vec<String>),
 }
 
+impl Decision {
+    /// Its name in a log.
+    pub fn name(&self) -> &'static str {
+        match self {
+            Decision::InSync(_) => "in_sync",
+            Decision::Write(_) => "write",
+            Decision::Planned => "observed_only",
+            Decision::Wait(_) => "loosening_waits",
+            Decision::ReadOnly(_) => "read_only",
+            Decision::Readback => "awaiting_readback",
+            Decision::Failing(_) => "failing",
+            Decision::NotHeld(_) => "not_held",
+        }
+    }
+}
+
 /// Decides on the first step of `changes` that is still pending. `attempt` says what became of a step so far.
 pub fn plan(changes: &Changes, found: &Found, management: Management, attempt: impl Fn(&Step) -> Attempt) -> Decision {
     let mut pending = Vec::new();

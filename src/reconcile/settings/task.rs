@@ -96,6 +96,7 @@ impl<'a> Task<'a> {
         {
             decision = Decision::Wait(doubt.clone());
         }
+        tracing::debug!(scope = %self.scope, rule = decision.name(), "plan: settings");
         let was_inherited = found.own.as_ref().and_then(level_of).is_none();
         let level_change = in_force.zip(next_level).map(|(from, to)| LevelChange { from, to, was_inherited });
         // An override has an event of its own.

@@ -70,7 +70,7 @@ pub async fn drive(config: &SubjectConfig, env: &Arc<Env>, state: &mut ObjectSta
                 copies: before.inherited_settings.clone(),
                 applied: before.applied_settings,
                 before,
-                plan: plan(&observed),
+                plan: plan_and_log(config, &observed),
                 observed,
                 audit: Audit::default(),
                 level_set: None,
@@ -94,7 +94,7 @@ pub async fn drive(config: &SubjectConfig, env: &Arc<Env>, state: &mut ObjectSta
             was_in_sync: unread.was_in_sync && (snapshot.is_ok() || writes == 0),
             ..observed(config, &before, env, state, snapshot)
         };
-        let plan = plan(&observed);
+        let plan = plan_and_log(config, &observed);
         if let Some(snapshot) = observed.snapshot() {
             record.applied = snapshot.settings.applied;
         }
@@ -146,4 +146,12 @@ async fn apply(
         state.put_backs.extend((is_put_back && is_accepted).then(|| observed.now.clone()));
     }
     Ok(())
+}
+
+fn plan_and_log(config: &SubjectConfig, observed: &Observed) -> Plan {
+    let (rule, plan) = plan(observed);
+    let subject = observed.subject.as_ref().map_or("", |subject| subject.as_str());
+    let object = crate::reconcile::key_of(config).qualified();
+    tracing::debug!(kind = "SubjectConfig", object, subject, rule, "plan: {}", plan.summary());
+    plan
 }

@@ -4,8 +4,9 @@ use std::time::Duration;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 
-use crate::api::{Level, RECONCILE_ANNOTATION, Reason};
+use crate::api::{Level, ManagedKind, RECONCILE_ANNOTATION, Reason};
 use crate::reconcile::common::messages::subject_conflict_message;
+use crate::reconcile::common::rules::named_rules;
 use crate::reconcile::settings::{Assessment, Decision, Step};
 use crate::reconcile::{Claim, NoSession, RegistryFailure, Timings};
 use crate::registry::LevelInForce;
@@ -67,6 +68,20 @@ pub enum Plan {
     Report(RegistryFailure),
 }
 
+impl Plan {
+    /// The kind of plan, for a log.
+    pub fn summary(&self) -> &'static str {
+        match self {
+            Plan::Paused => "paused",
+            Plan::Keep => "keep the status",
+            Plan::InSync => "in sync",
+            Plan::Write(_) => "write",
+            Plan::RegistryNotFound(_) => Reason::RegistryNotFound.as_str(),
+            Plan::Report(failure) => failure.reason.as_str(),
+        }
+    }
+}
+
 impl Observed {
     fn alias(&self) -> Option<&str> {
         self.declared.get("alias")?.as_str()
@@ -99,15 +114,23 @@ impl Observed {
     }
 }
 
-/// Returns the next step or the final result for a SubjectConfig.
-pub fn plan(observed: &Observed) -> Plan {
-    RULES.iter().find_map(|rule| rule(observed)).unwrap_or(Plan::InSync)
+/// Returns the next step or the final result for a SubjectConfig, with the name of the rule that applied.
+pub fn plan(observed: &Observed) -> (&'static str, Plan) {
+    RULES.iter().find_map(|(name, rule)| Some((*name, rule(observed)?))).unwrap_or(("in_sync", Plan::InSync))
 }
 
-type Rule = fn(&Observed) -> Option<Plan>;
+type Rule = (&'static str, fn(&Observed) -> Option<Plan>);
 
-const RULES: &[Rule] =
-    &[paused, subject_conflict, not_read, undeclared_alias, alias_hides_versions, contested, settings, level_of_alias];
+const RULES: &[Rule] = named_rules![
+    paused,
+    subject_conflict,
+    not_read,
+    undeclared_alias,
+    alias_hides_versions,
+    contested,
+    settings,
+    level_of_alias
+];
 
 fn stalled(reason: Reason, message: String) -> Option<Plan> {
     Some(Plan::Report(RegistryFailure::permanent(reason, message)))
@@ -123,7 +146,11 @@ fn subject_conflict(observed: &Observed) -> Option<Plan> {
     let Claim::Conflict { owner } = claim else { return None };
     stalled(
         Reason::SubjectConflict,
-        subject_conflict_message(&format!("the level of subject {}", observed.name()), owner),
+        subject_conflict_message(
+            ManagedKind::SubjectConfig,
+            observed.subject.as_ref().map_or("", Subject::as_str),
+            owner,
+        ),
     )
 }
 

@@ -90,7 +90,7 @@ fn conflict() -> Claim {
 )]
 #[case::in_sync(in_sync(), "InSync")]
 fn subject_config_is_planned_by_the_first_matching_rule(#[case] observed: Observed, #[case] expected: &str) {
-    let outcome = match plan(&observed) {
+    let outcome = match plan(&observed).1 {
         Plan::Report(failure) => failure.reason.to_string(),
         Plan::Write(_) => "Write".to_owned(),
         other => format!("{other:?}"),

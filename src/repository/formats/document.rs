@@ -149,7 +149,8 @@ fn describe_limit(breach: &BudgetBreach) -> String {
         BudgetBreach::Documents { .. } => format!("{} documents", limits.max_documents),
         BudgetBreach::ScalarBytes { .. } => format!("{} MiB of text", limits.max_total_scalar_bytes >> 20),
         _ => {
-            return "a YAML document repeats too much through its aliases; write the values out, or split it".to_owned();
+            return "a YAML document repeats too much through its aliases; write the values out, or split it"
+                .to_owned();
         }
     };
     format!("a YAML document exceeds the limit of {limit}; split or simplify it")

@@ -1,4 +1,4 @@
-//! Turns the plain files of one project into Schema resources. No IO.
+//! Turns the plain files of one project into Schemas, and into the SubjectConfigs that their settings need. No IO.
 //!
 //! A *plain file* has only a schema, like an `.avsc`. A *project* is a registrar.yaml, whose rules give each file one
 //! or more subjects.
@@ -93,8 +93,33 @@ impl<'a> DerivedSubject<'a> {
                 "acknowledge": Some(acknowledged).filter(|entries| !entries.is_empty()),
             },
         });
+        self.in_file(value)
+    }
+
+    fn in_file(&self, manifest: Value) -> Document {
+        let body = &self.member.plain.body;
         let name = self.member.display_name.clone();
-        Document::for_plain_file(value, SchemaFile { name, text: body.text.clone(), original: body.original.clone() })
+        Document::for_plain_file(
+            manifest,
+            SchemaFile { name, text: body.text.clone(), original: body.original.clone() },
+        )
+    }
+
+    /// Builds the SubjectConfig for `compatibilityPolicy`, which a Schema cannot declare.
+    fn subject_config(&self, project: &Rc<Project>) -> Option<Rc<Resource>> {
+        let ProjectMember { plain, role, .. } = self.member;
+        let policy = project.compatibility_policy_of(plain)?;
+        if self.is_duplicate || *role == Role::Incidental {
+            return None;
+        }
+        let manifest = json!({
+            "apiVersion": API_VERSION,
+            "kind": "SubjectConfig",
+            "metadata": {"name": self.resource_name(), "namespace": project.namespace},
+            "spec": {"subject": self.subject, "registryRef": project.registry_ref, "compatibilityPolicy": policy},
+        });
+        let source = Source { project: Some(project.clone()), ..Source::new(&plain.path, *role) };
+        Some(Resource::new(self.in_file(manifest), source))
     }
 
     /// Describes where the Schema comes from.
@@ -145,6 +170,7 @@ pub fn derive_resources(
         let references = references_as_json(found, project.references_of(plain), &names_by_subject);
         resources
             .push(Resource::new(derived.document(project, references), derived.source(project, &inlined, problem)));
+        resources.extend(derived.subject_config(project));
     }
     resources
 }

@@ -10,7 +10,7 @@ use std::collections::HashSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use wildmatch::WildMatch;
 
 use self::consumers::ProjectConsumer;
@@ -64,6 +64,9 @@ pub struct Project {
     pub output: Option<PathBuf>,
     /// The level of generated Schemas. `check` also assumes it for other Schemas that declare no level.
     pub compatibility: Option<Level>,
+    /// With LENIENT, Confluent 8.0.3 and later accept new optional properties in an open JSON Schema. Each JSON Schema
+    /// file gets a SubjectConfig with this value.
+    compatibility_policy: Option<CompatibilityPolicy>,
     /// The registry's global level. `check` assumes it where no level is declared, and `apply --global` sets it.
     pub global_compatibility: Option<Level>,
     /// Whether `apply` resets a level or a read-only mode whose declaration was removed, as by a git revert. The
@@ -115,11 +118,21 @@ struct FileRule {
     subject: Option<String>,
     /// Their compatibility level.
     compatibility: Option<Level>,
+    /// The compatibilityPolicy of those that are JSON Schemas.
+    compatibility_policy: Option<CompatibilityPolicy>,
     /// Reads the files as schemas of this type, whatever their names and content.
     schema_type: Option<SchemaType>,
     /// References that the files' texts do not show: to a subject without a file, or under another name.
     #[serde(default)]
     references: Vec<RuleReference>,
+}
+
+#[derive(Clone, Copy, Deserialize, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "UPPERCASE")]
+pub enum CompatibilityPolicy {
+    Strict,
+    Lenient,
 }
 
 #[derive(Clone, Deserialize, PartialEq)]
@@ -336,6 +349,14 @@ impl Project {
     /// The references of the first matching rule that has any.
     pub fn references_of(&self, file: &PlainFile) -> &[RuleReference] {
         self.matching_rules(file).map(|rule| &rule.references[..]).find(|all| !all.is_empty()).unwrap_or_default()
+    }
+
+    /// The policy of a JSON Schema file. The other formats have none.
+    pub fn compatibility_policy_of(&self, file: &PlainFile) -> Option<CompatibilityPolicy> {
+        if file.body.schema_type != SchemaType::Json {
+            return None;
+        }
+        self.matching_rules(file).find_map(|rule| rule.compatibility_policy).or(self.compatibility_policy)
     }
 
     /// The `files` for a further rule about only this file. Rules add up only if they spell it alike.

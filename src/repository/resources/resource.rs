@@ -265,6 +265,7 @@ impl Resource {
     /// The name of the file that `generate` writes for it. No object's name has an underscore, so two never collide.
     pub fn generated_file_name(&self) -> String {
         match (self.consumer(), self.document.text("/metadata/namespace")) {
+            (None, _) if self.kind == "SubjectConfig" => format!("config_{}.yaml", self.key.name),
             (None, _) => format!("{}.yaml", self.key.name),
             (Some(_), "") => format!("consumer_{}.yaml", self.key.name),
             (Some(_), namespace) => format!("consumer_{namespace}_{}.yaml", self.key.name),

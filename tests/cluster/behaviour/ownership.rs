@@ -6,6 +6,13 @@ use test_support::harness::until_next_second;
 use crate::fixture::orders::{V1, WITH_COUPON, WITH_CURRENCY_FIXED};
 use crate::fixture::stage::Stage;
 
+/// Reads the version that the command at the end of a message prints.
+async fn printed_text(stage: &Stage<'_>, message: &str) -> String {
+    let url = message.split("curl -sS ").nth(1).and_then(|rest| rest.strip_suffix(" | jq -r .schema")).expect(message);
+    let path = url.strip_prefix(stage.registry.url()).expect(url);
+    stage.registry.get(path).await["schema"].as_str().expect("a text").to_owned()
+}
+
 #[tokio::test]
 async fn external_version_is_reported_as_drift_until_it_is_ignored_or_adopted() {
     let stage = Stage::new("foreign").await;
@@ -16,7 +23,8 @@ async fn external_version_is_reported_as_drift_until_it_is_ignored_or_adopted() 
     stage.registry.register(&stage.subject("orders"), "AVRO", WITH_COUPON).await.ok();
     let orders = stage.until_schema_is("orders", "False", "Drifted").await;
     assert!(orders.is("Drifted") && orders.is("Stalled"));
-    assert!(orders.message().contains("version 2"), "{}", orders.message());
+    assert!(orders.message().contains(r#"(version 2 adds field "coupon")"#), "{}", orders.message());
+    let external_text = printed_text(&stage, orders.message()).await;
     assert_eq!((orders.latest(), orders.applied()), (Some(2), Some(1)));
 
     stage.patch("Schema", "orders", json!({"spec": {"driftPolicy": "Ignore"}})).await;
@@ -24,7 +32,7 @@ async fn external_version_is_reported_as_drift_until_it_is_ignored_or_adopted() 
     assert_eq!((orders.latest(), orders.applied(), orders.is("Drifted")), (Some(2), Some(1), false));
 
     // Adopt the external version by copying it into the spec.
-    stage.apply(&stage.schema("orders", WITH_COUPON)).await;
+    stage.apply(&stage.schema("orders", &external_text)).await;
     let orders = stage.until_schema_is("orders", "True", "InSync").await;
     assert_eq!(orders.applied(), Some(2));
     assert_eq!(stage.registry.versions(&stage.subject("orders")).await, [1, 2]);
@@ -58,6 +66,7 @@ async fn subject_with_a_different_schema_is_adopted_only_with_adoption_update() 
     stage.apply(&stage.schema("orders", WITH_COUPON)).await;
     let orders = stage.until_schema_is("orders", "False", "NotAdopted").await;
     assert!(orders.is("Stalled") && orders.message().contains("version 1"), "{orders}");
+    assert!(!printed_text(&stage, orders.message()).await.contains("coupon"));
     assert_eq!(stage.registry.versions(&stage.subject("orders")).await, [1]);
 
     stage.patch("Schema", "orders", json!({"spec": {"adoption": "Update"}})).await;
@@ -109,7 +118,11 @@ async fn new_resource_with_an_older_version_does_not_roll_the_subject_back() {
         stage.patch("Schema", "orders", json!({"spec": {"adoption": adoption}})).await;
         let orders = stage.until_schema_is("orders", "False", "NotLatest").await;
         assert!(orders.is("Stalled"), "{orders}");
-        assert!(orders.message().contains("version 1") && orders.message().contains("version 2"), "{orders}");
+        assert!(
+            orders.message().contains("version 1") && orders.message().contains(r#"2 adds field "coupon""#),
+            "{orders}"
+        );
+        assert!(printed_text(&stage, orders.message()).await.contains("coupon"));
     }
     assert_eq!(stage.registry.versions(&stage.subject("orders")).await, [1, 2]);
     stage.end().await;
@@ -128,6 +141,10 @@ async fn externally_deleted_subject_is_reported_and_not_registered_again() {
     assert!(orders.is("Stalled"), "{orders}");
     assert_eq!((orders.latest(), orders.applied()), (None, Some(1)));
     assert_eq!(stage.registry.versions(&stage.subject("orders")).await, Vec::<i64>::new());
+
+    assert!(orders.message().contains("by accident, set driftPolicy: Revert"), "{orders}");
+    stage.patch("Schema", "orders", json!({"spec": {"driftPolicy": "Revert"}})).await;
+    stage.until_schema_is("orders", "True", "InSync").await;
     stage.end().await;
 }
 
@@ -153,7 +170,7 @@ async fn older_schema_owns_the_subject_and_the_newer_takes_over_after_its_deleti
 
     stage.apply(&claim("younger", WITH_COUPON)).await;
     let younger = stage.until_schema_is("younger", "False", "SubjectConflict").await;
-    assert!(younger.is("Stalled") && younger.message().contains("older"), "{younger}");
+    assert!(younger.is("Stalled") && younger.message().contains(r#"by Schema "older" in this namespace"#), "{younger}");
     assert_eq!(stage.registry.versions(&shared).await, [1]);
     assert!(stage.record.newest("Schema", "older").unwrap().is("Ready"));
 
@@ -196,7 +213,7 @@ async fn older_of_two_subject_configs_sets_the_level() {
     stage.apply(&config("younger", "NONE")).await;
     let younger = stage.until_config_is("younger", "False", "SubjectConflict").await;
     assert_eq!(younger.object["status"]["ownedElsewhere"], false);
-    assert!(younger.is("Stalled") && younger.message().contains("older"), "{younger}");
+    assert!(younger.is("Stalled") && younger.message().contains(r#"by SubjectConfig "older""#), "{younger}");
     assert_eq!(stage.registry.level(&subject).await.as_deref(), Some("FULL"));
 
     stage.delete("SubjectConfig", "older").await;

@@ -72,7 +72,7 @@ async fn a_reference_is_registered_adopted_followed_and_checked(#[case] schema_t
     stage.apply(&order("OnOwnChange")).await;
     assert_eq!(stage.until_version("order", 1).await.object["status"]["references"], expected);
     stage.apply(&order("Always")).await;
-    assert!(stage.until_version("order", 2).await.advice("ReferenceBump").is_some());
+    assert!(stage.until_version("order", 2).await.advice("ReferenceBump").is_none());
 
     stage.apply(&typed("money", &money[2])).await;
     let broken = stage.until_version("money", 3).await;

@@ -1,5 +1,6 @@
 //! For random histories of green pull requests, the pipeline guide's job applies the newest commit without a person,
-//! whichever runs were dropped, cancelled, repeated or late. It still stops after a wipe, or a rollback that loses a subject.
+//! whichever runs were dropped, cancelled, repeated or late. It never writes from a feature branch. It stops after a wipe, after a
+//! rollback that loses a subject or a version, and if another job moves its ref.
 //!
 //! With `REGISTRY_URL`, the histories run on that registry.
 
@@ -19,6 +20,9 @@ use crate::fixture::shell::bash;
 
 const GUIDE: &str = include_str!("../../../docs/guides/pipeline.md");
 const SCRIPT: &str = include_str!("../../../examples/ci/apply.sh");
+/// Users have copies of this one. It does not check its record, or the branch.
+const RELEASED_SCRIPT: &str = include_str!("pipelines-0.5.0.sh");
+const RELEASED_JOB: &str = "sh ci/released.sh";
 const EMPTY_COMMIT: &str = "git -c user.name=ci -c user.email=ci@example.com commit -q --allow-empty -m empty";
 const EVENTS: u32 = 30;
 
@@ -52,6 +56,7 @@ impl Pipeline {
             ("APPLIED_REF", "refs/applied/production"),
             ("GITHUB_ACTION_PATH", test_support::ROOT),
             ("GITHUB_EVENT_NAME", "push"),
+            ("GITHUB_REF", "refs/heads/main"),
             ("PATHS", "."),
             ("FAIL_ON", "error"),
         ];
@@ -127,7 +132,7 @@ impl Pipeline {
         self.schemas.values_mut().next().expect("a subject").push(self.edits - 1);
         self.commit(&self.schemas);
         self.shell(&format!("git tag {tag}; git push -q origin {tag}; git checkout -q main")).await.ok();
-        self.run(&tag, &self.job).await.ok();
+        self.run(&tag, &format!("GITHUB_REF=refs/tags/{tag}\n{}", self.job)).await.ok();
 
         self.schemas.values_mut().next().expect("a subject").push(self.edits);
         self.commit(&self.schemas);
@@ -135,9 +140,80 @@ impl Pipeline {
         tag
     }
 
+    fn is_released_script(&self) -> bool {
+        self.job == RELEASED_JOB
+    }
+
+    /// Commits an edit of the first subject, and returns its name.
+    fn add_field(&mut self) -> String {
+        self.edits += 1;
+        let (subject, fields) = self.schemas.iter_mut().next().expect("a subject");
+        fields.push(self.edits);
+        let subject = subject.clone();
+        self.commit(&self.schemas);
+        subject
+    }
+
+    async fn expect_feature_branch_is_only_checked(&mut self) {
+        let (before, schemas) = (self.recorded().await, self.schemas.clone());
+        self.workspace.git("checkout -qB draft");
+        let subject = self.add_field();
+        self.schemas = schemas;
+        self.shell("git push -qf origin draft; git checkout -q main").await.ok();
+        let versions = self.registry.versions(&subject).await;
+
+        let output = self.run("draft", &format!("GITHUB_REF=refs/heads/draft\n{}", self.job)).await;
+
+        assert!(output.stdout.contains("only checks"), "{}", output.stdout);
+        assert_eq!((self.recorded().await, self.registry.versions(&subject).await), (before, versions));
+    }
+
+    /// Expects that the job stops at the newest commit without a write, and then lets it go on.
+    async fn expect_stop_at_false_record(&mut self, subject: &str) {
+        let versions = self.registry.versions(subject).await;
+        self.add_field();
+        let commit = self.push().await;
+
+        let output = self.run(&commit, &self.job).await;
+
+        assert!(output.code == 2 && output.stdout.contains("lacks that commit's text"), "{}", output.stdout);
+        assert_eq!(self.registry.versions(subject).await, versions);
+        self.run(&commit, "sh ci/apply.sh --new-registry").await.ok();
+    }
+
+    async fn lose_a_version(&mut self) {
+        let subject = self.add_field();
+        self.push().await;
+        self.expect_newest_is_applied().await;
+        let latest = self.registry.versions(&subject).await.pop().expect("a version");
+        for query in ["", "?permanent=true"] {
+            self.registry
+                .send(Method::DELETE, &format!("/subjects/{subject}/versions/{latest}{query}"), None)
+                .await
+                .ok();
+        }
+        self.expect_stop_at_false_record(&subject).await;
+    }
+
+    /// A job for one other file moves the ref past an edit.
+    async fn share_the_ref(&mut self) {
+        let other = format!("{}-other-value", self.prefix);
+        self.schemas.entry(other.clone()).or_default();
+        self.commit(&self.schemas);
+        self.push().await;
+        self.expect_newest_is_applied().await;
+        let subject = self.add_field();
+        let commit = self.push().await;
+        self.run(&commit, &format!("sh ci/apply.sh schemas/{other}.avsc")).await.ok();
+        self.expect_stop_at_false_record(&subject).await;
+    }
+
     async fn play_event(&mut self) {
         let commit = self.merge_pull_request().await;
-        match self.random.u8(..10) {
+        match self.random.u8(..if self.is_released_script() { 10 } else { 13 }) {
+            10 => self.expect_feature_branch_is_only_checked().await,
+            11 => self.lose_a_version().await,
+            12 => self.share_the_ref().await,
             // The run is dropped, or nobody approves it.
             0..=2 => {}
             3 => {
@@ -189,9 +265,9 @@ fn text(fields: &[u32]) -> String {
 #[case::github(1, job_in_guide(".github/workflows/schemas.yaml", "/jobs/apply/steps/1/run"))]
 #[case::gitlab(2, job_in_guide(".gitlab-ci.yml", "/apply-schemas/script/0"))]
 #[case::action(3, script_in("action.yml", "/runs/steps/4/run"))]
+#[case::released_script(4, RELEASED_JOB.to_owned())]
 #[tokio::test]
-async fn newest_run_succeeds_unless_the_registry_has_lost_a_subject(#[case] case: u64, #[case] job: String) {
-    assert!(GUIDE.contains(SCRIPT));
+async fn newest_run_succeeds_unless_its_record_is_false(#[case] case: u64, #[case] job: String) {
     let seed = std::env::var("PROPERTY_SEED").map_or(0, |seed| seed.parse().expect("a number")) + case;
     let fake = registry(Flavour::Confluent).await;
     let url = std::env::var("REGISTRY_URL").ok().filter(|url| !url.is_empty()).unwrap_or(fake.url());
@@ -211,6 +287,7 @@ async fn newest_run_succeeds_unless_the_registry_has_lost_a_subject(#[case] case
         .await
         .ok();
     pipeline.workspace.write("ci/apply.sh", SCRIPT);
+    pipeline.workspace.write("ci/released.sh", RELEASED_SCRIPT);
     pipeline.workspace.write("registrar.yaml", "include: [schemas]\ncompatibility: FULL_TRANSITIVE\n");
     pipeline.commit(&pipeline.schemas);
     let first = pipeline.push().await;
@@ -219,6 +296,11 @@ async fn newest_run_succeeds_unless_the_registry_has_lost_a_subject(#[case] case
     for event in 0..EVENTS {
         println!("seed {seed}, event {event}");
         pipeline.play_event().await;
+    }
+    if !pipeline.is_released_script() {
+        pipeline.expect_feature_branch_is_only_checked().await;
+        pipeline.lose_a_version().await;
+        pipeline.share_the_ref().await;
     }
     let newest = format!("{}-newest-value", pipeline.prefix);
     pipeline.schemas.insert(newest.clone(), Vec::new());

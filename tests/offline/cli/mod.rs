@@ -6,6 +6,7 @@ mod action;
 mod audit;
 mod check;
 mod compare;
+mod explain;
 mod export;
 mod generate;
 mod generate_consumers;

@@ -72,6 +72,9 @@ fn proves(
         if !old_valid.is_valid(&instance) {
             continue;
         }
+        if policy == Policy::Lenient && has_added_property(&instance, &old, &new) {
+            continue;
+        }
         tried += 1;
         if new_valid.is_valid(&instance) {
             continue;
@@ -109,6 +112,29 @@ fn proves(
     }
     tally.readable(tried);
     Ok(())
+}
+
+/// Whether an instance has a key that `new` declares where `old` does not. LENIENT assumes that no data does.
+fn has_added_property(instance: &Value, old: &Value, new: &Value) -> bool {
+    let is_added = |name: &String| old["properties"].get(name).is_none() && has_key(instance, name);
+    match new {
+        Value::Object(members) => {
+            members.get("properties").and_then(Value::as_object).is_some_and(|declared| declared.keys().any(is_added))
+                || members.iter().any(|(key, child)| has_added_property(instance, &old[key], child))
+        }
+        Value::Array(items) => {
+            items.iter().enumerate().any(|(at, child)| has_added_property(instance, &old[at], child))
+        }
+        _ => false,
+    }
+}
+
+fn has_key(instance: &Value, name: &str) -> bool {
+    match instance {
+        Value::Object(members) => members.iter().any(|(key, child)| key == name || has_key(child, name)),
+        Value::Array(items) => items.iter().any(|item| has_key(item, name)),
+        _ => false,
+    }
 }
 
 /// A rejected change is described as harmless only if all data stays valid.

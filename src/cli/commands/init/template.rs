@@ -104,7 +104,7 @@ subject: "{{default}}"
 # driftPolicy: Ignore
 # adoption: Update
 
-# Each entry permits one incompatible change. `check` prints the line to add.
+# Each entry permits one incompatible change. `check --verbose` prints the line to add.
 # overrides:
 #   - {{subject: orders-value, fingerprint: "...", replacesFingerprint: "...", reason: "no consumer reads it yet"}}
 

@@ -38,7 +38,6 @@ fn any_of_that_the_registry_rejects_gets_no_extra_advice() {
 }
 
 #[rstest]
-#[case::a_property(r#""properties":{"b":{"type":"integer"}}"#, "type from property \"b\"")]
 #[case::additional_properties(r#""additionalProperties":false"#, "additionalProperties from the schema")]
 fn lenient_remedy_suggests_removing_a_keyword_absent_from_the_old_schema(#[case] new: &str, #[case] left_out: &str) {
     let case = json(r#"{"type":"object"}"#, &format!(r#"{{"type":"object",{new}}}"#));

@@ -534,7 +534,12 @@ fn remedy_suggests_the_lenient_policy_only_if_the_registry_supports_it() {
 #[case::a_property_in_an_open_model(
     r#"{"type":"object"}"#,
     r#"{"type":"object","properties":{"a":{"type":"string"},"b":{}}}"#,
-    "AcceptedThoughUnreadable #/properties/a/type"
+    ""
+)]
+#[case::a_property_in_an_open_branch(
+    r#"{"anyOf":[{"type":"null"},{"type":"object"}]}"#,
+    r#"{"anyOf":[{"type":"null"},{"type":"object","properties":{"a":{"type":"string"}}}]}"#,
+    ""
 )]
 #[case::a_property_with_a_default(
     r#"{"type":"object"}"#,

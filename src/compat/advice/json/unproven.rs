@@ -12,6 +12,7 @@ use crate::compat::decoding::json::prover::unevaluated::Left;
 use crate::compat::decoding::json::prover::{Constraint, Goal, Proof, Prover, SideSchema, demands_of, question};
 use crate::compat::decoding::json::schemas::Side;
 use crate::compat::model::direction::Direction;
+use crate::compat::model::profile::Policy;
 use crate::schema::json::Value;
 
 impl<'v> Adviser<'_, 'v> {
@@ -29,7 +30,15 @@ impl<'v> Adviser<'_, 'v> {
     pub(super) fn report_unproven(&mut self, direction: Direction) {
         self.schemas.steps_left = MAX_STEPS;
         let (reader, writer) = self.reader_and_writer(direction);
-        let mut reporter = Reporter { adviser: self, direction, proof: Proof::default(), reported: HashSet::new() };
+        // LENIENT is set in order to add properties to an open model, so that needs no warning.
+        let is_lenient =
+            self.change.profile.json.is_some_and(|rules| rules.policy(self.change.policy) == Policy::Lenient);
+        let proof = if is_lenient && direction == Direction::Backward {
+            Proof::without_new_properties()
+        } else {
+            Proof::default()
+        };
+        let mut reporter = Reporter { adviser: self, direction, proof, reported: HashSet::new() };
         if let Some(known) = reporter.prover().known(vec![writer]) {
             reporter.report(&known, reader, 0);
         }

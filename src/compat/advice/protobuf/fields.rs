@@ -76,8 +76,12 @@ impl<'a> Adviser<'a> {
         let (is, was) = (ResolvedType::of(&new.field_type, self.new), ResolvedType::of(&old.field_type, self.old));
         let keeps_json = json_name(new) == json_name(old);
         if !is.is_readable_as(&was) || !keeps_json && !is_similar_name(&new.name, &old.name) {
-            let (now, before) =
-                (format!("{} \"{}\"", is.describe(), new.name), format!("{} \"{}\"", was.describe(), old.name));
+            let has_same_type = is.describe() == was.describe();
+            let describe = |field_type: &ResolvedType, name: &str| match has_same_type {
+                true => format!("\"{name}\""),
+                false => format!("{} \"{name}\"", field_type.describe()),
+            };
+            let (now, before) = (describe(&is, &new.name), describe(&was, &old.name));
             if is.is_wire_compatible(&was) {
                 self.report_number_reused(
                     path.clone(),
@@ -120,8 +124,7 @@ impl<'a> Adviser<'a> {
         [name, old_name]: [&str; 2],
     ) {
         let message = format!(
-            "number {number} of {inside} changed from {was} to {is} since {}; if they are unrelated, data is \
-             misread in either upgrade order",
+            "number {number} of {inside} changed from {was} to {is} since {}, and each side reads the other's values",
             self.version
         );
         // An enum needs a zero value, so 0 cannot be reserved.
@@ -130,10 +133,7 @@ impl<'a> Adviser<'a> {
         } else {
             format!("reserve {number} and \"{old_name}\"")
         };
-        let remedy = format!(
-            "if they are unrelated, give \"{name}\" an unused number and {rest}; otherwise keep the name \
-             \"{old_name}\" or update the code with this schema"
-        );
+        let remedy = format!("unless this is only a rename, give \"{name}\" an unused number and {rest}");
         self.report(Code::NumberReused, path, message, remedy);
     }
 

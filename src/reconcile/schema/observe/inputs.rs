@@ -281,6 +281,7 @@ fn provenance(schema: &Schema, before: &SchemaStatus, env: &Env, state: &SchemaS
         interrupted,
         former: Default::default(),
         takeover: None,
+        other_version: None,
         planned_on: env.planned_on.get(&key_of(schema)).copied(),
     }
 }

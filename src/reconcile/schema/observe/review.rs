@@ -6,9 +6,13 @@
 use super::equality::{self, Baseline};
 use crate::compat::diff::{Changes, Content};
 use crate::reconcile::Result;
+use crate::reconcile::common::messages::shell_quote;
+use crate::reconcile::connection::id_messages::restore_from_statuses;
 use crate::reconcile::schema::contract::Difference;
-use crate::reconcile::schema::{Target, form_in};
+use crate::reconcile::schema::observed::OtherVersion;
+use crate::reconcile::schema::{Observed, Target, form_in};
 use crate::registry::Stored;
+use crate::registry::segment;
 use crate::schema::{CanonicalForm, Version};
 
 #[derive(Default)]
@@ -55,6 +59,35 @@ pub async fn review(
         Some(diff) => Ok(Review { lost_contract: review.lost_contract, ..diff }),
         None => Ok(review),
     }
+}
+
+/// Collects what the message about another version says. Without an answer of the registry, it lacks the differences.
+pub async fn describe_other_version(observed: &Observed, target: &Target) -> OtherVersion {
+    let latest = observed.latest().map(|latest| latest.version);
+    let changes_to_spec = match (observed.reading().and_then(|reading| reading.from_latest.clone()), latest) {
+        (None, Some(latest)) => changes_from(latest, target).await.ok().flatten(),
+        (known, _) => known,
+    };
+
+    let resource = &target.session.connection.resource;
+    let base = resource.spec.urls.first().map_or("", |url| url.trim_end_matches('/'));
+    let url =
+        format!("{base}/subjects/{}/versions/{}", segment(target.subject.as_str()), latest.unwrap_or(Version::FIRST));
+    OtherVersion {
+        changes_to_spec,
+        // Karapace fails at the route for the bare text if that is Protobuf.
+        fetch_command: format!("curl -sS {} | jq -r .schema", shell_quote(&url)),
+        restore_command: restore_from_statuses(resource),
+        needs_credentials: resource.spec.auth.is_some(),
+    }
+}
+
+async fn changes_from(version: Version, target: &Target) -> Result<Option<Changes>> {
+    let Some(stored) = target.version(version).await? else { return Ok(None) };
+    let Some(theirs) = linked_form(target, &stored).await? else { return Ok(None) };
+    let ours = equality::linked(target, (*target.form).clone(), &target.as_stored()).await?;
+    let review = target.session.blocking(move || diff_schemas(None, theirs, ours)).await.flatten();
+    Ok(review.and_then(|review| review.from_latest))
 }
 
 async fn version_before(latest: Version, target: &Target) -> Result<Option<Stored>> {

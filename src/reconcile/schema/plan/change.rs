@@ -1,6 +1,7 @@
 //! The rules for a version that has to be registered. The first obstacle that applies wins.
 
 use crate::api::{Level, LevelVerdicts, Management};
+use crate::reconcile::common::rules::named_rules;
 use crate::reconcile::consumer::fault::Gap;
 use crate::reconcile::consumer::impact::Affected;
 use crate::reconcile::schema::{
@@ -11,7 +12,7 @@ use crate::registry::Rejection;
 
 pub type ChangeRule = fn(&Observed, Change) -> Option<Plan>;
 
-const CHANGE_RULES: &[ChangeRule] = &[
+const CHANGE_RULES: &[(&str, ChangeRule)] = named_rules![
     waiting_for_config,
     violates_policy,
     read_only,
@@ -33,12 +34,18 @@ const CHANGE_RULES: &[ChangeRule] = &[
 
 /// Returns the first obstacle to a change, or else the step that registers it.
 pub fn plan_change(observed: &Observed, change: Change) -> Plan {
-    let plan = CHANGE_RULES.iter().find_map(|rule| rule(observed, change)).unwrap_or(Plan::Act(Step::Register(change)));
+    plan_change_with_rule(observed, change).1
+}
+
+/// Like [`plan_change`], with the name of the rule that applied.
+pub fn plan_change_with_rule(observed: &Observed, change: Change) -> (&'static str, Plan) {
+    let obstacle = CHANGE_RULES.iter().find_map(|(name, rule)| Some((*name, rule(observed, change)?)));
+    let (rule, plan) = obstacle.unwrap_or(("no_obstacle", Plan::Act(Step::Register(change))));
     let is_rejected = matches!(plan, Plan::Refused(Refused::Incompatible { .. } | Refused::ByEngine));
-    if is_rejected {
-        return overridden(observed, change).unwrap_or(plan);
+    if is_rejected && let Some(plan) = overridden(observed, change) {
+        return ("overridden", plan);
     }
-    plan
+    (rule, plan)
 }
 
 /// Delays a rejection until the grace period is over, because the rest of the same apply may remove its cause.

@@ -6,6 +6,7 @@
 use super::names::Names;
 use crate::api::Adoption;
 use crate::compat::diff::listed;
+use crate::reconcile::common::conditions::{MAX_MESSAGE, one_line};
 use crate::reconcile::schema::adoption::{check_additive, rejected_by};
 use crate::reconcile::schema::contract::{Difference, Entry};
 use crate::reconcile::schema::decision::RevertHindrance;
@@ -23,7 +24,7 @@ pub fn adoption_problem(observed: &Observed, plan: &Plan) -> Option<String> {
             }
         }
         Plan::Blocked(Blocked::NotLatest { spec_at, .. }) if observed.last_applied.is_none() => {
-            Some(older_version(&Names::of(observed), *spec_at))
+            Some(older_version(observed, &Names::of(observed), *spec_at))
         }
         _ => None,
     }
@@ -34,8 +35,42 @@ fn not_among_versions(observed: &Observed, Names { subject, latest, .. }: &Names
     format!("subject {subject} already has version {latest}, and this schema is not among its versions{difference}")
 }
 
-fn older_version(Names { subject, latest, .. }: &Names, spec_at: Version) -> String {
-    format!("this schema is version {spec_at} of subject {subject}, and version {latest} is the latest")
+fn older_version(observed: &Observed, Names { subject, latest, .. }: &Names, spec_at: Version) -> String {
+    let difference = how_latest_differs(observed);
+    format!("this schema is version {spec_at} of subject {subject}, and version {latest} is the latest{difference}")
+}
+
+/// Ends a message about another version with the command that gets it. If both are too long, the message is cut.
+pub fn with_command(observed: &Observed, plan: &Plan, message: String) -> String {
+    let Some(other) = &observed.provenance.other_version else { return message };
+    let may_be_lost =
+        matches!(plan, Plan::Blocked(Blocked::VersionMissing { .. })) && !observed.is_applied_version_soft_deleted();
+    let credentials = if other.needs_credentials { " with your credentials" } else { "" };
+    let command = match observed.latest() {
+        _ if may_be_lost => format!("; to see the plan of a restore, run{credentials}: {}", other.restore_command),
+        Some(latest) => format!("; to print version {}, run{credentials}: {}", latest.version, other.fetch_command),
+        None => return message,
+    };
+    match MAX_MESSAGE.checked_sub(command.len()) {
+        Some(room) if room >= MAX_MESSAGE / 2 => one_line(&message, room) + &command,
+        _ => message,
+    }
+}
+
+/// How the latest version differs from the spec, as in ` (version 3 adds field "note")`.
+pub fn how_latest_differs(observed: &Observed) -> String {
+    let other = observed.provenance.other_version.as_ref();
+    let to_spec = other.and_then(|other| other.changes_to_spec.clone()).unwrap_or_default();
+    let contract = observed.contract.difference.changes();
+    let phrases = phrases([
+        ("adds", [to_spec.removed, contract.added]),
+        ("lacks", [to_spec.added, contract.removed]),
+        ("changes", [to_spec.changed, contract.changed]),
+    ]);
+    match observed.latest() {
+        Some(latest) if !phrases.is_empty() => format!(" (version {} {})", latest.version, phrases.join("; ")),
+        _ => String::new(),
+    }
 }
 
 /// The message for a subject that has versions, none of which is the spec.
@@ -49,7 +84,7 @@ pub fn not_adopted(observed: &Observed, names: &Names) -> String {
         }
         None => "set adoption: IfAdditive to register it, unless the registry was rolled back".to_owned(),
     };
-    format!("{what}; {step}; see schema-registrar explain NotAdopted")
+    format!("{what}; {step}")
 }
 
 /// Why `adoption: IfAdditive` would not register the spec.
@@ -79,8 +114,11 @@ pub fn drifted(
 ) -> String {
     let ours =
         observed.last_applied.as_ref().map(|applied| format!(" after version {}", applied.version)).unwrap_or_default();
-    let what =
-        format!("another client registered version {latest} of subject {subject}{ours}{}", own_edit_note(observed));
+    let what = format!(
+        "another client registered version {latest} of subject {subject}{ours}{}{}",
+        how_latest_differs(observed),
+        own_edit_note(observed)
+    );
     let can_revert = observed.reading().is_some_and(|reading| reading.can_make_latest);
     let undo = if can_revert { "Revert to undo it or " } else { "" };
     match revert {
@@ -108,7 +146,7 @@ pub fn drifted(
 /// The message for a spec that equals the older version `spec_at`.
 pub fn not_latest(observed: &Observed, names: &Names, spec_at: Version, can_make_latest: bool) -> String {
     let Names { registry, latest, .. } = names;
-    let what = older_version(names, spec_at);
+    let what = older_version(observed, names, spec_at);
     let put_latest = how_to_copy(observed, &format!("version {latest}"));
     match observed.last_applied {
         None => format!("{what}; a new resource never rolls a subject back, so {put_latest}"),

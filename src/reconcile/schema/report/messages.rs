@@ -7,18 +7,22 @@
 use super::names::Names;
 use super::verdicts::{by_engine, incompatible, is_known_to_pass};
 use super::{consumers, earlier_version, external, policies};
-use crate::api::{Level, Mode, Reason, SchemaType};
+use crate::api::{Level, ManagedKind, Mode, Reason, SchemaType};
 use crate::reconcile::common::messages::{paused_message, subject_conflict_message};
 use crate::reconcile::common::missing_registry;
 use crate::reconcile::consumer::fault::hidden_consumers;
 use crate::reconcile::one_line;
 use crate::reconcile::schema::{Blocked, Change, InSync, Observed, Plan, Refused, Step, Wait};
-use crate::schema::Version;
+use crate::schema::{Subject, Version};
 
 const OBSERVE: &str = "management is Observe, nothing was written";
 
 /// The message of Ready.
 pub fn message(observed: &Observed, plan: &Plan) -> String {
+    external::with_command(observed, plan, explanation(observed, plan))
+}
+
+fn explanation(observed: &Observed, plan: &Plan) -> String {
     let names = &Names::of(observed);
     let subject = &names.subject;
     match plan {
@@ -223,7 +227,11 @@ fn type_clash(observed: &Observed, Names { registry, latest, .. }: &Names, other
 fn blocked(observed: &Observed, names: &Names, blocked: &Blocked) -> String {
     let Names { registry, subject, latest, level, declarer, .. } = names;
     match blocked {
-        Blocked::Conflict { owner } => subject_conflict_message(&format!("subject {subject}"), owner),
+        Blocked::Conflict { owner } => subject_conflict_message(
+            ManagedKind::Schema,
+            observed.spec.subject.as_ref().map_or("", Subject::as_str),
+            owner,
+        ),
         Blocked::RegistryNotFound => registry_not_found(observed),
         Blocked::Input(error) => error.to_string(),
         Blocked::RegistryTrouble(failure) => failure.message.clone(),
@@ -271,19 +279,16 @@ fn registry_not_found(observed: &Observed) -> String {
 
 fn version_missing(observed: &Observed, Names { registry, subject, latest, .. }: &Names, applied: Version) -> String {
     let what = if observed.is_pending() { "the earlier text of this resource" } else { "this schema" };
-    let is_soft_deleted = observed.provenance.recorded_ids.as_ref().is_some_and(|ids| !ids.is_applied_id_gone);
-    let step = if !is_soft_deleted {
-        "its id may be lost, so bring it back with schema-registrar restore before you revert or edit this schema"
-            .to_owned()
+    const IF_ACCIDENT: &str = "if it was deleted by accident, set driftPolicy: Revert until it is registered again";
+    let step = if !observed.is_applied_version_soft_deleted() {
+        "its id may be lost, so restore it before you revert or edit this schema".to_owned()
     } else if latest.is_empty() {
-        "if it was deleted on purpose, correct this schema in git, or remove it".to_owned()
+        format!("{IF_ACCIDENT}; if on purpose, correct this schema in git, or remove it")
     } else {
-        format!("if it was deleted on purpose, revert this schema in git to version {latest}")
+        let difference = external::how_latest_differs(observed);
+        format!("{IF_ACCIDENT}; if on purpose, revert this schema in git to version {latest}{difference}")
     };
-    format!(
-        "registry {registry} no longer has {what} as version {applied} of subject {subject}; {step}; for other cases, \
-         see schema-registrar explain VersionMissing"
-    )
+    format!("registry {registry} no longer has {what} as version {applied} of subject {subject}; {step}")
 }
 
 fn times_out(observed: &Observed, Names { registry, .. }: &Names) -> String {

@@ -1,5 +1,6 @@
 //! `apply` carries out a plan without a cluster.
 
+mod applied_ref;
 mod bad_days;
 mod bindings;
 mod history;

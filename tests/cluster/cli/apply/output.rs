@@ -47,3 +47,65 @@ async fn message_about_a_plain_file_names_no_field_of_a_spec() {
 
     assert!(!output.contains("spec."), "{output}");
 }
+
+#[rstest::rstest]
+#[tokio::test]
+async fn unchanged_schema_takes_no_line(#[values("", "-o github", "-o markdown")] format: &str) {
+    let setting = Setting::new().await;
+    setting.workspace.write("schemas/users-value.avsc", record("User", A));
+    setting.commit_orders(A);
+    setting.apply("--new-registry", 0, "2 new").await;
+    setting.commit_orders(B);
+
+    assert!(!setting.apply(format, 0, "version 2").await.contains("users"));
+    setting.apply("--verbose", 0, "users-value: unchanged: version 1").await;
+}
+
+#[tokio::test]
+async fn message_names_nothing_of_a_cluster() {
+    let setting = Setting::with_history(&[A]).await;
+    setting.fake.behind("PUT", "/mode", serde_json::json!({"mode": "READONLY"}));
+    setting.commit_orders(B);
+
+    let output = setting.apply("", 1, "the registry is read-only").await;
+
+    assert!(["\"default\"", "operator", "Ready"].iter().all(|word| !output.contains(word)), "{output}");
+}
+
+#[tokio::test]
+async fn policy_of_the_project_is_written_before_the_version_and_its_revert_warns() {
+    let setting = Setting::new().await;
+    let commit = |project: &str, properties: &str| {
+        setting.workspace.write("registrar.yaml", format!("include: [schemas]\ncompatibility: BACKWARD\n{project}"));
+        setting
+            .workspace
+            .write("schemas/a-value.json", format!(r#"{{"type": "object", "properties": {{{properties}}}}}"#));
+        setting.workspace.commit();
+    };
+    commit("", "");
+    setting.apply("--new-registry", 0, "1 new").await;
+
+    commit("compatibilityPolicy: LENIENT", r#""note": {"type": "string"}"#);
+    assert!(setting.apply("", 0, "registered: version 2").await.contains("; 0 warnings"));
+    assert_eq!(setting.fake.backup().configs["a-value"]["compatibilityPolicy"], "LENIENT");
+
+    commit("", "");
+    setting.apply("", 0, "LENIENT is no longer declared").await;
+}
+
+#[tokio::test]
+async fn debug_log_has_each_plan_and_request_but_no_password_or_text() {
+    let setting = Setting::with_history(&[A]).await;
+    setting.commit_orders("id:string private_field:int=0");
+    let mut command = setting.workspace.command(&setting.line("--username ci"));
+    command.env("SCHEMA_REGISTRAR_LOG", "schema_registrar=debug").env("SCHEMA_REGISTRAR_PASSWORD", "s3cret");
+    setting.fake.clear_log();
+
+    let log = test_support::harness::tools::run("schema-registrar", command, "").await.stderr;
+
+    let has_line = |parts: [&str; 3]| log.lines().any(|line| parts.iter().all(|part| line.contains(part)));
+    assert!(has_line(["plan: register", "rule=\"no_obstacle\"", "orders-value"]), "{log}");
+    assert!(has_line(["registry call", "GET /subjects/", "orders-value"]), "{log}");
+    assert_eq!(log.matches("registry call").count(), setting.fake.log().len(), "{log}");
+    assert!(["s3cret", "Y2k6czNjcmV0", "private_field"].iter().all(|secret| !log.contains(secret)), "{log}");
+}

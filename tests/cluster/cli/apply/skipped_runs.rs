@@ -122,3 +122,35 @@ async fn level_of_a_hotfix_is_loosened_only_by_an_edit() {
 async fn catch_up_does_not_overrule_the_named_revision() {
     behind().await.apply_without_writes("--catch-up --against-git HEAD~1", 2, "the registry has lost data").await;
 }
+
+#[tokio::test]
+async fn catch_up_says_how_far_back_it_went() {
+    let warning = "assumed that the last 3 commits were never applied here";
+    let setting = behind().await;
+    assert!(setting.apply("--catch-up", 0, warning).await.contains("warning: "));
+
+    setting.workspace.write("schemas/more-value.avsc", record("More", A));
+    setting.workspace.commit();
+    assert!(!setting.apply("--catch-up", 0, "1 new").await.contains("warning: "));
+}
+
+#[rstest]
+#[tokio::test]
+async fn file_that_moved_away_from_its_rule_is_not_registered(#[values(0, 2)] later_commits: usize) {
+    let setting = Setting::new().await;
+    let project = |files: &str| {
+        format!("include: [schemas]\nsubject: '{{default}}'\nrules: [{{files: {files}, subject: orders-value}}]")
+    };
+    setting.workspace.write("registrar.yaml", project("schemas/order.avsc"));
+    setting.workspace.write("schemas/order.avsc", record("Order", A));
+    setting.workspace.commit();
+    setting.apply("--new-registry", 0, "1 new").await;
+    setting.workspace.git("mv schemas/order.avsc schemas/purchase.avsc");
+    (0..=later_commits).for_each(|_| setting.workspace.commit());
+
+    setting.apply_without_writes("", 1, r#"away from the rule for "schemas/order.avsc""#).await;
+
+    setting.workspace.write("registrar.yaml", project("schemas/purchase.avsc"));
+    setting.workspace.commit();
+    setting.apply("", 0, "1 unchanged").await;
+}

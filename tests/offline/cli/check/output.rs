@@ -10,10 +10,10 @@ use test_support::harness::{operator, tools};
 use crate::cli::repository::{BROKEN, CHECK, GOOD, avro, committed, resource};
 
 #[tokio::test]
-async fn report_shows_the_file_and_cause_first_and_the_override_last() {
+async fn verbose_report_shows_the_file_and_cause_first_and_the_override_last() {
     let it = committed(&[("a.yaml", &resource("a", GOOD))]);
     it.write("a.yaml", resource("a", BROKEN));
-    let output = it.expect(CHECK, 1, "").await;
+    let output = it.expect(&format!("{CHECK} --verbose"), 1, "").await;
     let starts = [
         "a.yaml: Schema a: not BACKWARD compatible",
         "  a.yaml:8:20: error[TYPE_MISMATCH]",
@@ -28,7 +28,7 @@ async fn report_shows_the_file_and_cause_first_and_the_override_last() {
         "  to register it anyway, add to spec:",
         "    override: {fingerprint: ",
     ];
-    let mut lines = output.lines();
+    let mut lines = output.lines().skip_while(|line| !line.starts_with(starts[0]));
     assert!(starts.iter().all(|start| lines.next().is_some_and(|line| line.starts_with(start))), "{output}");
 }
 

@@ -5,6 +5,7 @@ use std::collections::HashSet;
 use super::{Prover, SideSchema};
 use crate::compat::decoding::json::access::{list, members};
 use crate::compat::decoding::json::drafts;
+use crate::compat::decoding::json::schemas::Side;
 use crate::compat::decoding::json::types::{listed, type_of_value};
 use crate::compat::decoding::json::vocabulary::is_anything;
 use crate::compat::explain::json::types::ALL;
@@ -174,7 +175,9 @@ impl<'v> Prover<'_, 'v> {
 
     /// The assumptions for a property. None if it cannot be present.
     pub(crate) fn property(&mut self, known: &Assumptions<'v>, name: &str) -> Option<Assumptions<'v>> {
-        if self.is_closed(known) && !self.may_write(known, Some(name)) {
+        let is_old = known.parts.first().is_some_and(|(side, _)| *side == Side::Old);
+        let writes_only_declared = self.is_closed(known) || (self.proof.lacks_new_properties && is_old);
+        if writes_only_declared && !self.may_write(known, Some(name)) {
             return None;
         }
         let mut fitting = Vec::new();

@@ -49,11 +49,20 @@ pub(crate) struct Proof {
     pub depth: usize,
     /// Whether the old schema writes only the properties that it declares. See [`closed`].
     is_writer_closed: bool,
+    /// Whether old data lacks the properties that only the new schema declares. It may still have other undeclared ones.
+    lacks_new_properties: bool,
     /// Goals that are proven, or assumed while their proof is in progress.
     assumed: HashSet<Goal>,
     /// Goals in the order of assumption, so that those depending on a failed one can be retracted.
     trail: Vec<Goal>,
     refuted: HashSet<Goal>,
+}
+
+impl Proof {
+    /// A proof under the premise of the policy LENIENT: no old data has a property that the new schema adds.
+    pub(crate) fn without_new_properties() -> Proof {
+        Proof { lacks_new_properties: true, ..Proof::default() }
+    }
 }
 
 /// The claim that some assumptions imply a subschema, identified by their addresses.

@@ -1,0 +1,240 @@
+//! `--applied-ref` records each success, and believes its record only if the registry agrees.
+
+use rstest::rstest;
+use serde_json::Value;
+
+use super::*;
+use crate::cli::cases::script_in;
+use crate::fixture::shell::bash;
+
+const REF: &str = "refs/applied/production";
+const USERS: &str = "users/users-value.avsc";
+const UNPROVEN: &str = "the registry lacks that commit's text of";
+
+impl Setting {
+    /// A repository with a remote, whose first commit is applied and recorded.
+    async fn with_ref(flavour: Flavour) -> Setting {
+        let setting = Setting::on(flavour).await;
+        setting.workspace.git("init --quiet --bare --initial-branch=master .git/origin");
+        setting.workspace.git("remote add origin .git/origin");
+        setting.workspace.write(USERS, record("User", A));
+        setting.push_orders(A);
+        setting.job("", "--new-registry", 0, "2 new").await;
+        setting
+    }
+
+    fn push_orders(&self, fields: &str) {
+        self.commit_orders(fields);
+        self.workspace.git("push --quiet origin HEAD");
+    }
+
+    /// Runs the pipeline's command. `variables` are assignments for the shell.
+    async fn job(&self, variables: &str, more: &str, code: i32, part: &str) -> String {
+        let command = format!("{variables} schema-registrar {}", self.line(&format!("--applied-ref {REF} {more}")));
+        let output = bash(&self.workspace, &command, &[]).await;
+        assert!(output.code == code && output.stdout.contains(part), "{command}: {}\n{}", output.code, output.stdout);
+        output.stdout
+    }
+
+    async fn assert_recorded(&self, revision: &str) {
+        let script = format!(r#"test "$(git -C .git/origin rev-parse {REF})" = "$(git rev-parse {revision})""#);
+        bash(&self.workspace, &script, &[]).await.ok();
+    }
+}
+
+#[rstest]
+#[tokio::test]
+async fn stops_after_a_rollback_that_loses_only_a_version(
+    #[values(Flavour::Confluent, Flavour::Karapace)] flavour: Flavour,
+) {
+    let setting = Setting::with_ref(flavour).await;
+    let backup = setting.fake.backup();
+    setting.push_orders(B);
+    setting.job("", "", 0, "1 changed").await;
+    setting.fake.restore(backup);
+    setting.push_orders(C);
+
+    let output = setting.job("", "", 2, &format!("{UNPROVEN} \"orders-value\"")).await;
+
+    assert!(
+        ["restore", "its own ref", "paths", "--new-registry"].iter().all(|cause| output.contains(cause)),
+        "{output}"
+    );
+    assert_eq!(setting.sizes("orders-value"), [1]);
+    setting.assert_recorded("HEAD~1").await;
+    setting.job("", "--new-registry", 0, "1 changed").await;
+    setting.assert_recorded("HEAD").await;
+}
+
+#[rstest]
+#[case::same_commit("HEAD")]
+#[case::retried_job("HEAD~1")]
+#[tokio::test]
+async fn stops_if_another_job_moves_the_ref(#[case] checkout: &str) {
+    let setting = Setting::with_ref(Flavour::Confluent).await;
+    setting.workspace.write(USERS, record("User", B));
+    setting.push_orders(B);
+    setting.push_orders(C);
+    setting.job("", "schemas", 0, "1 changed").await;
+    setting.workspace.git(&format!("checkout --quiet {checkout}"));
+
+    setting.job("", "users", 2, "give each job its own ref").await;
+
+    assert_eq!(setting.sizes("users-value"), [1]);
+}
+
+#[tokio::test]
+async fn late_run_writes_nothing_and_leaves_the_ref() {
+    let setting = Setting::with_ref(Flavour::Confluent).await;
+    setting.push_orders(B);
+    setting.job("", "", 0, "1 changed").await;
+    setting.workspace.git("checkout --quiet HEAD~1");
+    setting.fake.clear_log();
+
+    setting.job("", "", 0, "is applied already").await;
+
+    assert_eq!(writes(&setting.fake), [""; 0]);
+    setting.assert_recorded("master").await;
+}
+
+#[rstest]
+#[case::version("/subjects/orders-value/versions/2")]
+#[case::subject("/subjects/orders-value")]
+#[tokio::test]
+async fn soft_deleted_text_is_no_loss(#[case] path: &str) {
+    let setting = Setting::with_ref(Flavour::Confluent).await;
+    setting.push_orders(B);
+    setting.job("", "", 0, "1 changed").await;
+    assert_eq!(setting.fake.behind("DELETE", path, Value::Null).status, 200);
+    setting.push_orders("id:string corrected:int=0");
+
+    setting.job("", "", 0, "registered").await;
+}
+
+/// Each pair is a file of the recorded commit, and its next text.
+#[rstest]
+#[case::wider_include("registrar.yaml", "include: [schemas]", "include: [schemas, more]")]
+#[case::new_rule("registrar.yaml", "include: [schemas]", "include: [schemas]\nsubject: '{record}'")]
+#[case::resumed("more/p.yaml", &paused("true"), &paused("false"))]
+#[tokio::test]
+async fn subject_that_the_recorded_commit_did_not_write_is_new(
+    #[case] file: &str,
+    #[case] old: &str,
+    #[case] new: &str,
+) {
+    let setting = Setting::with_ref(Flavour::Confluent).await;
+    setting.workspace.write("more/more-value.avsc", record("More", A));
+    setting.workspace.write(file, old);
+    setting.push_orders(A);
+    setting.job("", "", 0, "").await;
+    setting.workspace.write(file, new);
+    setting.push_orders(A);
+
+    setting.job("", "", 0, "1 new").await;
+}
+
+fn paused(value: &str) -> String {
+    let name = format!("p, annotations: {{schemaregistrar.dev/paused: '{value}'}}");
+    resource("Schema", &name, r#"schema: '"int"'"#)
+}
+
+#[tokio::test]
+async fn reference_that_stays_behind_is_no_loss() {
+    let setting = Setting::with_ref(Flavour::Confluent).await;
+    let schema = |name: &str, fields: &str, more: &str| {
+        let text = Value::from(record(&name.to_uppercase(), fields));
+        setting.workspace.write(&format!("{name}.yaml"), resource("Schema", name, &format!("schema: {text}{more}")));
+    };
+    for (shared, own) in [(A, "m:M"), (B, "m:M"), (B, "m:M n:int=0")] {
+        schema("m", shared, "");
+        schema("o", own, ", references: [{name: M, schemaRef: {name: m}}]");
+        setting.push_orders(A);
+        setting.job("", "", 0, "registered").await;
+    }
+}
+
+#[tokio::test]
+async fn failed_push_says_that_the_schemas_were_applied() {
+    let setting = Setting::with_ref(Flavour::Confluent).await;
+    setting.push_orders(B);
+    setting.workspace.git("remote set-url --push origin /dev/null");
+
+    let output = setting.job("", "", 2, "the schemas were applied, but").await;
+
+    assert!(output.contains("registered: version 2"), "{output}");
+    setting.workspace.git("remote set-url --push origin .git/origin");
+    setting.job("", "", 0, "2 unchanged").await;
+    setting.assert_recorded("HEAD").await;
+}
+
+#[tokio::test]
+async fn uncommitted_edit_is_not_recorded() {
+    let setting = Setting::with_ref(Flavour::Confluent).await;
+    setting.workspace.write(ORDERS, record("Order", B));
+    setting.job("", "", 2, "uncommitted edit").await;
+    assert_eq!(setting.sizes("orders-value"), [1]);
+}
+
+#[rstest]
+#[case::github("GITHUB_REF=refs/heads/draft", "", false)]
+#[case::gitlab("CI_COMMIT_BRANCH=draft", "", false)]
+#[case::protected("GITHUB_REF=refs/heads/draft GITHUB_REF_PROTECTED=true", "", true)]
+#[case::tag("GITHUB_REF=refs/tags/v1", "", true)]
+#[case::named("GITHUB_REF=refs/heads/draft", "--branch 'dra*'", true)]
+#[tokio::test]
+async fn feature_branch_is_only_checked(#[case] variables: &str, #[case] flag: &str, #[case] is_written: bool) {
+    let setting = Setting::with_ref(Flavour::Confluent).await;
+    setting.workspace.git("checkout --quiet -b draft");
+    setting.push_orders(B);
+
+    let output = setting.job(variables, flag, 0, "1 changed").await;
+
+    assert_eq!(output.contains("warning: this run only checks"), !is_written, "{output}");
+    assert_eq!(setting.sizes("orders-value").len() == 2, is_written);
+    setting.assert_recorded(if is_written { "draft" } else { "master" }).await;
+}
+
+#[tokio::test]
+async fn branch_that_the_registry_already_follows_still_writes() {
+    let setting = Setting::with_ref(Flavour::Confluent).await;
+    setting.workspace.git("checkout --quiet -b develop");
+    setting.push_orders(B);
+    setting.job("", "", 0, "registered").await;
+    setting.push_orders(C);
+    setting.job("GITHUB_REF=refs/heads/develop", "", 0, "registered: version 3").await;
+}
+
+#[rstest]
+#[case::by_default("", "input \"branches\"")]
+#[case::named("release/*\ndraft\n", "registered: version 2")]
+#[tokio::test]
+async fn action_writes_only_from_a_named_branch(#[case] branches: &str, #[case] part: &str) {
+    let setting = Setting::with_ref(Flavour::Confluent).await;
+    setting.workspace.git("checkout --quiet -b draft");
+    setting.push_orders(B);
+    let variables = [
+        ("REGISTRY", &*setting.fake.url()),
+        ("APPLIED_REF", REF),
+        ("BRANCHES", branches),
+        ("DEFAULT_BRANCH", "master"),
+        ("GITHUB_REF", "refs/heads/draft"),
+        ("GITHUB_EVENT_NAME", "push"),
+        ("GITHUB_ACTION_PATH", test_support::ROOT),
+        ("PATHS", "."),
+        ("FAIL_ON", "error"),
+    ];
+
+    let output = bash(&setting.workspace, &script_in("action.yml", "/runs/steps/4/run"), &variables).await.ok();
+
+    assert!(output.contains(part), "{output}");
+    assert_eq!(setting.sizes("orders-value").len() == 2, !branches.is_empty());
+}
+
+#[rstest]
+#[case::short_name("production", "expected the full name of a ref")]
+#[case::default_branch("refs/heads/master", "that is the default branch")]
+#[tokio::test]
+async fn unfit_ref_is_refused(#[case] name: &str, #[case] part: &str) {
+    let setting = Setting::with_ref(Flavour::Confluent).await;
+    setting.apply_without_writes(&format!("--applied-ref {name}"), 2, part).await;
+}
