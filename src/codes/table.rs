@@ -3,7 +3,7 @@
 //! The doc comment is the meaning. It and the other texts appear in `explain` and in docs/reference/advice.md, so links
 //! are relative to that page. CONTRIBUTING.md says how to regenerate that page and the CRDs.
 
-use super::{Audience, Finding, Reporter};
+use super::row::{Audience, Finding, Reporter};
 
 /// Defines [`Code`] and its rows. The `example` is the exact message for the code's case in `messages_tests.rs`.
 macro_rules! engine_advice {

@@ -40,8 +40,8 @@ pub(crate) mod tls;
 mod transport;
 mod wire;
 
-pub use crate::released::registry::*;
 #[doc(hidden)]
+pub use crate::released::registry::*;
 pub(crate) use base_url::segment;
 pub use base_url::{BaseUrl, BaseUrlError};
 pub use breaker::Breaker;

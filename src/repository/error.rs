@@ -12,7 +12,7 @@ pub enum CommandError {
     Input(#[from] InputError),
     #[error("{file}: {why}")]
     File { file: String, why: String },
-    #[error("{}: no such file or directory", crate::repository::paths::display(.0))]
+    #[error("{}: no such file or directory; correct that path in the command, or under include in registrar.yaml", crate::repository::paths::display(.0))]
     Missing(std::path::PathBuf),
     #[error("{}", describe_registry_error(.0))]
     Registry(RegistryFailure),

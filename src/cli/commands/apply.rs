@@ -93,7 +93,7 @@ pub fn run(arguments: &ApplyArguments) -> Result<u8, CommandError> {
     let mut report = apply::run(options, permissions, applied_ref.as_ref(), &connect)?;
     let code = exit_code(&report);
     let advanced = match &applied_ref {
-        Some(applied_ref) if code == 0 => applied_ref.advance(),
+        Some(applied_ref) if code == 0 => applied_ref.advance(&trigger),
         _ => Ok(None),
     };
     report.notes.extend(advanced.iter().flatten().cloned());

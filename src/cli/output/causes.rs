@@ -1,6 +1,6 @@
 //! Selects the findings that a person should read, and groups those with one cause. No IO.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, HashMap, HashSet};
 
 use crate::api::Reason;
 use crate::codes::{self, Audience};
@@ -27,15 +27,19 @@ impl<'a> Causes<'a> {
     pub fn of(report: &'a Report) -> Causes<'a> {
         let mut counted = BTreeMap::<_, BTreeMap<_, _>>::new();
         let mut printed = Vec::new();
+        let errors =
+            report.findings().map(|(_, finding)| finding).filter(|finding| finding.severity == Severity::Error);
+        let places_of_errors: HashSet<_> = errors.map(|error| error.location.to_string()).collect();
         for (entry, finding) in report.findings() {
-            match audience(report, entry, finding) {
+            match audience(report, entry, finding, &places_of_errors) {
+                Audience::RepeatsError => {}
                 Audience::Author | Audience::Informational => {
                     printed.push(Cause { entry, finding, others: Vec::new() })
                 }
                 other => *counted.entry(other).or_default().entry(&*finding.code).or_default() += 1,
             }
         }
-        Causes { printed: if report.is_verbose { printed } else { grouped(printed) }, counted }
+        Causes { printed: if report.is_verbose { printed } else { grouped(printed, report) }, counted }
     }
 
     pub fn warnings(&self) -> impl Iterator<Item = &Diagnostic> {
@@ -48,8 +52,7 @@ impl<'a> Causes<'a> {
             let counts: Vec<_> = counts.iter().map(|(code, count)| format!("{count} {code}")).collect();
             let group = match audience {
                 Audience::LatestVersionClients => "for clients with use.latest.version",
-                Audience::RepeatsError => "with the background of an error",
-                _ => "from before this change",
+                _ => "with a cause from before this change",
             };
             format!("{group}: {}", counts.join(", "))
         };
@@ -58,12 +61,21 @@ impl<'a> Causes<'a> {
     }
 }
 
-fn audience(report: &Report, entry: Option<&Entry>, finding: &Diagnostic) -> Audience {
+fn audience(
+    report: &Report,
+    entry: Option<&Entry>,
+    finding: &Diagnostic,
+    places_of_errors: &HashSet<String>,
+) -> Audience {
     if report.is_verbose || report.has_failing_findings(finding) {
         return Audience::Author;
     }
     if finding.is_old {
         return Audience::UntouchedFile;
+    }
+    // A file has moved away from this rule, which is an error already.
+    if finding.code == codes::UNUSED_RULE && places_of_errors.contains(&finding.location.to_string()) {
+        return Audience::RepeatsError;
     }
     // The producers of an Avro union need use.latest.version.
     if finding.code == Code::FieldsShift.as_str() && entry.is_some_and(|entry| entry.is_union) {
@@ -73,7 +85,14 @@ fn audience(report: &Report, entry: Option<&Entry>, finding: &Diagnostic) -> Aud
 }
 
 /// Keeps one finding of each cause, preferably in the file that has to be edited.
-fn grouped(separate: Vec<Cause<'_>>) -> Vec<Cause<'_>> {
+fn grouped<'a>(separate: Vec<Cause<'a>>, report: &Report) -> Vec<Cause<'a>> {
+    let edited = report
+        .entries
+        .iter()
+        .filter(|entry| is_edited(entry) && matches!(entry.action, Action::Update | Action::Rejected));
+    let edited_subjects: HashSet<_> =
+        edited.filter(|entry| entry.kind == "Schema").flat_map(|entry| &entry.subject).collect();
+
     // Edited Schemas come first, and a referenced one before those that reference it.
     let mut separate: Vec<_> = separate.into_iter().enumerate().collect();
     separate.sort_by_key(|(_, cause)| cause.entry.map(|entry| (!is_edited(entry), entry.referenced_subjects.len())));
@@ -87,14 +106,24 @@ fn grouped(separate: Vec<Cause<'_>>) -> Vec<Cause<'_>> {
         let needs_own_fix = finding.severity == Severity::Error
             && entry.is_none_or(|entry| is_edited(entry) && entry.action != Action::Unknown);
         let place = needs_own_fix.then(|| finding.location.to_string());
-        let text = (finding.severity.as_str(), &finding.code, &finding.message, &finding.hint, place);
+        // One setting of registrar.yaml gives each of its files the same message, apart from the subject.
+        let message = match entry.filter(|entry| entry.is_plain).and_then(|entry| entry.subject.as_ref()) {
+            Some(subject) => finding.message.replace(&format!("subject {subject:?}"), ""),
+            None => finding.message.clone(),
+        };
+        let text = (finding.severity.as_str(), &finding.code, message, &finding.hint, place);
 
         let referenced = entry.iter().flat_map(|entry| &entry.referenced_subjects);
         let mut in_references: Vec<_> =
-            referenced.filter_map(|subject| by_subject.get(subject)).flatten().copied().collect();
+            referenced.clone().filter_map(|subject| by_subject.get(subject)).flatten().copied().collect();
         in_references.retain(|index| next.follows_from(&causes[*index].1));
         let with_same_message = in_references.iter().find(|index| causes[**index].1.finding.message == finding.message);
-        if let Some(index) = by_text.get(&text).or(with_same_message).or(in_references.first()) {
+        // If another edited reference has no such finding, this one may be about that reference.
+        let has_cause = |subject: &String| in_references.iter().any(|index| causes[*index].1.is_about(subject));
+        let is_explained =
+            !next.is_from_comparison() || referenced.filter(|subject| edited_subjects.contains(subject)).all(has_cause);
+        if let Some(index) = by_text.get(&text).or(with_same_message).or(in_references.first().filter(|_| is_explained))
+        {
             causes[*index].1.others.push((entry, finding));
             continue;
         }
@@ -114,6 +143,14 @@ fn is_edited(entry: &Entry) -> bool {
 }
 
 impl Cause<'_> {
+    fn is_about(&self, subject: &String) -> bool {
+        self.entry.is_some_and(|entry| entry.subject.as_ref() == Some(subject))
+    }
+
+    fn is_from_comparison(&self) -> bool {
+        self.finding.is_violation || self.finding.code.parse::<Code>().is_ok()
+    }
+
     /// Whether this finding is only the effect of one in a Schema that it references.
     fn follows_from(&self, referenced: &Cause<'_>) -> bool {
         let (Some(entry), Some(other_entry)) = (self.entry, referenced.entry) else { return false };
@@ -127,7 +164,7 @@ impl Cause<'_> {
         }
         let is_same_break =
             finding.is_violation && other.is_violation && entry.broken_level == other_entry.broken_level;
-        let is_same_advice = finding.code == other.code && finding.code.parse::<Code>().is_ok();
+        let is_same_advice = finding.code == other.code && !finding.is_violation && self.is_from_comparison();
         entry.has_same_text && (is_same_break || is_same_advice)
     }
 
@@ -146,10 +183,16 @@ impl Cause<'_> {
             Some(_) if kinds().all(|kind| kind == "Schema") => "Schemas",
             Some(_) => "resources",
         };
+        // Each edited file may need a fix of its own, so all of those are named.
+        let has_edited = self.finding.severity == Severity::Warning
+            && self.others.iter().any(|(entry, finding)| {
+                entry.is_none_or(|entry| is_edited(entry) && finding.code.parse::<Code>().is_ok())
+            });
+        let others = if has_edited { names.join(", ") } else { listed(&names) };
         match &names[..] {
             [] => None,
             [only] => Some(format!("this affects 2 {noun}; the other is {only}")),
-            _ => Some(format!("this affects {} {noun}; the others are {}", names.len() + 1, listed(&names))),
+            _ => Some(format!("this affects {} {noun}; the others are {others}", names.len() + 1)),
         }
     }
 }

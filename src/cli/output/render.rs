@@ -4,7 +4,7 @@ use super::causes::Causes;
 use super::root::RepositoryRoot;
 use super::summary::{file_lines, notes, totals_line};
 use super::{Terminal, human, machine, markdown, message_line};
-use crate::gate::report::{Entry, OverrideOffer, Report, finding_with_resource_name};
+use crate::gate::report::{Entry, OverrideOffer, Report, Severity, finding_with_resource_name};
 
 #[derive(Clone, Copy, Debug, Default, clap::ValueEnum)]
 pub enum Format {
@@ -35,7 +35,9 @@ fn github_annotations(report: &Report, root: &RepositoryRoot) -> Vec<String> {
     let data = |text: &str| message_line(&text.replace('%', "%25").replace('\r', "%0D").replace('\n', "%0A"));
     let property = |text: &str| data(text).replace(':', "%3A").replace(',', "%2C");
     let causes = Causes::of(report);
-    let annotations = causes.printed.iter().map(|cause| {
+    let mut errors_last: Vec<_> = causes.printed.iter().collect();
+    errors_last.sort_by_key(|cause| cause.finding.severity == Severity::Error);
+    let annotations = errors_last.into_iter().map(|cause| {
         let finding = cause.finding;
         let others = cause.note_on_others().map(|note| format!("; {note}")).unwrap_or_default();
         let (file, at, message) = (
@@ -68,5 +70,5 @@ fn github_annotations(report: &Report, root: &RepositoryRoot) -> Vec<String> {
         .chain(offers)
         .chain(file_lines(report))
         .map(|line| format!("| {}", message_line(&line).replace("##[", "# #[")));
-    annotations.chain(warnings).chain(notes).chain(log).chain([totals_line(report, &causes)]).collect()
+    log.chain(notes).chain(warnings).chain(annotations).chain([totals_line(report, &causes)]).collect()
 }

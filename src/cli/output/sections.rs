@@ -39,7 +39,12 @@ impl<'a> Sections<'a> {
                 }
             } else if !warnings.is_empty() {
                 sections.warnings.push(Block::of(entry, warnings));
-            } else if is_changed && entry.has_same_text && entry.applied.is_none() && !report.is_verbose {
+            } else if is_changed
+                && entry.has_same_text
+                && entry.applied.is_none()
+                && entry.resets.is_empty()
+                && !report.is_verbose
+            {
                 followers.push(entry);
             } else if is_changed || (entry.applied.is_some() && report.is_verbose) {
                 sections.passed.push(Block::of(entry, Vec::new()));
@@ -91,9 +96,9 @@ impl<'a> Block<'a> {
         cause.finding.environments_unless(self.entry.map_or(&[], |entry| &entry.environments))
     }
 
-    /// The settings that the resource would write. A Schema's changes only retell the diff, so they are left out.
+    /// The settings that the resource would write. A Schema's other changes only retell the diff.
     pub fn planned_settings(&self) -> &'a [String] {
-        self.entry.filter(|entry| entry.kind != "Schema").map_or(&[], |entry| &entry.changes)
+        self.entry.map_or(&[], |entry| if entry.kind == "Schema" { &entry.resets } else { &entry.changes })
     }
 
     /// The records that demonstrate a printed finding.

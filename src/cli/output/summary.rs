@@ -48,6 +48,9 @@ pub fn summary_line(report: &Report, causes: &Causes<'_>) -> String {
 
 /// With --verbose, a line for each file. Then the coverage, and the totals of the files.
 pub fn file_lines(report: &Report) -> Vec<String> {
+    if report.files.is_empty() && report.coverage.is_none() {
+        return Vec::new();
+    }
     let shown = if report.is_verbose { report.files.as_slice() } else { &[] };
     let listed = shown.iter().map(|file| format!("{}: {}", file.file, file.status_with_reason()));
     let has_hidden = !report.is_verbose && report.files.iter().any(|file| file.status == Status::Skipped);

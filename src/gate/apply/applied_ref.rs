@@ -1,4 +1,7 @@
 //! Reads and moves the git ref in which a pipeline records the commit that it last applied.
+//!
+//! A run for a branch other than the default one also moves a second ref that is named after that branch. That tells the
+//! branch which the registry follows from the feature branches that are cut from it.
 
 use std::path::{Path, PathBuf};
 
@@ -21,7 +24,10 @@ pub struct AppliedRef {
     default_branch: Option<String>,
     /// The root directory of the repository.
     top: PathBuf,
-    head: String,
+    /// The hash of HEAD.
+    pub head: String,
+    /// The branch refs that point to `commit`.
+    branch_refs: Vec<String>,
 }
 
 impl AppliedRef {
@@ -46,7 +52,7 @@ impl AppliedRef {
                 ))
             })
         };
-        let listing = ask_origin(&["ls-remote", "--symref", "origin", "HEAD", name])?;
+        let listing = ask_origin(&["ls-remote", "--symref", "origin", "HEAD", name, &branch_ref(name, "*")])?;
         let mut fetch_branches = vec!["fetch", "--quiet", "origin", "+refs/heads/*:refs/remotes/origin/*"];
         fetch_branches.extend(git::is_shallow(&top).then_some("--unshallow"));
         ask_origin(&fetch_branches)?;
@@ -57,6 +63,7 @@ impl AppliedRef {
             commit: None,
             value: String::new(),
             default_branch,
+            branch_refs: Vec::new(),
             top: top.clone(),
             head,
         };
@@ -68,6 +75,9 @@ impl AppliedRef {
             ask_origin(&["fetch", "--quiet", "origin", name])?;
             applied.value = git::run(&top, &["rev-parse", "--verify", "FETCH_HEAD"])?;
             applied.commit = git::resolve_revision(&top, &applied.value)?;
+            let at_commit = listing.lines().filter_map(|line| line.strip_prefix(&applied.value)?.strip_prefix('\t'));
+            applied.branch_refs =
+                at_commit.filter(|other| other.starts_with(&branch_ref(name, ""))).map(str::to_owned).collect();
         }
         if let Some(commit) = &applied.commit
             && git::run(&top, &["merge-base", "HEAD", commit]).is_err()
@@ -105,16 +115,17 @@ impl AppliedRef {
     /// The warning for a run that may not write. `allowed` has the patterns of `--branch`.
     pub fn why_only_checked(&self, trigger: &Trigger, allowed: &[String]) -> Result<Option<String>, CommandError> {
         let branch = match trigger {
-            Trigger::Other => return Ok(None),
+            Trigger::Other | Trigger::Branch { is_protected: true, .. } => return Ok(None),
             Trigger::PullRequest => return Ok(Some("this run is for a pull request, so it only checks".to_owned())),
-            Trigger::UnprotectedBranch(branch) => branch,
+            Trigger::Branch { name, .. } => name,
         };
         let is_allowed = allowed.iter().any(|pattern| WildMatch::new(pattern).matches(branch));
         if is_allowed || self.default_branch.as_ref() == Some(branch) {
             return Ok(None);
         }
-        // The registry already follows this branch and not the default one.
+        // The registry already follows this branch. Earlier releases did not record which branch that is.
         if let Some(commit) = &self.commit
+            && (self.branch_refs.is_empty() || self.branch_refs.contains(&self.ref_of_branch(branch)))
             && self.contains(&self.head, commit)?
             && !self.is_on_default_branch(commit)?
         {
@@ -126,20 +137,35 @@ impl AppliedRef {
         )))
     }
 
-    /// Moves the ref to HEAD, unless that would move it backwards. Returns a note if it stays on another branch.
-    pub fn advance(&self) -> Result<Option<String>, CommandError> {
+    fn ref_of_branch(&self, branch: &str) -> String {
+        // Git cannot have the refs `a` and `a/b` together.
+        branch_ref(&self.name, &branch.replace('%', "%25").replace('/', "%2F"))
+    }
+
+    /// Moves the ref to HEAD, unless that would move it backwards. Returns a note if it stays at another commit.
+    pub fn advance(&self, trigger: &Trigger) -> Result<Option<String>, CommandError> {
         let AppliedRef { name, head, value, .. } = self;
         if let Some(commit) = &self.commit {
-            if commit == head || self.is_ahead()? {
+            if commit == head {
                 return Ok(None);
             }
-            if !self.contains(head, commit)? && !self.may_replace(commit)? {
-                return Ok(Some(format!("{name} stays at commit {commit:.8}, which has newer changes")));
+            if self.is_ahead()? || (!self.contains(head, commit)? && !self.may_replace(commit)?) {
+                return Ok(Some(format!(
+                    "{name} is not moved back from commit {commit:.8}, which has changes that this one lacks"
+                )));
             }
         }
 
         let lease = format!("--force-with-lease={name}:{value}");
-        match git::run(&self.top, &["push", "--quiet", &lease, "origin", &format!("{head}:{name}")]) {
+        let mut updates = vec![format!("{head}:{name}")];
+        if let Trigger::Branch { name: branch, .. } = trigger
+            && self.default_branch.as_ref() != Some(branch)
+        {
+            updates.push(format!("+{head}:{}", self.ref_of_branch(branch)));
+        }
+        let mut push = vec!["push", "--quiet", &lease, "origin"];
+        push.extend(updates.iter().map(String::as_str));
+        match git::run(&self.top, &push) {
             Ok(_) => Ok(None),
             Err(error) => Err(CommandError::Usage(format!(
                 "the schemas were applied, but {name} could not be moved ({error}); let the job push, as with \
@@ -159,6 +185,11 @@ impl AppliedRef {
         let newer = git::run(&self.top, &["rev-list", "--date-order", "--max-count=1", &self.head, commit])?;
         Ok(newer != commit || self.is_on_default_branch(&self.head)?)
     }
+}
+
+/// Such as `refs/applied-from/applied/production/develop`.
+fn branch_ref(applied_ref: &str, last_part: &str) -> String {
+    format!("refs/applied-from/{}/{last_part}", applied_ref.trim_start_matches("refs/"))
 }
 
 /// The branch that origin's HEAD names in the output of `git ls-remote --symref`, or else one with a usual name.

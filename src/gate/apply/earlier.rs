@@ -350,22 +350,6 @@ impl<'a> Earlier<'a> {
         })
     }
 
-    /// Fails if the working tree has another text than HEAD, which would then be recorded as applied.
-    pub fn require_committed(&self, schemas: &[&PlacedSchema]) -> Result<(), CommandError> {
-        let Some(ancestry) = self.git_history() else { return Ok(()) };
-        let committed = ancestry.revision(&ancestry.head)?;
-        for placed in schemas {
-            let Some(text) = placed.snapshot() else { continue };
-            let in_head: Vec<_> =
-                committed.schemas_of_subject(&placed.subject).filter_map(PlacedSchema::snapshot).collect();
-            if !in_head.is_empty() && !in_head.iter().any(|old| old.has_same_text(&text)) {
-                let why = "has an uncommitted edit, and --applied-ref records a commit; commit it; nothing was written";
-                return Err(CommandError::for_file(placed.resource.document.file_name(), why));
-            }
-        }
-        Ok(())
-    }
-
     /// Whether a subject's Schema is known to be the same as in the last applied revision.
     pub fn is_unedited(&self, subject: &str) -> bool {
         let Ok(Some(applied)) = self.applied_revision() else { return false };

@@ -100,17 +100,21 @@ pub fn run(
     if let Some((name, commit)) = record
         && applied_ref.map_or(Ok(false), AppliedRef::is_ahead)?
     {
-        let later = earlier.recorded_revision(commit)?;
         let proof = block_on(async {
             let remote = review.connect_for(&unit.head).await?;
-            RefProof::search(&claimed_schemas(&later, named_paths), &later, &remote.session.connection).await
-        })?;
-        if proof.missing.is_empty() {
-            let note = format!("a later commit, {commit:.8}, is applied already, so nothing was written");
-            return Ok(Report { closing_notes: vec![note], ..Report::default() });
-        }
-        if !permissions.new_registry {
-            refuse(proof.refusal(name, commit))?;
+            let later = earlier.recorded_revision(commit)?;
+            // If the later commit has nothing below these paths, only this checkout's texts can show that it ran.
+            let has_schemas = !claimed_schemas(&later, named_paths).is_empty();
+            let revision = if has_schemas { &later } else { &unit.head };
+            RefProof::search(&claimed_schemas(revision, named_paths), revision, &remote.session.connection).await
+        });
+        match proof {
+            Ok(proof) if proof.missing.is_empty() => {
+                let note = format!("a later commit, {commit:.8}, is applied already, so nothing was written");
+                return Ok(Report { closing_notes: vec![note], ..Report::default() });
+            }
+            _ if permissions.new_registry => {}
+            unproven => refuse(unproven?.refusal(name, commit))?,
         }
     }
 
@@ -121,8 +125,11 @@ pub fn run(
     refuse(reasons)?;
 
     earlier.require_named_revision()?;
-    if applied_ref.is_some() {
-        earlier.require_committed(&selection.schemas(&unit.head))?;
+    if let Some(applied_ref) = applied_ref {
+        // A commit that cannot be read by itself, as with generated files, has nothing to compare.
+        if let Ok(committed) = earlier.recorded_revision(&applied_ref.head) {
+            ref_proof::require_committed(&claimed_schemas(&committed, named_paths), &selection.schemas(&unit.head))?;
+        }
     }
     block_on(async {
         let mut remote = review.connect_for(&unit.head).await?;
@@ -213,7 +220,6 @@ impl Apply<'_> {
         withhold_verdicts(&self.review.input.other_rules.unreadable, &self.unit.head, &mut checked);
         let mut notes = Vec::from_iter(withheld.note());
         notes.extend_from_slice(&levels.notes);
-        notes.extend_from_slice(&ownership.notes);
         notes.extend(unnamed::note(self.selection, &checked));
         notes.extend(self.earlier.note_on_resets());
         let mut plan = self.report(&checked, &notes, /* is_written */ false);
@@ -224,7 +230,7 @@ impl Apply<'_> {
             return Ok(plan);
         }
         let mut reasons = refusals::of_unchecked_parts(&unchecked_parts(self.review, &plan)?);
-        let mut warnings = Vec::new();
+        let mut warnings = ownership.warnings.clone();
         if !self.permissions.new_registry {
             match self.data_loss(&checked, &ownership, &proof).await? {
                 DataLoss::NoSign => {}

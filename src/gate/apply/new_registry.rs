@@ -53,11 +53,11 @@ pub async fn data_loss(
     if let Some(emptiness) = describe_empty_context(missing, present, remote).await? {
         return Ok(Possible(format!("{emptiness}; {IF_WIPED}; if it is new, add --new-registry")));
     }
-    if subjects.has_recorded_commit {
-        return Ok(NoSign);
-    }
     if let Some(placed) = missing.iter().find(|placed| has_last_applied(placed)) {
         return Ok(Possible(format!("{}; {IF_WIPED}; {IF_NEVER_APPLIED}", lacks(&placed.subject, "its status"))));
+    }
+    if subjects.has_recorded_commit {
+        return Ok(NoSign);
     }
     let expected = match earlier.subjects(missing)? {
         EarlierSubjects::Known(expected) => expected,

@@ -12,6 +12,7 @@ use std::collections::{HashMap, HashSet};
 use super::earlier::{Earlier, Lines};
 use super::returns::{Returns, is_same_version};
 use crate::api::{Adoption, DriftPolicy, Follow, ManagedKind, Schema, SchemaReference, SchemaSpec, SchemaStatus};
+use crate::compat::diff::{Changes, Content, listed};
 use crate::gate::remote::RegistryConnection;
 use crate::gate::verdict::live::plan_resources;
 use crate::reconcile::dry_run::manifests::Manifests;
@@ -45,8 +46,8 @@ pub struct Ownership {
     pub outdated: HashSet<ObjectKey>,
     /// The Schemas whose subject's latest version is neither their current version nor an earlier one.
     pub foreign: HashSet<ObjectKey>,
-    /// Notes for the report.
-    pub notes: Vec<String>,
+    /// One for each Schema that drops a part of a version from another branch.
+    pub warnings: Vec<String>,
 }
 
 pub struct OwnershipSearch<'a> {
@@ -87,12 +88,15 @@ impl OwnershipSearch<'_> {
             }
         }
 
-        let mut notes = Vec::new();
+        let mut warnings = Vec::new();
         if let Some(commit) = self.earlier.applied_side_commit()? {
             let found = self.records_from_side_branch(&commit, &without_record(schemas, &records)).await?;
-            for placed in schemas.iter().filter(|placed| found.contains_key(&placed.resource.key)) {
-                notes.push(format!(
-                    "{:?} has a version from commit {commit:.8} of another branch; make sure that this branch has its changes",
+            for placed in schemas {
+                let Some(record) = found.get(&placed.resource.key) else { continue };
+                let Some(dropped) = dropped_elements(&record.registered, placed) else { continue };
+                warnings.push(format!(
+                    "subject {:?} had a version from commit {commit:.8} of another branch, and the new one lacks or \
+                     changes {dropped}; unless that is intended, merge or cherry-pick that commit",
                     placed.subject
                 ));
             }
@@ -103,7 +107,7 @@ impl OwnershipSearch<'_> {
         let applied_later = self.newest_in_sync(schemas, &later_lines).await?;
         let outdated = applied_later.iter().map(|found| found.placed.resource.key.clone()).collect();
         // The caller fills in `foreign`, which needs the result of its dry run.
-        Ok(Ownership { records, outdated, foreign: HashSet::new(), notes })
+        Ok(Ownership { records, outdated, foreign: HashSet::new(), warnings })
     }
 
     /// Like [`records`](Self::records), for a commit that is no ancestor of HEAD, such as a hotfix.
@@ -219,6 +223,17 @@ impl OwnershipSearch<'_> {
         }
         Ok(statuses)
     }
+}
+
+/// Lists the elements of an earlier text that a Schema removes or changes. None if it only adds to that text.
+fn dropped_elements(earlier: &Snapshot, placed: &PlacedSchema) -> Option<String> {
+    let content = |snapshot: &Snapshot| Content::of(&*snapshot.canonical_form()?);
+    let Some((old, new)) = content(earlier).zip(placed.snapshot().as_ref().and_then(content)) else {
+        return Some("parts that cannot be compared".to_owned());
+    };
+    let Changes { removed, changed, .. } = old.changes_to(&new);
+    let dropped = [removed, changed].concat();
+    (!dropped.is_empty()).then(|| listed(&dropped))
 }
 
 fn without_record<'a>(schemas: &[&'a PlacedSchema], records: &HashMap<ObjectKey, Record>) -> Vec<&'a PlacedSchema> {

@@ -2,7 +2,7 @@
 //!
 //! The claim is false after the registry has lost versions, and if another job has moved the ref.
 
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 use std::path::PathBuf;
 
 use futures::{StreamExt, TryStreamExt, stream};
@@ -33,6 +33,23 @@ pub fn claimed_schemas<'a>(revision: &'a Revision, named: Option<&[PathBuf]>) ->
     let mut schemas = Selection::of(revision, named).schemas(revision);
     schemas.retain(|placed| !placed.resource.source.is_only_inlined);
     schemas
+}
+
+/// Fails unless the working tree has each Schema of HEAD, which is the commit that the ref will record.
+pub fn require_committed(committed: &[&PlacedSchema], written: &[&PlacedSchema]) -> Result<(), CommandError> {
+    let written: HashMap<_, _> = written.iter().map(|placed| (&placed.subject, placed)).collect();
+    for old in committed {
+        let Some(text) = old.snapshot() else { continue };
+        // An invalid text gets a better message later.
+        if !written.get(&old.subject).is_some_and(|new| new.snapshot().is_none_or(|new| new.has_same_text(&text))) {
+            return Err(CommandError::Usage(format!(
+                "subject {:?} has an uncommitted edit, and --applied-ref records a commit; commit or undo the edit; \
+                 nothing was written",
+                old.subject
+            )));
+        }
+    }
+    Ok(())
 }
 
 impl RefProof {

@@ -47,6 +47,9 @@ pub fn run(options: &Options, is_plan: bool, connect: &dyn Connect) -> Result<Re
     let unchecked = unchecked_parts(&review, &report)?;
     file_outcomes::attach_findings(&mut report.files, unchecked);
 
+    if report.entries.iter().any(|entry| entry.is_level_assumed) {
+        report.notes.push("BACKWARD is assumed where no level is declared".to_owned());
+    }
     report.notes.extend(input.notes.iter().cloned());
     if let Some(gaps) = &input.gaps
         && !gaps.unread_policies.is_empty()

@@ -29,7 +29,7 @@ use crate::gate::verdict::policies::{self, Policies};
 use crate::gate::verdict::precedents;
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::gate::verdict::resets::Resets;
-use crate::gate::verdict::{deployment, file_outcomes, old_findings, undeclared, warnings};
+use crate::gate::verdict::{already_invalid, deployment, file_outcomes, old_warnings, undeclared, warnings};
 use crate::policy::Scope;
 use crate::repository::error::CommandError;
 use crate::repository::inventory::Inventory;
@@ -124,7 +124,7 @@ impl Review<'_> {
         if before.is_some()
             && let Some(base) = base
         {
-            old_findings::excuse_unchanged_failures(&mut checked, head, &base.tip, self.assumptions());
+            already_invalid::excuse_unchanged_failures(&mut checked, head, &base.tip, self.assumptions());
         }
         withhold_verdicts(&self.input.other_rules.unreadable, head, &mut checked);
 
@@ -201,7 +201,7 @@ impl Review<'_> {
     fn add_deployment_warnings(&self, unit: &ReviewUnit, checked: &mut CheckedResources, removed: &CheckedResources) {
         warnings::warn_of_forced_deletions(&self.input.flux_kustomizations, checked);
         if let Some(base) = &unit.base {
-            old_findings::mark_forced_deletions(checked, &base.tip);
+            old_warnings::mark_forced_deletions(checked, &base.tip);
         }
         match unit.environment {
             Some(_) if unit.is_guessed_from_copies => deployment::warn_of_conflicting_copies(checked),

@@ -4,8 +4,7 @@ use super::Report;
 
 /// Replacements for the spec fields in the operator's messages, for a plain schema file such as an `.avsc`, which has
 /// no spec. `spec.schemaType` must come before its prefix `spec.schema`.
-const KEYS_OF_FIELDS: [(&str, &str); 8] = [
-    ("LENIENT in a SubjectConfig", "LENIENT in registrar.yaml"),
+const KEYS_OF_FIELDS: [(&str, &str); 7] = [
     ("spec.override", "the override in registrar.yaml"),
     ("spec.compatibility", "compatibility in registrar.yaml"),
     ("spec.acknowledge", "acknowledge in registrar.yaml"),

@@ -30,7 +30,7 @@ pub struct Report {
     pub files: Vec<FileEntry>,
     /// Assumptions behind the result.
     pub notes: Vec<String>,
-    /// What became of a run that failed.
+    /// Says that the run wrote nothing, or not everything.
     pub closing_notes: Vec<String>,
     /// Warnings about the run itself. They have no code, and change no exit code.
     pub warnings: Vec<String>,
@@ -147,6 +147,12 @@ pub struct Entry {
     /// The level that the change breaks, whether or not an override permits that.
     #[serde(skip)]
     pub broken_level: Option<Level>,
+    /// Whether it was compared at BACKWARD only because nothing names a level.
+    #[serde(skip)]
+    pub is_level_assumed: bool,
+    /// The lines of `changes` that reset a setting.
+    #[serde(skip)]
+    pub resets: Vec<String>,
     /// The levels that it would loosen in the registry, by subject. None stands for the global scope.
     #[serde(skip)]
     pub loosenings: Vec<(Option<String>, LevelChange)>,

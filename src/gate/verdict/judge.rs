@@ -21,7 +21,7 @@ use super::policies::OfflineReview;
 use super::precedents::{UnchangedSchemas, content_of};
 use super::preflight::{self, CheckedResources};
 use super::producers::ProducerAdvice;
-use super::{consumer_entries, live, moved_files, offer, old_findings, policies, warnings};
+use super::{consumer_entries, live, moved_files, offer, old_warnings, policies, warnings};
 use crate::api::{Level, Reason};
 use crate::codes;
 use crate::gate::counterexample::SearchBudget;
@@ -415,6 +415,7 @@ impl<'a> Judge<'a> {
         for (resource, entry) in &mut all {
             if let Some(placed) = self.placed_schema(resource) {
                 offer::mark_if_denied(placed, entry);
+                offer::name_key_for_policy(placed, entry);
                 if let Some(past) = self.past_of(resource) {
                     warnings::add_schema_warnings(placed, past, self.assumptions, entry);
                     if let Some(old) = past.predecessors.first() {
@@ -431,7 +432,7 @@ impl<'a> Judge<'a> {
             let Some(placed) = self.placed_schema(resource) else { continue };
             entry.referenced_subjects = placed.referenced_subjects();
             if let Some(old) = self.past_of(resource).and_then(|past| past.predecessors.first()) {
-                old_findings::mark_advice_on_untouched_schema(old, placed, entry);
+                old_warnings::mark_advice_on_untouched_schema(old, placed, entry);
             }
         }
         all

@@ -3,6 +3,7 @@
 //! Start with `judge`. It validates resources (`preflight`), and then compares them with the base (`offline`) or with a
 //! registry (`live`). Most other modules add findings to those results.
 
+pub mod already_invalid;
 pub mod consumer_entries;
 mod consumer_impact;
 pub mod deployment;
@@ -19,7 +20,7 @@ pub mod manifests;
 pub mod moved_files;
 pub mod offer;
 pub mod offline;
-pub mod old_findings;
+pub mod old_warnings;
 pub mod policies;
 pub mod precedents;
 pub mod preflight;

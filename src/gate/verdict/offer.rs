@@ -13,6 +13,7 @@ use crate::gate::report::{Edit, Entry, OverrideOffer};
 use crate::reconcile::history::references::borrowed;
 use crate::reconcile::schema::contract;
 use crate::reconcile::schema::evaluate::Work;
+use crate::repository::past::levels::config_resources;
 use crate::repository::past::revision::PlacedSchema;
 use crate::repository::paths;
 use crate::repository::project::Project;
@@ -109,6 +110,19 @@ pub fn mark_if_denied(PlacedSchema { catalog, resource, subject, .. }: &PlacedSc
         offer.instruction =
             "this namespace may not use an override; change the schema, or ask the registry's owner to allow this one:"
                 .to_owned();
+    }
+}
+
+/// Points the hint for the policy LENIENT to registrar.yaml, if that would give the subject its SubjectConfig.
+pub fn name_key_for_policy(placed: &PlacedSchema, entry: &mut Entry) {
+    let source = &placed.resource.source;
+    if !entry.is_incompatible || source.plain.is_none() || source.role == Role::Incidental {
+        return;
+    }
+    if config_resources(placed).all(|config| config.is_derived_config()) {
+        for hint in entry.findings.iter_mut().flat_map(|finding| &mut finding.hint) {
+            *hint = hint.replace("LENIENT in a SubjectConfig", "LENIENT in registrar.yaml");
+        }
     }
 }
 

@@ -346,9 +346,8 @@ impl<'a> SchemaReview<'a> {
             }
         };
         let is_at_default = level == Level::Backward && matches!(verdict, Verdict::Compatible | Verdict::Incompatible);
-        if is_at_default && levels::is_level_assumed(self.placed, self.predecessor(), self.assumptions.level) {
-            entry.summary += " (the level is assumed; none is declared)";
-        }
+        entry.is_level_assumed =
+            is_at_default && levels::is_level_assumed(self.placed, self.predecessor(), self.assumptions.level);
     }
 
     /// The action and summary of a Schema that passed a comparison.

@@ -109,10 +109,14 @@ fn first_problem(catalog: &Catalog, resource: &Resource) -> Option<Problem> {
     }
 }
 
+const TWO_CONFIGS: &str = "compatibilityPolicy in registrar.yaml gives this subject a second SubjectConfig; set it in \
+    your own SubjectConfig instead, and move the key into a rule for the other files";
+
 fn duplicate_name(catalog: &Catalog, resource: &Resource) -> Option<Problem> {
     let mut namesakes = catalog.resources_named(&resource.kind, resource.key.clone());
     let other = namesakes.find(|other| other.id != resource.id && are_deployed_together(resource, other))?;
     let remedy = match resource.source.plain {
+        _ if resource.is_derived_config() || other.is_derived_config() => TWO_CONFIGS,
         Some(_) => "exclude one of them in registrar.yaml, or add a rule with another subject",
         None => "remove one of them, or check each environment separately",
     };
@@ -130,7 +134,9 @@ fn subject_conflict(catalog: &Catalog, resource: &Resource, subject: &Subject) -
             && catalog.reach_same_registry(resource, other) == Some(true)
     })?;
     let location = rival.document.locate_field("/metadata/name");
-    let message = format!("{location} claims subject {:?} too; remove one of them", subject.as_str());
+    let remedy =
+        if resource.is_derived_config() || rival.is_derived_config() { TWO_CONFIGS } else { "remove one of them" };
+    let message = format!("{location} claims subject {:?} too; {remedy}", subject.as_str());
     Some(Problem { reason: Reason::SubjectConflict, message, field: "/spec/subject" })
 }
 

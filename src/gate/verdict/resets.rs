@@ -95,6 +95,7 @@ impl Resets {
                 entry.warn(&warning.code, warning.message.clone() + hint, resource.document.locate_field("/spec"));
             }
             entry.changes.extend(effect.changes.iter().cloned());
+            entry.resets.extend(effect.changes.iter().cloned());
             if !effect.changes.is_empty() && matches!(entry.action, Action::Valid | Action::Unchanged) {
                 entry.action = Action::Update;
                 entry.summary =

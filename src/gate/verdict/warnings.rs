@@ -154,6 +154,13 @@ fn warn_of_changed_subject(placed: &PlacedSchema, past: &SchemaPast, entry: &mut
         return;
     }
 
+    // The base had moved the file away from its rule, and this change repairs that.
+    let had_rule =
+        |subject| old.resource.source.project.as_ref().is_some_and(|project| project.has_rule_for_subject(subject));
+    if had_rule(to) && !had_rule(from) {
+        return;
+    }
+
     let file = old.resource.document.file_name();
     let message = format!(
         "the subject of this file changes from {from:?} (in {file}) to {to:?}, which starts without versions; to keep the old one, set it in a rule in registrar.yaml"

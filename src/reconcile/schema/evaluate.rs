@@ -15,7 +15,7 @@ use crate::compat::assess::{Assessed, Assessment, Detail, Request, Versions, ass
 use crate::compat::formats::{self, Unreadable};
 use crate::compat::hint::model::{Candidate, Terms};
 use crate::compat::model::levels::{Violation, compared};
-use crate::compat::model::profile::{CONFLUENT_7_9, CONFLUENT_8_3, Profile};
+use crate::compat::model::profile::{CONFLUENT_7_9, CONFLUENT_8_3, KARAPACE_6, Profile};
 use crate::reconcile::Result;
 use crate::reconcile::history::History;
 use crate::reconcile::history::references::{Named, borrowed};
@@ -214,6 +214,17 @@ fn undefined_name(schema_type: SchemaType, text: &str, references: &[Named], pro
     if is_undefined { Some(error.to_string()) } else { None }
 }
 
+/// Karapace rejects any new property of an open object, even one without a type.
+fn correct_hint_for_karapace(violation: &mut Explained) {
+    if violation.rule.as_ref().is_some_and(|rule| {
+        rule.ends_with("PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL") || rule.ends_with("DEFAULT_ADDED_TO_OPEN_CONTENT_MODEL")
+    }) {
+        let hint = "Karapace accepts no new property in an open object; use an override, or start a new subject with \
+                    \"additionalProperties\": false";
+        violation.hint = Some(hint.to_owned());
+    }
+}
+
 /// The owned inputs of a comparison on a blocking thread.
 pub struct Work {
     pub schema_type: SchemaType,
@@ -235,6 +246,9 @@ impl Work {
             // Use Confluent 7.9's rules, so that no hint suggests the LENIENT policy, which that release lacks.
             let mut estimate = self.evaluate_with(&CONFLUENT_7_9);
             evaluation.violations = estimate.violations;
+            if self.profile.name == KARAPACE_6.name {
+                evaluation.violations.iter_mut().for_each(correct_hint_for_karapace);
+            }
             evaluation.order = estimate.order;
             if self.schema_type != SchemaType::Protobuf {
                 estimate.advice.retain(|advice| ABOUT_DATA.contains(&advice.code));

@@ -371,16 +371,22 @@ impl Project {
         self.matching_rules(file).find(|rule| rule.subject.is_some())
     }
 
-    /// Whether other files get their subjects from rules, while neither this file's name nor a rule of its own has one.
+    /// Whether other files get their subjects from rules, while this one has no rule of its own.
     pub fn may_lack_its_rule(&self, file: &PlainFile) -> bool {
         self.rules.iter().any(|rule| rule.subject.is_some())
-            && !names_a_subject(&file.path.file_stem().unwrap_or_default().to_string_lossy())
             && self.subject_rule(file).is_none_or(|rule| is_pattern(&rule.files))
+    }
+
+    pub fn has_rule_for_subject(&self, subject: &str) -> bool {
+        self.rules.iter().any(|rule| rule.subject.as_deref() == Some(subject))
     }
 
     /// The `files` of the rule that gave a file its subject before a move, if this project still has that rule.
     pub fn rule_left_by(&self, file: &PlainFile, old_project: &Project, old_file: &PlainFile) -> Option<&str> {
-        if file.path == old_file.path || !self.may_lack_its_rule(file) {
+        let stem = file.path.file_stem();
+        let is_renamed_after_subject =
+            stem != old_file.path.file_stem() && names_a_subject(&stem.unwrap_or_default().to_string_lossy());
+        if file.path == old_file.path || is_renamed_after_subject || !self.may_lack_its_rule(file) {
             return None;
         }
         let old_rule = old_project.subject_rule(old_file)?;

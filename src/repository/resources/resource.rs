@@ -278,6 +278,11 @@ impl Resource {
         [self.generated_file_name()].into_iter().chain(without_namespace)
     }
 
+    /// Whether it is the SubjectConfig that `compatibilityPolicy` in registrar.yaml stands for.
+    pub fn is_derived_config(&self) -> bool {
+        self.kind == "SubjectConfig" && self.source.project.is_some()
+    }
+
     /// Whether it is checked and listed in the command's output, as opposed to being loaded only for other resources.
     pub fn is_reported(&self) -> bool {
         self.document.is_ours() && !matches!(self.source.role, Role::Shadowed | Role::Cluster | Role::Context)

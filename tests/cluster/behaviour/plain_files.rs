@@ -46,7 +46,7 @@ async fn overrides_from_an_offline_check_register_a_break_in_a_referenced_file(
     it.commit();
 
     it.write(&format!("s/money.{extension}"), money(extension, "string"));
-    let output = it.expect("check --against-git HEAD", 1, "2 rejected").await;
+    let output = it.expect("check --against-git HEAD --verbose", 1, "2 rejected").await;
     let lines: String = output.lines().filter(|it| it.contains("- {subject:")).flat_map(|it| [it, "\n"]).collect();
     it.write(
         "registrar.yaml",

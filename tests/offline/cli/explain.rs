@@ -23,12 +23,13 @@ async fn example_of_each_rule_breaks_that_rule(#[case] section: &str, #[case] ex
         workspace.write(&format!("old.{extension}"), format!("{syntax}{old}"));
         workspace.write(&format!("new.{extension}"), format!("{syntax}{new}"));
 
-        let output = workspace.expect(&format!("compare old.{extension} new.{extension}"), 1, "error[").await;
+        let output = workspace.expect(&format!("compare old.{extension} new.{extension} -o json"), 1, "").await;
 
-        let rule = output.split("error[").nth(1).unwrap().split(']').next().unwrap();
-        workspace
-            .expect(&format!("explain {rule}"), 0, &format!("for example: {old} becomes {new}\n  what to do: "))
-            .await;
+        let mut explanations = String::new();
+        for rule in output.split(r#""rule": ""#).skip(1).filter_map(|rest| rest.split('"').next()) {
+            explanations += &workspace.pipe(&format!("explain {rule}"), "").await.stdout;
+        }
+        assert!(explanations.contains(&format!("for example: {old} becomes {new}\n  what to do: ")), "{old}: {output}");
         count += 1;
     }
     assert!(count >= 6, "{count}");

@@ -63,7 +63,7 @@ async fn after_init_a_subject_does_not_depend_on_the_path_argument() {
     }
     it.commit();
     it.git("mv schemas/shop schemas/sales");
-    it.expect(CHECK, 0, "warning[SubjectChanged]").await;
+    it.expect(CHECK, 1, r#"moved away from the rule for "schemas/shop/Order.avsc""#).await;
 }
 
 #[tokio::test]

@@ -7,6 +7,7 @@ pub const GOOD: &str = "id:string";
 pub const BROKEN: &str = "id:long";
 
 pub const CHECK: &str = "check --against-git HEAD";
+pub const VERBOSE: &str = "check --against-git HEAD --verbose";
 
 /// A repository with one commit of these files.
 pub fn committed(files: &[(&str, &str)]) -> Workspace {

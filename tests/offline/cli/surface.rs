@@ -79,10 +79,7 @@ async fn check_shows_the_source_the_fix_and_one_summary_line() {
     for part in [r#"2 |   {"name":"id","type":"string"}"#, " ^^^^^^^^^^^^^^^\n", r#"+ {"name":"id","type":"int"}"#] {
         assert!(output.contains(part), "{part} is not in\n{output}");
     }
-    assert!(
-        output.ends_with("\n\n1 changed schema text: 1 compared. 1 resource: 1 rejected; 0 warnings.\n"),
-        "{output}"
-    );
+    assert!(output.ends_with("\n1 changed schema text: 1 compared. 1 resource: 1 rejected; 0 warnings.\n"), "{output}");
 }
 
 #[rstest]

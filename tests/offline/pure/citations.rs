@@ -16,7 +16,10 @@ fn cited_files_exist() {
             let word = word.trim_end_matches('.');
             if word.ends_with(".md") || ["src/", "tests/", "docs/"].iter().any(|it| word.starts_with(it)) {
                 cited += 1;
-                if !root.join(word).exists() && !root.join(file).with_file_name(word).exists() {
+                // The table's comments become the advice page.
+                let shown_in =
+                    if file.ends_with("codes/table.rs") { Path::new("docs/reference/advice.md") } else { file };
+                if !root.join(word).exists() && !root.join(shown_in).with_file_name(word).exists() {
                     missing.push(format!("{}: {word}", file.display()));
                 }
             }

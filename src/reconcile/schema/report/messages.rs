@@ -281,7 +281,9 @@ fn version_missing(observed: &Observed, Names { registry, subject, latest, .. }:
     let what = if observed.is_pending() { "the earlier text of this resource" } else { "this schema" };
     const IF_ACCIDENT: &str = "if it was deleted by accident, set driftPolicy: Revert until it is registered again";
     let step = if !observed.is_applied_version_soft_deleted() {
-        "its id may be lost, so restore it before you revert or edit this schema".to_owned()
+        "its id may be lost, so restore it before you revert or edit this schema; only if it was deleted permanently on \
+         purpose, revert or remove this schema in git, and give up the id as kubectl describe of the registry resource says"
+            .to_owned()
     } else if latest.is_empty() {
         format!("{IF_ACCIDENT}; if on purpose, correct this schema in git, or remove it")
     } else {

@@ -123,6 +123,7 @@ async fn subject_that_the_recorded_commit_did_not_write_is_new(
     #[case] new: &str,
 ) {
     let setting = Setting::with_ref(Flavour::Confluent).await;
+    setting.workspace.write("registrar.yaml", "include: [schemas]");
     setting.workspace.write("more/more-value.avsc", record("More", A));
     setting.workspace.write(file, old);
     setting.push_orders(A);
@@ -167,12 +168,16 @@ async fn failed_push_says_that_the_schemas_were_applied() {
     setting.assert_recorded("HEAD").await;
 }
 
+#[rstest]
+#[case::text(ORDERS, &record("Order", B))]
+#[case::subject("registrar.yaml", "include: [schemas]\nsubject: '{record}'")]
 #[tokio::test]
-async fn uncommitted_edit_is_not_recorded() {
+async fn uncommitted_edit_is_not_recorded(#[case] file: &str, #[case] text: &str) {
     let setting = Setting::with_ref(Flavour::Confluent).await;
-    setting.workspace.write(ORDERS, record("Order", B));
+    setting.workspace.write(file, text);
+    setting.fake.clear_log();
     setting.job("", "", 2, "uncommitted edit").await;
-    assert_eq!(setting.sizes("orders-value"), [1]);
+    assert_eq!(writes(&setting.fake), [""; 0]);
 }
 
 #[rstest]
@@ -195,13 +200,19 @@ async fn feature_branch_is_only_checked(#[case] variables: &str, #[case] flag: &
 }
 
 #[tokio::test]
-async fn branch_that_the_registry_already_follows_still_writes() {
+async fn only_the_branch_that_the_registry_already_follows_still_writes() {
     let setting = Setting::with_ref(Flavour::Confluent).await;
     setting.workspace.git("checkout --quiet -b develop");
     setting.push_orders(B);
     setting.job("", "", 0, "registered").await;
     setting.push_orders(C);
     setting.job("GITHUB_REF=refs/heads/develop", "", 0, "registered: version 3").await;
+
+    // That run has recorded its branch, so one that is cut from it does not write.
+    setting.workspace.git("checkout --quiet -b feature/draft");
+    setting.push_orders(&format!("{C} draft:int=0"));
+    setting.job("GITHUB_REF=refs/heads/feature/draft", "", 0, "only checks").await;
+    setting.job("GITHUB_REF=refs/heads/develop", "", 0, "registered: version 4").await;
 }
 
 #[rstest]

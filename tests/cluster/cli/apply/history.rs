@@ -105,7 +105,7 @@ async fn working_tree_is_written_and_not_its_merge_with_the_named_branch() {
     setting.workspace.git("branch ahead");
     setting.workspace.git("checkout --quiet HEAD~");
 
-    setting.apply_without_writes("--against-git ahead", 0, "unchanged: version 1").await;
+    setting.apply_without_writes("--against-git ahead --verbose", 0, "unchanged: version 1").await;
 }
 
 #[tokio::test]
@@ -142,7 +142,7 @@ async fn entry_that_a_commit_removes_from_a_contract_is_removed() {
         setting.apply("--new-registry", 0, "registered").await;
     }
 
-    setting.apply_without_writes("", 0, "unchanged: version 2").await;
+    setting.apply_without_writes("--verbose", 0, "unchanged: version 2").await;
 }
 
 #[rstest]

@@ -21,7 +21,7 @@ async fn laptop_switches_between_branches_with_references() {
     setting.apply("schemas --disposable", 0, "2 changed").await;
 
     setting.workspace.git("checkout --quiet master");
-    setting.apply_without_writes("schemas --disposable", 0, "Money.avsc: unchanged: version 1").await;
+    setting.apply_without_writes("schemas --disposable --verbose", 0, "Money.avsc: unchanged: version 1").await;
     commit("cents:long", "total:Money note:int=0");
     setting.apply("schemas --disposable", 0, "orders-value: registered: version 3").await;
     assert_eq!(
@@ -35,7 +35,7 @@ async fn laptop_switches_between_branches_with_references() {
     );
 
     setting.workspace.git("checkout --quiet feature");
-    setting.apply_without_writes("schemas --disposable", 0, "orders-value: unchanged: version 2").await;
+    setting.apply_without_writes("schemas --disposable --verbose", 0, "orders-value: unchanged: version 2").await;
     commit("cents:long unit:int=0", "total:Money required:int");
     setting.apply_without_writes("schemas --disposable", 1, "not BACKWARD").await;
 }

@@ -109,3 +109,30 @@ async fn debug_log_has_each_plan_and_request_but_no_password_or_text() {
     assert_eq!(log.matches("registry call").count(), setting.fake.log().len(), "{log}");
     assert!(["s3cret", "Y2k6czNjcmV0", "private_field"].iter().all(|secret| !log.contains(secret)), "{log}");
 }
+
+#[tokio::test]
+async fn retained_level_of_a_project_is_one_warning() {
+    let setting = Setting::new().await;
+    setting.workspace.write("schemas/users-value.avsc", record("User", A));
+    setting.workspace.write("registrar.yaml", "include: [schemas]\ncompatibility: FULL");
+    setting.commit_orders(A);
+    setting.apply("--new-registry", 0, "2 new").await;
+    setting.workspace.write("registrar.yaml", "include: [schemas]");
+    setting.workspace.commit();
+
+    setting.apply("", 0, "; 1 warning").await;
+}
+
+#[tokio::test]
+async fn karapace_gets_no_hint_that_it_rejects() {
+    let setting = Setting::on(Flavour::Karapace).await;
+    let commit = |properties: &str| {
+        setting.workspace.write("a-value.json", format!(r#"{{"type": "object", "properties": {{{properties}}}}}"#));
+        setting.workspace.commit();
+    };
+    commit("");
+    setting.apply("--new-registry", 0, "1 new").await;
+    commit(r#""note": {"type": "string"}"#);
+
+    assert!(!setting.apply("", 1, "Karapace accepts no new property").await.contains("without a type"));
+}

@@ -49,7 +49,11 @@ async fn refusal_is_a_warning_in_the_pull_request(#[case] files: &[(&str, &str)]
 async fn printed_override_is_complete() {
     let setting = Setting::with_history(&[A]).await;
     setting.workspace.write(ORDERS, record("Order", "id:int"));
-    let output = setting.workspace.expect(CHECK, 1, r#"under "rules:""#).await.replace("WHY THIS IS SAFE", "unused");
+    let output = setting
+        .workspace
+        .expect(&format!("{CHECK} --verbose"), 1, r#"under "rules:""#)
+        .await
+        .replace("WHY THIS IS SAFE", "unused");
     let line = |start| output.lines().find(|line| line.trim().starts_with(start)).expect(start);
 
     let only_override = format!("overrides:\n{}\n", line("- {subject"));

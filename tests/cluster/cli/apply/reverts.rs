@@ -12,7 +12,7 @@ async fn reverted() -> Setting {
         (A, "--new-registry", 0, "registered"),
         (B, "", 0, "registered"),
         ("id:int", "", 1, "not BACKWARD"),
-        (A, "", 0, "unchanged: version 1, id 1"),
+        (A, "--verbose", 0, "unchanged: version 1, id 1"),
     ] {
         setting.commit_orders(fields);
         setting.apply(flags, code, output).await;

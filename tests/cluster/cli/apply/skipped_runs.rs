@@ -77,8 +77,20 @@ async fn applied_hotfix_is_ours_but_is_not_rolled_back() {
 
     setting.commit_orders(C);
 
-    setting.apply("--against-git hotfix", 0, "make sure that this branch has its changes").await;
+    assert!(!setting.apply("--against-git hotfix", 0, "registered").await.contains("another branch"));
     assert_eq!(setting.sizes("orders-value"), [1, 2, 3]);
+}
+
+#[tokio::test]
+async fn edit_that_drops_a_hotfix_gets_a_warning() {
+    let setting = Setting::with_history(&[A]).await;
+    setting.workspace.git("checkout --quiet -b hotfix");
+    setting.commit_orders(B);
+    setting.apply("", 0, "1 changed").await;
+    setting.workspace.git("checkout --quiet master");
+    setting.commit_orders("id:string other:string=\"\"");
+
+    setting.apply("--against-git hotfix", 0, r#"lacks or changes field "b""#).await;
 }
 
 #[tokio::test]

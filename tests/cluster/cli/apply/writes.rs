@@ -22,7 +22,7 @@ async fn references_and_levels_are_written_once(
 
     setting.apply("--new-registry", 0, "Schema orders-value: registered: version 1, id ").await;
 
-    setting.apply_without_writes("", 0, "Schema orders-value: unchanged: version 1, id ").await;
+    setting.apply_without_writes("--verbose", 0, "Schema orders-value: unchanged: version 1, id ").await;
     let store = setting.fake.backup();
     assert_eq!(store.latest("orders-value").unwrap().references[0]["subject"], "Money.avsc");
     assert_eq!(["orders-value", "users-value"].map(|it| setting.level(it).unwrap()), ["FULL", "FORWARD"]);
@@ -129,7 +129,7 @@ async fn override_registers_a_break_and_restores_the_declared_level() {
     setting.apply("", 0, "registered: version 2").await;
 
     assert_eq!(setting.level("orders-value").as_deref(), Some("FULL"));
-    setting.apply_without_writes("", 0, "unchanged: version 2").await;
+    setting.apply_without_writes("--verbose", 0, "unchanged: version 2").await;
 }
 
 #[tokio::test]

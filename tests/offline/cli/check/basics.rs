@@ -41,8 +41,8 @@ async fn edit_gets_the_same_verdict_against_a_directory_git_and_standard_input(
     it.commit();
     let edited = format!("kind: Deployment\n---\n{}", orders(field, fields));
     it.write("new/a.yaml", &edited);
-    it.expect(&format!("check new --against old{flags}"), code, part).await;
-    it.expect(&format!("check new --against-git HEAD{flags}"), code, part).await;
+    it.expect(&format!("check new --against old -v{flags}"), code, part).await;
+    it.expect(&format!("check new --against-git HEAD -v{flags}"), code, part).await;
     assert_eq!(it.pipe(&format!("check - --against old{flags}"), &edited.replace('\n', "\r\n")).await.code, code);
 }
 
@@ -119,7 +119,7 @@ async fn symlinked_schema_keeps_its_removed_level_and_accepts_the_offered_overri
     std::os::unix::fs::symlink("../real/a.yaml", it.0.join("m/a.yaml")).unwrap();
     it.commit();
     it.write("real/a.yaml", orders("", "id:long"));
-    let output = it.expect("check m --against-git HEAD", 1, "not FULL compatible").await;
+    let output = it.expect("check m --against-git HEAD --verbose", 1, "not FULL compatible").await;
     it.write("real/a.yaml", orders(output.lines().find(|it| it.contains("override: {")).unwrap().trim(), "id:long"));
     it.expect("check m --against-git HEAD", 0, "permitted by spec.override").await;
     it.expect("history real/a.yaml --html real/a.yaml", 2, "name another file").await;

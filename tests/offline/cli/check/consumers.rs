@@ -4,7 +4,7 @@ use rstest::rstest;
 use serde_json::json;
 use test_support::harness::workspace::{Workspace, consumer, manifest, record};
 
-use crate::cli::repository::{CHECK, avro, committed, resource};
+use crate::cli::repository::{CHECK, VERBOSE, avro, committed, resource};
 
 const ORIGINAL: &str = r#"id:string user_id:string="" note:int=0"#;
 const RENAMED: &str = r#"id:string userId:string="" note:int=0"#;
@@ -71,7 +71,7 @@ async fn rename_passes_if_the_same_change_updates_or_deletes_the_consumer(#[case
 async fn offered_override_bypasses_a_blocking_consumer() {
     let it = with_consumer(BLOCK);
     it.write("orders.yaml", resource("orders-value", RENAMED));
-    let output = it.expect(CHECK, 1, "to register it anyway").await;
+    let output = it.expect(VERBOSE, 1, "to register it anyway").await;
     let offer = output.lines().map(str::trim).find(|it| it.starts_with("override:")).unwrap();
 
     it.write("orders.yaml", manifest("orders-value", offer, &avro(RENAMED)));
@@ -155,7 +155,7 @@ async fn a_consumer_that_was_already_unreadable_does_not_fail_another_change() {
         ("invoicing.yaml", &reader(BLOCK, "currency:string")),
     ]);
     it.write("orders.yaml", resource("orders-value", RENAMED));
-    it.expect(CHECK, 0, "warning[ConsumerNotReady]").await;
+    it.expect(CHECK, 0, "1 ConsumerNotReady").await;
 }
 
 #[tokio::test]

@@ -3,7 +3,7 @@
 use rstest::rstest;
 use test_support::harness::workspace::manifest;
 
-use crate::cli::repository::{CHECK, GOOD, avro, committed};
+use crate::cli::repository::{GOOD, VERBOSE, avro, committed};
 
 const FLUX: &str = "kustomize.toolkit.fluxcd.io/v1";
 const LABEL: &str = "labels: {kustomize.toolkit.fluxcd.io/force: enabled}";
@@ -31,7 +31,7 @@ async fn a_deletion_policy_under_a_forcing_kustomization_is_a_warning(
 ) {
     let schema = manifest("a", &format!("deletionPolicy: {policy}"), &avro(GOOD));
     let it = committed(&[("a.yaml", &schema), ("clusters/apps.yaml", &kustomization(version, spec))]);
-    for command in ["check", CHECK] {
+    for command in ["check", VERBOSE] {
         let output = it.expect(command, 0, "1 resource").await;
         assert_eq!(output.contains(WARNING), warns, "{output}");
         assert_eq!(output.contains("Kustomization \"apps\" in clusters/apps.yaml enables force"), warns, "{output}");

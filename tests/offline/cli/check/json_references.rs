@@ -87,5 +87,5 @@ async fn a_file_beside_the_reference_wins_over_a_relative_id_elsewhere() {
         (schema("draft-07", Some("a/root.json"), refers("x.json")), r#"{"$id": "x.json", "type": "string"}"#);
     let it = committed(&[("a/root.json", &root), ("a/x.json", r#"{"type": "string"}"#), ("b/x.json", other)]);
     it.write("a/x.json", r#"{"type": "integer"}"#);
-    it.expect(CHECK, 1, "a/root.json: Schema a/root.json: not BACKWARD compatible").await;
+    it.expect(CHECK, 1, "the other is a/root.json").await;
 }

@@ -66,3 +66,15 @@ async fn key_generates_a_subject_config_and_its_revert_warns() {
 
     workspace.expect(CHECK, 0, "LENIENT is no longer declared, but the registry keeps it").await;
 }
+
+#[tokio::test]
+async fn subject_with_its_own_subject_config_gets_the_policy_there() {
+    let workspace = with_note(|schema| schema, &[]);
+    let config = "apiVersion: schemaregistrar.dev/v1alpha1\nkind: SubjectConfig\nmetadata: {name: users-value}\n";
+    workspace.write("config.yaml", format!("{config}spec: {{compatibility: BACKWARD}}"));
+    workspace.expect(CHECK, 1, "LENIENT in a SubjectConfig").await;
+
+    workspace.write("registrar.yaml", format!("{PROJECT}{LENIENT}"));
+
+    workspace.expect(CHECK, 1, "set it in your own SubjectConfig instead").await;
+}

@@ -40,5 +40,14 @@ async fn revert_of_a_merged_move_passes() {
     workspace.git("mv schemas/order.avsc schemas/purchase.avsc");
     workspace.commit();
     workspace.git("revert --no-commit HEAD");
-    workspace.expect(CHECK, 0, "").await;
+    workspace.expect(CHECK, 0, "; 0 warnings").await;
+}
+
+#[tokio::test]
+async fn file_with_the_name_of_another_subject_needs_its_rule_too() {
+    let rule = "{files: schemas/orders-value.avsc, subject: shop.orders-value}";
+    let workspace = committed(&[("registrar.yaml", &project(rule)), ("schemas/orders-value.avsc", &avro(GOOD))]);
+    workspace.remove("schemas/orders-value.avsc");
+    workspace.write("schemas/shop/orders-value.avsc", avro(GOOD));
+    assert!(!workspace.expect(CHECK, 1, "moved away from the rule").await.contains("warning["));
 }

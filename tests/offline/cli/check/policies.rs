@@ -4,6 +4,7 @@ use rstest::rstest;
 use serde_json::json;
 use test_support::harness::workspace::{Workspace, manifest, record};
 
+use crate::cli::repository::VERBOSE;
 use crate::cli::repository::committed;
 
 const CHECK: &str = "check --against-git HEAD";
@@ -317,6 +318,6 @@ async fn override_is_offered_only_if_an_access_rule_allows_it(#[values(true, fal
     ]);
     workspace.write("orders.yaml", schema("id:string"));
 
-    let output = workspace.expect(CHECK, 1, "not BACKWARD compatible").await;
+    let output = workspace.expect(VERBOSE, 1, "not BACKWARD compatible").await;
     assert_eq!(output.contains("to register it anyway"), is_allowed, "{output}");
 }

@@ -1,6 +1,6 @@
 //! `check` warns of failing producers only for what a change touches.
 
-use crate::cli::repository::{BROKEN, CHECK, GOOD, avro, committed};
+use crate::cli::repository::{BROKEN, CHECK, GOOD, VERBOSE, avro, committed};
 
 const PROJECT: &str = "include: [s]\n";
 const FEE: &str = "syntax = \"proto3\";\nmessage Fee { int64 cents = 1; }\n";
@@ -45,11 +45,11 @@ async fn a_moved_import_is_not_told_to_keep_its_subject() {
 async fn an_override_names_the_level_that_apply_needs(#[case] level: &str, #[case] is_named: bool) {
     let repository = committed(&[("registrar.yaml", &format!("{PROJECT}{level}")), ("s/a-value.avsc", &avro(GOOD))]);
     repository.write("s/a-value.avsc", avro(BROKEN));
-    assert_eq!(repository.expect(CHECK, 1, "overrides").await.contains("for apply, also declare"), is_named);
+    assert_eq!(repository.expect(VERBOSE, 1, "overrides").await.contains("for apply, also declare"), is_named);
 }
 
 #[rstest::rstest]
-#[case::record("RECORD", "", 0, "wrong fields for 1 Schema; --verbose")]
+#[case::record("RECORD", "", 0, "1 FieldsShift; --verbose")]
 #[case::union("[RECORD]", "", 0, r#"has the position that "phone" had"#)]
 #[case::policy("RECORD", "policies: [{name: positions, enforcement: Block, failOn: [FieldsShift]}]", 1, "positions")]
 #[tokio::test]

@@ -3,7 +3,7 @@
 use rstest::rstest;
 use test_support::harness::workspace::record;
 
-use crate::cli::repository::{BROKEN, CHECK, GOOD, avro, committed, resource};
+use crate::cli::repository::{BROKEN, CHECK, GOOD, VERBOSE, avro, committed, resource};
 
 const PROJECT: &str = "include: [s]\noutput: out\n";
 
@@ -111,7 +111,7 @@ async fn printed_overrides_permit_one_break_and_are_copied_into_generated_resour
         ("s/order.avsc", &avro("total:Money")),
     ]);
     it.write("s/money.avsc", record("Money", BROKEN));
-    let output = it.expect(CHECK, 1, "2 rejected").await;
+    let output = it.expect(VERBOSE, 1, "2 rejected").await;
     let lines: String = output.lines().filter(|it| it.contains("- {subject:")).flat_map(|it| [it, "\n"]).collect();
     it.write("registrar.yaml", format!("{PROJECT}overrides:\n{lines}"));
     it.expect(CHECK, 2, "needs a reason").await;
@@ -120,7 +120,7 @@ async fn printed_overrides_permit_one_break_and_are_copied_into_generated_resour
     it.expect("generate", 0, "").await;
     assert!(it.read("out/order.avsc.yaml").contains("reason: nobody reads it yet"));
     it.write("s/money.avsc", record("Money", "id:boolean"));
-    it.expect(CHECK, 1, "replace this subject's entry").await;
+    it.expect(VERBOSE, 1, "replace this subject's entry").await;
 }
 
 #[tokio::test]

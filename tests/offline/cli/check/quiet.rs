@@ -80,6 +80,34 @@ async fn same_error_in_two_edited_files_is_printed_for_each() {
 }
 
 #[tokio::test]
+async fn break_through_a_reference_that_passes_is_not_hidden_by_another() {
+    let rules = "include: [.]\nrules: [{files: address.avsc, compatibility: NONE}]";
+    let workspace = committed(&[
+        ("registrar.yaml", rules),
+        ("money.avsc", &record("Money", "a:int")),
+        ("address.avsc", &record("Address", "zip:int")),
+        ("orders-value.avsc", &avro("total:Money to:Address")),
+    ]);
+    workspace.write("money.avsc", record("Money", "a:int b:int"));
+    workspace.write("address.avsc", record("Address", "zip:boolean"));
+    workspace.expect(CHECK, 1, "error[TYPE_MISMATCH]").await;
+}
+
+#[tokio::test]
+async fn same_warning_names_each_edited_file() {
+    let write_all = |workspace: &Workspace, fields: &str| {
+        for name in ["a", "b", "c", "d", "e"] {
+            workspace.write(&format!("{name}.proto"), protobuf(&format!("package {name}; message A {{ {fields} }}")));
+        }
+    };
+    let workspace = Workspace::new();
+    write_all(&workspace, "int32 a = 1;");
+    workspace.commit();
+    write_all(&workspace, "");
+    workspace.expect(CHECK, 0, "the others are b.proto, c.proto, d.proto, e.proto").await;
+}
+
+#[tokio::test]
 async fn errors_stand_right_above_the_summary() {
     let level = |level: &str| manifest("z", &format!("compatibility: {level}"), &avro(GOOD));
     let workspace = committed(&[("a.yaml", &resource("a", GOOD)), ("z.yaml", &level("FULL"))]);
@@ -115,7 +143,7 @@ const FORCED: &str = "apiVersion: schemaregistrar.dev/v1alpha1\nkind: Schema\nme
 #[rstest]
 #[case::invalid("old-value.proto", "syntax = \"proto3\"; message A { Unknown a = 1; }", "AlreadyInvalid")]
 #[case::forced("old.yaml", FORCED, "ForcedDeletion")]
-#[case::unused_rule("registrar.yaml", "rules: [{files: gone.avsc, subject: gone}]", "UnusedRule")]
+#[case::unused_rule("registrar.yaml", "include: [.]\nrules: [{files: gone.avsc, subject: gone}]", "UnusedRule")]
 #[tokio::test]
 async fn warning_in_an_untouched_file_is_only_counted(#[case] file: &str, #[case] text: &str, #[case] code: &str) {
     let workspace = committed(&[(file, text), ("a-value.avsc", &avro(GOOD))]);
@@ -123,7 +151,7 @@ async fn warning_in_an_untouched_file_is_only_counted(#[case] file: &str, #[case
 
     let output = workspace.expect(CHECK, 0, &format!("from before this change: 1 {code}")).await;
 
-    assert!(output.lines().count() == 3 && output.contains("; 0 warnings"), "{output}");
+    assert!(output.lines().count() == 4 && output.contains("; 0 warnings"), "{output}");
     assert!(workspace.report(CHECK).await.to_string().contains(&format!(r#""code":"{code}""#)));
     workspace.expect(&format!("{CHECK} --verbose"), 0, &format!("warning[{code}]")).await;
     workspace.expect(&format!("{CHECK} --fail-on {code}"), 1, &format!("warning[{code}]")).await;
@@ -162,7 +190,7 @@ async fn assumed_level_is_named(#[case] field: &str, #[case] flag: &str, #[case]
     let workspace = committed(&[("a.yaml", &manifest("a", field, &avro(GOOD)))]);
     workspace.write("a.yaml", manifest("a", field, &avro(BROKEN)));
     let output = workspace.expect(&format!("{CHECK}{flag}"), 1, "not BACKWARD compatible").await;
-    assert_eq!(output.contains("the level is assumed"), is_assumed, "{output}");
+    assert_eq!(output.contains("BACKWARD is assumed"), is_assumed, "{output}");
 }
 
 #[tokio::test]
