@@ -17,13 +17,13 @@ mod planning;
 pub mod predicted;
 mod ref_proof;
 mod refusals;
+mod reporting;
 mod returns;
 mod selection;
 pub mod trigger;
 mod unnamed;
 
-use std::collections::{HashMap, HashSet};
-use std::path::PathBuf;
+use std::collections::HashMap;
 
 use self::applied_ref::AppliedRef;
 use self::earlier::Earlier;
@@ -32,39 +32,34 @@ use self::new_registry::{DataLoss, Subjects};
 use self::ownership::Ownership;
 use self::permissions::Permissions;
 use self::planning::Planner;
-use self::ref_proof::{RefProof, claimed_schemas};
+use self::ref_proof::{RefCheck, RefProof};
 use self::refusals::refuse;
+use self::reporting::Reporter;
 use self::selection::Selection;
 use super::check::input::read_input;
 use super::check::options::Options;
-use super::check::review::{Review, without_acknowledged};
+use super::check::review::Review;
 use super::check::unchecked_parts;
 use super::check::units::ReviewUnit;
 use super::check::unread::withhold_verdicts;
-use crate::codes;
-use crate::codes::REGISTRY_IGNORED_CHANGE;
 use crate::gate::progress::progress_bar;
 use crate::gate::remote::{Connect, RegistryConnection, block_on};
-use crate::gate::report::{Action, Diagnostic, Report};
-use crate::gate::verdict::judge::Judge;
+use crate::gate::report::{Action, Report};
 use crate::gate::verdict::manifests::valid_manifests;
-use crate::gate::verdict::offline::Assumptions;
 use crate::gate::verdict::policies::Policies;
 use crate::gate::verdict::precedents::content_of;
 use crate::gate::verdict::preflight::{CheckedResources, check_resources};
 use crate::gate::verdict::resets::Resets;
-use crate::gate::verdict::{consumer_entries, file_outcomes, live, moved_files, warnings};
+use crate::gate::verdict::{live, moved_files};
 use crate::reconcile::apply::{Applied, Run};
 use crate::reconcile::dry_run::manifests::Manifests;
 use crate::reconcile::dry_run::one_shot::Planned;
 use crate::reconcile::env::GivenPolicies;
-use crate::reconcile::schema::report::advice::is_about_lookups;
 use crate::repository::error::CommandError;
 use crate::repository::formats::validate::Validator;
 use crate::repository::past::lineage::HistoryDepth;
 use crate::repository::past::policies::DeclaredPolicies;
 use crate::repository::past::removed_settings::RemovedSetting;
-use crate::repository::past::revision::is_same_version;
 use crate::repository::paths;
 use crate::repository::resources::resource::Resource;
 use crate::repository::scope::Scope;
@@ -85,8 +80,7 @@ pub fn run(
     let mut applied_revision = options.against_git.take();
     // CI services pass an empty value or zeros if there is no previous commit.
     applied_revision.take_if(|name| name.chars().all(|character| character == '0'));
-    let record = applied_ref.and_then(|applied| Some((&*applied.name, applied.commit.as_deref()?)));
-    let applied_revision = record.map(|(_, commit)| commit.to_owned()).or(applied_revision);
+    let applied_revision = applied_ref.and_then(|applied_ref| applied_ref.commit.clone()).or(applied_revision);
     let disk = Disk::excluding_path(options.against.as_deref().map(paths::absolute));
     let asks_a_registry = true;
     let input = read_input(&options, &disk, asks_a_registry)?;
@@ -97,25 +91,20 @@ pub fn run(
     let earlier = Earlier::new(unit, &options, applied_revision);
     let review = Review { options: &options, is_plan: true, connect, disk: &disk, input: &input };
 
-    if let Some((name, commit)) = record
-        && applied_ref.map_or(Ok(false), AppliedRef::is_ahead)?
+    let is_waived = permissions.new_registry;
+    let ref_check = applied_ref.map(|applied_ref| RefCheck {
+        applied_ref,
+        is_waived,
+        head: &unit.head,
+        named_paths,
+        selection: &selection,
+        earlier: &earlier,
+    });
+    if let Some(ref_check) = &ref_check
+        && let Some(commit) = block_on(ref_check.later_applied_commit(async || review.connect_for(&unit.head).await))?
     {
-        let proof = block_on(async {
-            let remote = review.connect_for(&unit.head).await?;
-            let later = earlier.recorded_revision(commit)?;
-            // If the later commit has nothing below these paths, only this checkout's texts can show that it ran.
-            let has_schemas = !claimed_schemas(&later, named_paths).is_empty();
-            let revision = if has_schemas { &later } else { &unit.head };
-            RefProof::search(&claimed_schemas(revision, named_paths), revision, &remote.session.connection).await
-        });
-        match proof {
-            Ok(proof) if proof.missing.is_empty() => {
-                let note = format!("a later commit, {commit:.8}, is applied already, so nothing was written");
-                return Ok(Report { closing_notes: vec![note], ..Report::default() });
-            }
-            _ if permissions.new_registry => {}
-            unproven => refuse(unproven?.refusal(name, commit))?,
-        }
+        let note = format!("a later commit, {commit:.8}, is applied already, so nothing was written");
+        return Ok(Report { closing_notes: vec![note], ..Report::default() });
     }
 
     let mut reasons = refusals::of_resources(&selection);
@@ -125,12 +114,7 @@ pub fn run(
     refuse(reasons)?;
 
     earlier.require_named_revision()?;
-    if let Some(applied_ref) = applied_ref {
-        // A commit that cannot be read by itself, as with generated files, has nothing to compare.
-        if let Ok(committed) = earlier.recorded_revision(&applied_ref.head) {
-            ref_proof::require_committed(&claimed_schemas(&committed, named_paths), &selection.schemas(&unit.head))?;
-        }
-    }
+    ref_check.iter().try_for_each(RefCheck::require_committed)?;
     block_on(async {
         let mut remote = review.connect_for(&unit.head).await?;
         let mut removed = earlier.removed_settings(&remote.levels)?;
@@ -141,8 +125,7 @@ pub fn run(
         let resets = Resets::plan(removed, &unit.head, &mut remote, is_apply).await?;
         Apply {
             permissions,
-            record,
-            named_paths,
+            ref_check,
             review: &review,
             unit,
             selection: &selection,
@@ -158,10 +141,8 @@ pub fn run(
 /// One run of `apply`, from the moment that the registry is connected.
 struct Apply<'a> {
     permissions: Permissions,
-    /// The name and the commit of `--applied-ref`, once that exists.
-    record: Option<(&'a str, &'a str)>,
-    /// None for a rendered environment, which is applied whole.
-    named_paths: Option<&'a [PathBuf]>,
+    /// None without `--applied-ref`.
+    ref_check: Option<RefCheck<'a>>,
     review: &'a Review<'a>,
     unit: &'a ReviewUnit,
     selection: &'a Selection,
@@ -202,7 +183,10 @@ impl Apply<'_> {
         outcome::reword_adoption_problems(&mut planned.predictions, |reason| self.earlier.remedy(reason));
         live::report_predictions(catalog, &mut checked, &planned.predictions);
         // This comes first, because lost versions may be the cause of the other problems.
-        let proof = self.prove_record(&checked).await?;
+        let proof = match &self.ref_check {
+            Some(ref_check) => ref_check.prove(&checked, &remote.session.connection).await?,
+            None => RefProof::default(),
+        };
         self.reject_moved_files(&mut checked)?;
         let is_live = true;
         predicted::ask_for_levels_of_overrides(&self.unit.head, &mut checked, is_live);
@@ -222,7 +206,9 @@ impl Apply<'_> {
         notes.extend_from_slice(&levels.notes);
         notes.extend(unnamed::note(self.selection, &checked));
         notes.extend(self.earlier.note_on_resets());
-        let mut plan = self.report(&checked, &notes, /* is_written */ false);
+        let Apply { review, unit, selection, earlier, ref resets, .. } = *self;
+        let reporter = Reporter { review, unit, selection, earlier, resets };
+        let mut plan = reporter.report(&checked, &notes, /* is_written */ false);
         let changes_count_as_failure = false;
         if plan.exit_code(changes_count_as_failure) != 0 {
             plan.closing_notes.push("nothing was written".to_owned());
@@ -253,7 +239,7 @@ impl Apply<'_> {
             levels.write(remote).await?;
         }
         let closing_notes = Vec::from_iter(is_unfinished.then(|| UNFINISHED.to_owned()));
-        Ok(Report { closing_notes, warnings, ..self.report(&checked, &notes, /* is_written */ true) })
+        Ok(Report { closing_notes, warnings, ..reporter.report(&checked, &notes, /* is_written */ true) })
     }
 
     /// Adds the policies of each Schema to `manifests`, and runs the dry run.
@@ -269,34 +255,6 @@ impl Apply<'_> {
         let planner =
             Planner { permissions: self.permissions, schemas: &schemas, earlier: self.earlier, remote: self.remote };
         planner.plan(manifests).await
-    }
-
-    /// Fails unless the registry has the recorded commit's text of each subject that this run still writes.
-    async fn prove_record(&self, checked: &CheckedResources) -> Result<RefProof, CommandError> {
-        let Some((name, commit)) = self.record.filter(|_| !self.permissions.new_registry) else {
-            return Ok(RefProof::default());
-        };
-        let actions: HashMap<_, _> = checked.iter().map(|(resource, entry)| (resource.id, entry.action)).collect();
-        let written = self.selection.schemas(&self.unit.head);
-        let written: HashMap<_, _> = written.into_iter().map(|placed| (&placed.subject, placed)).collect();
-
-        let recorded = self.earlier.recorded_revision(commit)?;
-        let (mut in_sync, mut to_search) = (Vec::new(), Vec::new());
-        for old in claimed_schemas(&recorded, self.named_paths) {
-            let Some(new) = written.get(&old.subject) else { continue };
-            let is_unedited =
-                || old.snapshot().zip(new.snapshot()).is_some_and(|(old, new)| is_same_version(&old, &new));
-            // The plan has found this text already.
-            if actions.get(&new.resource.id) == Some(&Action::Unchanged) && is_unedited() {
-                in_sync.push(old.subject.clone());
-            } else {
-                to_search.push(old);
-            }
-        }
-        let mut proof = RefProof::search(&to_search, &recorded, &self.remote.session.connection).await?;
-        refuse(proof.refusal(name, commit))?;
-        proof.found.extend(in_sync);
-        Ok(proof)
     }
 
     /// Rejects each new subject that only comes from moving a file away from its rule.
@@ -372,75 +330,5 @@ impl Apply<'_> {
         }
         let bar = progress_bar("writing", changes);
         Ok(run.converge(&|| bar.inc(1), signals::stop_requested()?).await)
-    }
-
-    /// Builds the report on the resources that this run writes.
-    fn report(&self, checked: &CheckedResources, notes: &[String], is_written: bool) -> Report {
-        let head = &self.unit.head;
-        let options = self.review.options;
-        let mut selected: CheckedResources =
-            checked.iter().filter(|(resource, _)| self.selection.writes(resource)).cloned().collect();
-        // A consumer causes no write, so it stops the run only if it blocks the change of a Schema.
-        consumer_entries::downgrade_expected_errors(&mut selected, |_| true);
-        let judge = Judge::new(head, None, Assumptions { level: None, profile: options.profile });
-        let mut selected = judge.add_warnings_and_drop_unreported(selected);
-        self.mark_old_advice(&mut selected);
-        self.warn_of_retained_policies(&mut selected);
-        let mut files = file_outcomes::file_entries(head, None, &selected, &Vec::new(), &self.selection.skipped);
-        if self.unit.environment.is_none() {
-            file_outcomes::attach_findings(&mut files, self.file_warnings());
-        }
-        self.resets.report(head, &mut selected, &mut Vec::new(), is_written);
-        let mut report = Report {
-            entries: selected
-                .into_iter()
-                .map(|(resource, entry)| without_acknowledged(head, &resource, entry))
-                .collect(),
-            files,
-            notes: [&self.unit.notes[..], &self.review.input.notes, notes].concat(),
-            fail_on: options.fail_on.clone(),
-            is_verbose: options.verbose,
-            ..Report::default()
-        };
-        report.finish(/* is_apply */ true);
-        report
-    }
-
-    /// Marks the advice on unchanged Schemas that this run has not caused.
-    fn mark_old_advice(&self, checked: &mut CheckedResources) {
-        // A changed SubjectConfig can cause advice on the Schema of its subject.
-        let changed = checked.iter().filter(|(_, entry)| entry.action != Action::Unchanged);
-        let changed_subjects: HashSet<_> = changed.map(|(_, entry)| entry.subject.clone()).collect();
-        for (_, entry) in checked.iter_mut().filter(|(_, entry)| !changed_subjects.contains(&entry.subject)) {
-            let is_unedited = || entry.subject.as_deref().is_some_and(|subject| self.earlier.is_unedited(subject));
-            for finding in &mut entry.findings {
-                finding.is_old = is_about_lookups(&finding.code)
-                    || ([REGISTRY_IGNORED_CHANGE, codes::EARLIER_VERSION].contains(&&*finding.code) && is_unedited());
-            }
-        }
-    }
-
-    fn warn_of_retained_policies(&self, checked: &mut CheckedResources) {
-        let Ok(Some(applied)) = self.earlier.applied_revision() else { return };
-        for (_, entry) in checked.iter_mut().filter(|(resource, _)| resource.schema().is_some()) {
-            let subject = entry.subject.clone().unwrap_or_default();
-            let old = applied.schemas_of_subject(&subject).next();
-            if let Some((old, new)) = old.zip(self.unit.head.schemas_of_subject(&subject).next()) {
-                warnings::warn_of_retained_policy(old, new, entry);
-            }
-        }
-    }
-
-    /// The warnings about project files, and about changed files that are left out.
-    fn file_warnings(&self) -> Vec<Diagnostic> {
-        let head = &self.unit.head;
-        let mut warnings = file_outcomes::project_warnings(head, &[]);
-        let needs_history = !warnings.is_empty() || file_outcomes::undeclared_files(head).next().is_some();
-        // Without a readable history, nothing is known to be old or changed.
-        if needs_history && let Ok(Some(applied)) = self.earlier.applied_revision() {
-            file_outcomes::mark_old_warnings(&mut warnings, head, applied, &[]);
-            warnings.extend(file_outcomes::changed_but_not_applied(head, applied));
-        }
-        warnings
     }
 }

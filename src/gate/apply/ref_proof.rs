@@ -7,6 +7,9 @@ use std::path::PathBuf;
 
 use futures::{StreamExt, TryStreamExt, stream};
 
+use super::applied_ref::AppliedRef;
+use super::earlier::Earlier;
+use super::refusals::refuse;
 use super::selection::Selection;
 use crate::api::Follow;
 use crate::compat::diff::listed;
@@ -14,73 +17,121 @@ use crate::gate::lookup::input::local_schema;
 use crate::gate::lookup::outcome::{Mismatch, Missing};
 use crate::gate::lookup::search::{Search, is_soft_deleted};
 use crate::gate::progress::progress_bar;
+use crate::gate::remote::RegistryConnection;
+use crate::gate::report::Action;
+use crate::gate::verdict::preflight::CheckedResources;
 use crate::reconcile::Connection;
 use crate::repository::error::CommandError;
-use crate::repository::past::revision::{PlacedSchema, Revision};
+use crate::repository::past::revision::{PlacedSchema, Revision, is_same_version};
 
 /// The number of subjects that are searched at once.
 const CONCURRENCY: usize = 16;
+
+pub struct RefCheck<'a> {
+    pub applied_ref: &'a AppliedRef,
+    /// Whether `--new-registry` lets the run go on without the proof.
+    pub is_waived: bool,
+    /// The working tree.
+    pub head: &'a Revision,
+    /// None for a rendered environment, which is applied whole.
+    pub named_paths: Option<&'a [PathBuf]>,
+    pub selection: &'a Selection,
+    pub earlier: &'a Earlier<'a>,
+}
 
 /// What the registry has of the recorded commit, by subject.
 #[derive(Default)]
 pub struct RefProof {
     pub found: HashSet<String>,
-    pub missing: Vec<String>,
+    missing: Vec<String>,
 }
 
-/// The Schemas that `apply` would have registered from a revision. `named` is None for a rendered environment.
-pub fn claimed_schemas<'a>(revision: &'a Revision, named: Option<&[PathBuf]>) -> Vec<&'a PlacedSchema> {
-    let mut schemas = Selection::of(revision, named).schemas(revision);
-    schemas.retain(|placed| !placed.resource.source.is_only_inlined);
-    schemas
-}
-
-/// Fails unless the working tree has each Schema of HEAD, which is the commit that the ref will record.
-pub fn require_committed(committed: &[&PlacedSchema], written: &[&PlacedSchema]) -> Result<(), CommandError> {
-    let written: HashMap<_, _> = written.iter().map(|placed| (&placed.subject, placed)).collect();
-    for old in committed {
-        let Some(text) = old.snapshot() else { continue };
-        // An invalid text gets a better message later.
-        if !written.get(&old.subject).is_some_and(|new| new.snapshot().is_none_or(|new| new.has_same_text(&text))) {
-            return Err(CommandError::Usage(format!(
-                "subject {:?} has an uncommitted edit, and --applied-ref records a commit; commit or undo the edit; \
-                 nothing was written",
-                old.subject
-            )));
-        }
+impl<'a> RefCheck<'a> {
+    /// The Schemas that this command would have registered from a revision.
+    fn claimed_schemas<'r>(&self, revision: &'r Revision) -> Vec<&'r PlacedSchema> {
+        let mut schemas = Selection::of(revision, self.named_paths).schemas(revision);
+        schemas.retain(|placed| !placed.resource.source.is_only_inlined);
+        schemas
     }
-    Ok(())
-}
 
-impl RefProof {
-    /// Looks up the text of each Schema.
-    pub async fn search(
-        schemas: &[&PlacedSchema],
-        revision: &Revision,
-        connection: &Connection,
-    ) -> Result<RefProof, CommandError> {
-        let bar = progress_bar("verifying the ref", schemas.len());
-        let searches = stream::iter(schemas).map(|placed| is_registered(placed, revision, connection));
-        let results: Vec<bool> = searches.buffered(CONCURRENCY).inspect(|_| bar.inc(1)).try_collect().await?;
+    fn written_by_subject(&self) -> HashMap<&'a String, &'a PlacedSchema> {
+        self.selection.schemas(self.head).into_iter().map(|placed| (&placed.subject, placed)).collect()
+    }
 
-        let mut proof = RefProof::default();
-        for (placed, is_found) in schemas.iter().zip(results) {
-            if is_found {
-                proof.found.insert(placed.subject.clone());
-            } else {
-                proof.missing.push(placed.subject.clone());
+    /// Fails unless the working tree has each Schema of HEAD, which is the commit that the ref will record.
+    pub fn require_committed(&self) -> Result<(), CommandError> {
+        // A commit that does not render without generated files has nothing to compare.
+        let Ok(committed) = self.earlier.recorded_revision(&self.applied_ref.head) else { return Ok(()) };
+        let written = self.written_by_subject();
+        for old in self.claimed_schemas(&committed) {
+            let Some(text) = old.snapshot() else { continue };
+            // An invalid text gets a better message later.
+            if !written.get(&old.subject).is_some_and(|new| new.snapshot().is_none_or(|new| new.has_same_text(&text))) {
+                return refuse([format!(
+                    "subject {:?} has an uncommitted edit, and --applied-ref records a commit; commit or undo the edit",
+                    old.subject
+                )]);
             }
         }
+        Ok(())
+    }
+
+    /// The recorded commit, if it continues HEAD and the registry has its texts. Fails if the registry lacks one.
+    pub async fn later_applied_commit(
+        &self,
+        connect: impl AsyncFn() -> Result<RegistryConnection, CommandError>,
+    ) -> Result<Option<&'a str>, CommandError> {
+        let Some(commit) = self.applied_ref.commit.as_deref() else { return Ok(None) };
+        if !self.applied_ref.is_ahead()? {
+            return Ok(None);
+        }
+        let later = match self.earlier.recorded_revision(commit) {
+            Err(_) if self.is_waived => return Ok(None),
+            later => later?,
+        };
+        // If the later commit has nothing below these paths, only this checkout's texts can show that it ran.
+        let revision = if self.claimed_schemas(&later).is_empty() { self.head } else { &later };
+        let proof = search(&self.claimed_schemas(revision), revision, &connect().await?.session.connection).await?;
+        if !self.is_waived {
+            self.require_complete(&proof, commit)?;
+        }
+        Ok(proof.missing.is_empty().then_some(commit))
+    }
+
+    /// Fails unless the registry has the recorded commit's text of each subject that this run still writes.
+    pub async fn prove(&self, planned: &CheckedResources, connection: &Connection) -> Result<RefProof, CommandError> {
+        let Some(commit) = self.applied_ref.commit.as_deref().filter(|_| !self.is_waived) else {
+            return Ok(RefProof::default());
+        };
+        let actions: HashMap<_, _> = planned.iter().map(|(resource, entry)| (resource.id, entry.action)).collect();
+        let written = self.written_by_subject();
+
+        let recorded = self.earlier.recorded_revision(commit)?;
+        let (mut in_sync, mut to_search) = (Vec::new(), Vec::new());
+        for old in self.claimed_schemas(&recorded) {
+            let Some(new) = written.get(&old.subject) else { continue };
+            let is_unedited =
+                || old.snapshot().zip(new.snapshot()).is_some_and(|(old, new)| is_same_version(&old, &new));
+            // The plan has found this text already.
+            if actions.get(&new.resource.id) == Some(&Action::Unchanged) && is_unedited() {
+                in_sync.push(old.subject.clone());
+            } else {
+                to_search.push(old);
+            }
+        }
+        let mut proof = search(&to_search, &recorded, connection).await?;
+        self.require_complete(&proof, commit)?;
+        proof.found.extend(in_sync);
         Ok(proof)
     }
 
-    /// The lines of the error, if a text is missing.
-    pub fn refusal(&self, name: &str, commit: &str) -> Vec<String> {
-        if self.missing.is_empty() {
-            return Vec::new();
+    fn require_complete(&self, proof: &RefProof, commit: &str) -> Result<(), CommandError> {
+        if proof.missing.is_empty() {
+            return Ok(());
         }
-        let subjects: Vec<_> = self.missing.iter().map(|subject| format!("{subject:?}")).collect();
-        vec![
+        let name = &self.applied_ref.name;
+        let subjects: Vec<_> = proof.missing.iter().map(|subject| format!("{subject:?}")).collect();
+        refuse([
             format!(
                 "{name} says that commit {commit:.8} was applied here, but the registry lacks that commit's text of {}",
                 listed(&subjects)
@@ -91,8 +142,29 @@ impl RefProof {
             "if these paths were only now added to the job, or no message has a lost id, apply the newest commit once \
              with --new-registry"
                 .to_owned(),
-        ]
+        ])
     }
+}
+
+/// Looks up the text of each Schema.
+async fn search(
+    schemas: &[&PlacedSchema],
+    revision: &Revision,
+    connection: &Connection,
+) -> Result<RefProof, CommandError> {
+    let bar = progress_bar("verifying the ref", schemas.len());
+    let searches = stream::iter(schemas).map(|placed| is_registered(placed, revision, connection));
+    let results: Vec<bool> = searches.buffered(CONCURRENCY).inspect(|_| bar.inc(1)).try_collect().await?;
+
+    let mut proof = RefProof::default();
+    for (placed, is_found) in schemas.iter().zip(results) {
+        if is_found {
+            proof.found.insert(placed.subject.clone());
+        } else {
+            proof.missing.push(placed.subject.clone());
+        }
+    }
+    Ok(proof)
 }
 
 /// Whether a live or a soft-deleted version has the Schema's text.

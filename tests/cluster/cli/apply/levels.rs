@@ -133,7 +133,8 @@ async fn offered_override_guesses_no_level() {
     setting.workspace.write(ORDERS, record("Order", "id:long"));
 
     setting.check("--against-git HEAD --verbose", 1, "compatibility: FULL_TRANSITIVE").await;
-    let offline = setting.workspace.expect("check --against-git HEAD", 1, "compatibility: LEVEL_IN_THE_REGISTRY").await;
+    let offline =
+        setting.workspace.expect("check --against-git HEAD -v", 1, "compatibility: LEVEL_IN_THE_REGISTRY").await;
 
     let rule = offline.lines().find(|line| line.contains("LEVEL_IN_THE_REGISTRY")).unwrap();
     setting.workspace.write("registrar.yaml", format!("rules:\n{rule}\n"));

@@ -1,0 +1,97 @@
+//! Builds the report of `apply`, before or after its writes.
+
+use std::collections::HashSet;
+
+use super::earlier::Earlier;
+use super::selection::Selection;
+use crate::codes;
+use crate::gate::check::review::{Review, without_acknowledged};
+use crate::gate::check::units::ReviewUnit;
+use crate::gate::report::{Action, Diagnostic, Report};
+use crate::gate::verdict::judge::Judge;
+use crate::gate::verdict::offline::Assumptions;
+use crate::gate::verdict::preflight::CheckedResources;
+use crate::gate::verdict::resets::Resets;
+use crate::gate::verdict::{consumer_entries, file_outcomes, warnings};
+use crate::reconcile::schema::report::advice::is_about_lookups;
+
+pub struct Reporter<'a> {
+    pub review: &'a Review<'a>,
+    pub unit: &'a ReviewUnit,
+    pub selection: &'a Selection,
+    pub earlier: &'a Earlier<'a>,
+    pub resets: &'a Resets,
+}
+
+impl Reporter<'_> {
+    /// Builds the report on the resources that this run writes.
+    pub fn report(&self, checked: &CheckedResources, notes: &[String], is_written: bool) -> Report {
+        let head = &self.unit.head;
+        let options = self.review.options;
+        let mut selected: CheckedResources =
+            checked.iter().filter(|(resource, _)| self.selection.writes(resource)).cloned().collect();
+        // A consumer causes no write, so it stops the run only if it blocks the change of a Schema.
+        consumer_entries::downgrade_expected_errors(&mut selected, |_| true);
+        let judge = Judge::new(head, None, Assumptions { level: None, profile: options.profile });
+        let mut selected = judge.add_warnings_and_drop_unreported(selected);
+        self.mark_old_advice(&mut selected);
+        self.warn_of_retained_policies(&mut selected);
+        let mut files = file_outcomes::file_entries(head, None, &selected, &Vec::new(), &self.selection.skipped);
+        if self.unit.environment.is_none() {
+            file_outcomes::attach_findings(&mut files, self.file_warnings());
+        }
+        self.resets.report(head, &mut selected, &mut Vec::new(), is_written);
+        let mut report = Report {
+            entries: selected
+                .into_iter()
+                .map(|(resource, entry)| without_acknowledged(head, &resource, entry))
+                .collect(),
+            files,
+            notes: [&self.unit.notes[..], &self.review.input.notes, notes].concat(),
+            fail_on: options.fail_on.clone(),
+            is_verbose: options.verbose,
+            ..Report::default()
+        };
+        report.finish(/* is_apply */ true);
+        report
+    }
+
+    /// Marks the advice on unchanged Schemas that this run has not caused.
+    fn mark_old_advice(&self, checked: &mut CheckedResources) {
+        // A changed SubjectConfig can cause advice on the Schema of its subject.
+        let changed = checked.iter().filter(|(_, entry)| entry.action != Action::Unchanged);
+        let changed_subjects: HashSet<_> = changed.map(|(_, entry)| entry.subject.clone()).collect();
+        for (_, entry) in checked.iter_mut().filter(|(_, entry)| !changed_subjects.contains(&entry.subject)) {
+            let is_unedited = || entry.subject.as_deref().is_some_and(|subject| self.earlier.is_unedited(subject));
+            for finding in &mut entry.findings {
+                finding.is_old = is_about_lookups(&finding.code)
+                    || ([codes::REGISTRY_IGNORED_CHANGE, codes::EARLIER_VERSION].contains(&&*finding.code)
+                        && is_unedited());
+            }
+        }
+    }
+
+    fn warn_of_retained_policies(&self, checked: &mut CheckedResources) {
+        let Ok(Some(applied)) = self.earlier.applied_revision() else { return };
+        for (_, entry) in checked.iter_mut().filter(|(resource, _)| resource.schema().is_some()) {
+            let subject = entry.subject.clone().unwrap_or_default();
+            let old = applied.schemas_of_subject(&subject).next();
+            if let Some((old, new)) = old.zip(self.unit.head.schemas_of_subject(&subject).next()) {
+                warnings::warn_of_retained_policy(old, new, entry);
+            }
+        }
+    }
+
+    /// The warnings about project files, and about changed files that are left out.
+    fn file_warnings(&self) -> Vec<Diagnostic> {
+        let head = &self.unit.head;
+        let mut warnings = file_outcomes::project_warnings(head, &[]);
+        let needs_history = !warnings.is_empty() || file_outcomes::undeclared_files(head).next().is_some();
+        // Without a readable history, nothing is known to be old or changed.
+        if needs_history && let Ok(Some(applied)) = self.earlier.applied_revision() {
+            file_outcomes::mark_old_warnings(&mut warnings, head, applied, &[]);
+            warnings.extend(file_outcomes::changed_but_not_applied(head, applied));
+        }
+        warnings
+    }
+}
