@@ -712,6 +712,12 @@ impl Observed {
         self.spec.ready_when == ReadyWhen::Registered
     }
 
+    /// Whether the spec has the latest version's text, and references a Schema that is at an earlier version.
+    pub(crate) fn only_follows_earlier_version(&self) -> bool {
+        self.latest().is_some_and(|latest| latest.has_same_text)
+            && self.inputs.declared.iter().any(|reference| reference.follows_revert)
+    }
+
     pub(crate) fn earlier_match(&self) -> Option<EarlierMatch> {
         self.reading()?.earlier_match
     }

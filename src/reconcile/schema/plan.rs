@@ -341,7 +341,13 @@ fn accepts_earlier_version(observed: &Observed) -> Option<Plan> {
     if !observed.accepts_earlier_versions() {
         return None;
     }
-    earlier_version::plan(observed, earlier.version, plan_edit(observed).1)
+    // It becomes the latest version no sooner than the referenced schema does, whose manifest may be outdated.
+    let promotion = if observed.only_follows_earlier_version() {
+        not_latest(observed, Version::new(earlier.version.version)?, observed.latest()?.version)
+    } else {
+        plan_edit(observed).1
+    };
+    earlier_version::plan(observed, earlier.version, promotion)
 }
 
 /// A new resource whose spec is an older version, or not in the history: stale YAML never moves a subject backwards.
