@@ -25,7 +25,7 @@ pub fn totals_line(report: &Report, causes: &Causes<'_>) -> String {
     format!(
         "{resources}{}{parts}; {}{failing}.",
         if parts.is_empty() { "" } else { ": " },
-        count_with_noun(causes.warnings().count(), "warning")
+        count_with_noun(causes.warnings().count() + report.warnings.len(), "warning")
     )
 }
 

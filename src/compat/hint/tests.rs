@@ -143,7 +143,7 @@ fn hints_at(schema_type: SchemaType, level: Level, versions: &[&str], new: &str)
 #[case::same_change_in_two_branches(
     r##"{"oneOf":[{"$ref":"#/definitions/A"},{"$ref":"#/definitions/B"}],"definitions":{"A":{"properties":{"t":{"const":"a"}}},"B":{"properties":{"t":{"const":"b"}}}}}"##,
     r##"{"oneOf":[{"$ref":"#/definitions/A"},{"$ref":"#/definitions/B"}],"definitions":{"A":{"properties":{"t":{"const":"a"},"x":{"type":"null"}}},"B":{"properties":{"t":{"const":"b"},"x":{"type":"null"}}}}}"##,
-    r#"set compatibilityPolicy: LENIENT in a SubjectConfig, which accepts new optional properties"#
+    r#"set compatibilityPolicy: LENIENT in a SubjectConfig, so that Confluent accepts new optional properties"#
 )]
 #[case::the_same_limit_by_the_other_keyword(
     r#"{"properties":{"a":{"type":"integer","exclusiveMinimum":0,"maximum":10}}}"#,

@@ -99,7 +99,7 @@ impl<'a, 'e> FixVerifier<'a, 'e> {
     /// It outranks the other fix, because a property that is declared without a type cannot get one later.
     pub(super) fn verified_lenient_policy(&mut self, violation: &Violation) -> Option<VerifiedFix> {
         const SET_POLICY: &str =
-            "set compatibilityPolicy: LENIENT in a SubjectConfig, which accepts new optional properties";
+            "set compatibilityPolicy: LENIENT in a SubjectConfig, so that Confluent accepts new optional properties";
         let Violation { difference, direction, .. } = violation;
         let Candidate { schema_type, text, .. } = *self.candidate;
         if !is_allowed_by_lenient(schema_type, difference, *direction, self.terms) {

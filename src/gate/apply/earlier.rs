@@ -103,7 +103,9 @@ impl<'a> Earlier<'a> {
             (_, Ok(Some(ancestry))) if ancestry.is_shallow => format!("{SHALLOW}; run git fetch --unshallow"),
             (_, Ok(Some(ancestry))) => match ancestry.branch_ahead() {
                 Ok(Some((branch, _))) => return format!("this checkout is behind {branch}; apply the newest commit"),
-                _ => "git history does not lead to that version; if this checkout is behind, update it".into(),
+                _ => "git history does not lead to that version; if this checkout is behind, update it; if it lacks a \
+                      hotfix, merge that"
+                    .into(),
             },
         };
         match reason {

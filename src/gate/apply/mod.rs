@@ -216,7 +216,7 @@ impl Apply<'_> {
             return Ok(plan);
         }
         let mut reasons = refusals::of_unchecked_parts(&unchecked_parts(self.review, &plan)?);
-        let mut warnings = ownership.warnings.clone();
+        let mut warnings: Vec<_> = ownership.warnings.iter().map(|(_, warning)| warning.clone()).collect();
         if !self.permissions.new_registry {
             match self.data_loss(&checked, &ownership, &proof).await? {
                 DataLoss::NoSign => {}

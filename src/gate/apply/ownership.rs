@@ -47,7 +47,7 @@ pub struct Ownership {
     /// The Schemas whose subject's latest version is neither their current version nor an earlier one.
     pub foreign: HashSet<ObjectKey>,
     /// One for each Schema that drops a part of a version from another branch.
-    pub warnings: Vec<String>,
+    pub warnings: Vec<(ObjectKey, String)>,
 }
 
 pub struct OwnershipSearch<'a> {
@@ -94,11 +94,12 @@ impl OwnershipSearch<'_> {
             for placed in schemas {
                 let Some(record) = found.get(&placed.resource.key) else { continue };
                 let Some(dropped) = dropped_elements(&record.registered, placed) else { continue };
-                warnings.push(format!(
+                let warning = format!(
                     "subject {:?} had a version from commit {commit:.8} of another branch, and the new one lacks or \
                      changes {dropped}; unless that is intended, merge or cherry-pick that commit",
                     placed.subject
-                ));
+                );
+                warnings.push((placed.resource.key.clone(), warning));
             }
             records.extend(found);
         }

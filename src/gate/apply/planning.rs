@@ -64,7 +64,11 @@ impl Planner<'_> {
         let not_latest = planned.schemas.iter().filter(|schema| !is_latest_or_new(schema)).map(key_of);
         ownership.foreign = not_latest.filter(|key| !ownership.records.contains_key(key)).collect();
         self.report_drift_of_reverts(manifests, &edited, &ownership)?;
-        Ok((self.plan_with_history(manifests, planned, &edited, &ownership).await?, ownership))
+        let planned = self.plan_with_history(manifests, planned, &edited, &ownership).await?;
+        let is_written =
+            |key: &ObjectKey| prediction_of(&planned, key).is_some_and(|own| own.expected == Expected::Update);
+        ownership.warnings.retain(|(key, _)| is_written(key));
+        Ok((planned, ownership))
     }
 
     /// Removes the statuses of the Schemas to write, and applies the permissions to them.

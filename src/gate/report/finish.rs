@@ -4,7 +4,8 @@ use super::Report;
 
 /// Replacements for the spec fields in the operator's messages, for a plain schema file such as an `.avsc`, which has
 /// no spec. `spec.schemaType` must come before its prefix `spec.schema`.
-const KEYS_OF_FIELDS: [(&str, &str); 7] = [
+const KEYS_OF_FIELDS: [(&str, &str); 8] = [
+    ("spec.readyWhen: Registered", "readyWhen: Registered in registrar.yaml"),
     ("spec.override", "the override in registrar.yaml"),
     ("spec.compatibility", "compatibility in registrar.yaml"),
     ("spec.acknowledge", "acknowledge in registrar.yaml"),

@@ -343,8 +343,8 @@ impl<'a> Task<'a> {
                  level or this spec"
             ),
             None => format!(
-                "registry {registry:?} ({product}) ignores {listed}; the other settings are applied, so remove these \
-                 from the spec"
+                "registry {registry:?} ({product}) ignores {listed}, so do not declare that; it takes the other \
+                 settings"
             ),
         }
     }

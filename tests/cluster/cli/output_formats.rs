@@ -34,12 +34,13 @@ async fn parse(code: &str, input: &str) -> String {
 #[tokio::test]
 async fn markup_in_names_is_escaped_in_every_output_format() {
     let it = broken();
-    let output = async |format| it.expect(&format!("check --against-git HEAD -o {format}"), 1, "").await;
+    let output = async |format| it.expect(&format!("check --against-git HEAD -v -o {format}"), 1, "").await;
     let report: Value = output("json").await.parse().unwrap();
     assert_eq!(report["resources"][0]["findings"][0]["location"]["file"], "<b>,\n.yaml");
     assert!(!output("human").await.contains("\n::"));
     let github = output("github").await;
-    assert!(github.starts_with("::error file=<b>%2C%0A.yaml,line=7,") && !github.contains("\n::error"), "{github}");
+    let errors: Vec<_> = github.lines().filter(|line| line.starts_with("::error")).collect();
+    assert!(matches!(errors[..], [only] if only.starts_with("::error file=<b>%2C%0A.yaml,line=7,")), "{github}");
 
     let sarif = "from sarif_pydantic import Sarif; r = Sarif.model_validate_json(text).runs[0].results[0]; \
         at = r.locations[0].physical_location; print(r.rule_id, at.artifact_location.uri, at.region.start_line)";

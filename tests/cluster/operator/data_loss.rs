@@ -63,7 +63,8 @@ async fn wiped_registry_gets_no_write_until_its_new_identity_is_accepted() {
     stage.until_version("new", 1).await;
     let missing = stage.until_schema_is("old", "False", "VersionMissing").await;
     // Under HardDelete, recreating the resource would permanently delete a subject that is only soft-deleted.
-    assert!(missing.message().ends_with("schema-registrar explain VersionMissing"), "{missing}");
+    assert!(!missing.message().contains("create"), "{missing}");
+    assert!(missing.message().contains("run: schema-registrar restore --cluster --connection wiped/"), "{missing}");
     other.end().await;
     stage.end().await;
 }

@@ -101,7 +101,7 @@ async fn first_version_edit_and_revert(row: &Row, project: &mut Project) {
     let expected = match row.heading {
         "A union" => "warning[FieldsShift]",
         // Readers with a closed JSON Schema reject the new property.
-        "JSON Schema" => "warning[LatestClients]",
+        "JSON Schema" => "1 LatestClients",
         _ => NO_WARNINGS,
     };
     project.merge(&[expected]).await;

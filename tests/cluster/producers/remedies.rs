@@ -21,7 +21,7 @@ async fn removed_field_shifts_the_values_of_an_older_class_that_uses_the_latest_
         let older = project.build(AvroClass, &[LOOK_UP]).await;
 
         project.write_schema("parcels-value.avsc", &texts::avro_with_id(&["city"]));
-        project.merge(&["warning[FieldsShift]"]).await;
+        project.merge(&["use.latest.version: 1 FieldsShift"]).await;
 
         assert_eq!(project.produce(&older.with("use.latest.version=true")).await["read"]["city"], "phone");
         project.expect_right_values(&older).await;
@@ -164,7 +164,7 @@ async fn normalizing_subject_config_hides_a_stored_version() {
         let build = project.build(AnnotatedPojo, &[LOOK_UP]).await;
 
         project.workspace.write("config.yaml", config(true));
-        project.merge(&["warning[NotFindable]", "normalize: false", "; 2 warnings"]).await;
+        project.merge(&["warning[NotFindable]", "normalize: false", "; 1 warning"]).await;
         project.expect_not_found(&build).await;
 
         project.workspace.write("config.yaml", config(false));

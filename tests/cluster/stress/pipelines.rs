@@ -182,9 +182,13 @@ impl Pipeline {
     }
 
     async fn lose_a_version(&mut self) {
-        let subject = self.add_field();
-        self.push().await;
-        self.expect_newest_is_applied().await;
+        // The version before the lost one must not be a hotfix, which main's history lacks.
+        let mut subject = String::new();
+        for _ in 0..2 {
+            subject = self.add_field();
+            self.push().await;
+            self.expect_newest_is_applied().await;
+        }
         let latest = self.registry.versions(&subject).await.pop().expect("a version");
         for query in ["", "?permanent=true"] {
             self.registry

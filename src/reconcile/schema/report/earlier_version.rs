@@ -6,7 +6,7 @@ use crate::reconcile::schema::Observed;
 use crate::reconcile::schema::plan::earlier_version::{LevelResult, level_result};
 
 /// The end of a message about drift, under `readyWhen: Latest`.
-pub const STAY_READY: &str = "; to stay Ready meanwhile, set readyWhen: Registered";
+pub const STAY_READY: &str = "; to stay Ready meanwhile, set spec.readyWhen: Registered";
 
 /// The message of Ready for an earlier version.
 pub fn accepted(observed: &Observed, names: &Names) -> String {
@@ -21,6 +21,8 @@ pub fn accepted(observed: &Observed, names: &Names) -> String {
         "another client registered it".to_owned()
     } else if matches!(level_result(observed), LevelResult::Rejects(_)) {
         format!("going back is not {engine_level} compatible")
+    } else if observed.only_follows_earlier_version() {
+        "a schema that it references is at an earlier version too".to_owned()
     } else if can_make_latest {
         "this schema cannot be registered again now".to_owned()
     } else {
@@ -41,7 +43,7 @@ pub fn offer(observed: &Observed) -> &'static str {
     let Some(found) = observed.earlier_match() else { return "" };
     let passes = found.is_readable_by_latest || observed.judged_level() == Some(Level::None);
     if passes && !observed.accepts_earlier_versions() && !observed.consumers.may_hold() {
-        "; if this is a revert, set readyWhen: Registered to accept the earlier version"
+        "; if this is a revert, set spec.readyWhen: Registered to accept the earlier version"
     } else {
         ""
     }

@@ -57,8 +57,13 @@ pub fn with_command(observed: &Observed, plan: &Plan, message: String) -> String
     }
 }
 
-/// How the latest version differs from the spec, as in ` (version 3 adds field "note")`.
+/// [`difference_of_latest`] in parentheses, or nothing.
 pub fn how_latest_differs(observed: &Observed) -> String {
+    difference_of_latest(observed).map(|difference| format!(" ({difference})")).unwrap_or_default()
+}
+
+/// How the latest version differs from the spec, as in `version 3 adds field "note"`.
+pub fn difference_of_latest(observed: &Observed) -> Option<String> {
     let other = observed.provenance.other_version.as_ref();
     let to_spec = other.and_then(|other| other.changes_to_spec.clone()).unwrap_or_default();
     let contract = observed.contract.difference.changes();
@@ -67,10 +72,8 @@ pub fn how_latest_differs(observed: &Observed) -> String {
         ("lacks", [to_spec.added, contract.removed]),
         ("changes", [to_spec.changed, contract.changed]),
     ]);
-    match observed.latest() {
-        Some(latest) if !phrases.is_empty() => format!(" (version {} {})", latest.version, phrases.join("; ")),
-        _ => String::new(),
-    }
+    let latest = observed.latest()?.version;
+    (!phrases.is_empty()).then(|| format!("version {latest} {}", phrases.join("; ")))
 }
 
 /// The message for a subject that has versions, none of which is the spec.

@@ -287,7 +287,8 @@ fn version_missing(observed: &Observed, Names { registry, subject, latest, .. }:
     } else if latest.is_empty() {
         format!("{IF_ACCIDENT}; if on purpose, correct this schema in git, or remove it")
     } else {
-        let difference = external::how_latest_differs(observed);
+        // In a clause of its own, so that a shortened event keeps both steps.
+        let difference = external::difference_of_latest(observed).map(|text| format!("; {text}")).unwrap_or_default();
         format!("{IF_ACCIDENT}; if on purpose, revert this schema in git to version {latest}{difference}")
     };
     format!("registry {registry} no longer has {what} as version {applied} of subject {subject}; {step}")

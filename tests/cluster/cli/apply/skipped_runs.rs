@@ -94,6 +94,62 @@ async fn edit_that_drops_a_hotfix_gets_a_warning() {
 }
 
 #[tokio::test]
+async fn unmerged_hotfix_is_one_warning_until_it_is_dropped_and_then_names_the_merge() {
+    let setting = Setting::with_history(&[A]).await;
+    setting.workspace.write("registrar.yaml", "include: [schemas]\nreadyWhen: Registered");
+    setting.workspace.commit();
+    setting.workspace.git("checkout --quiet -b hotfix");
+    setting.commit_orders(B);
+    setting.apply("", 0, "1 changed").await;
+    setting.workspace.git("checkout --quiet master");
+    setting.workspace.commit();
+
+    let output = setting.apply_without_writes("--against-git hotfix", 0, "; 1 warning.").await;
+    assert!(!output.contains("the new one"), "{output}");
+
+    setting.commit_orders("id:string other:int=0");
+    setting.apply_without_writes("--against-git HEAD~1", 1, "if it lacks a hotfix, merge that").await;
+    setting.apply("--against-git hotfix", 0, "; 2 warnings.").await;
+}
+
+#[tokio::test]
+async fn hotfix_of_an_old_commit_does_not_take_a_shared_type_back() {
+    let setting = Setting::new().await;
+    let commit = |path: &str, name: &str, fields: &str| {
+        setting.workspace.write(path, record(name, fields));
+        setting.workspace.commit();
+    };
+    setting.workspace.write("registrar.yaml", "include: [schemas]\nreadyWhen: Registered");
+    setting.workspace.write(ORDERS, record("Order", "total:Money"));
+    setting.workspace.write(USERS, record("User", A));
+    commit("schemas/Money.avsc", "Money", A);
+    setting.apply("--new-registry", 0, "3 new").await;
+    commit("schemas/Money.avsc", "Money", B);
+    setting.apply("", 0, "2 changed").await;
+    setting.workspace.git("checkout --quiet -b hotfix HEAD~1");
+    commit(USERS, "User", B);
+
+    setting.apply("--against-git master", 0, "1 changed").await;
+
+    assert_eq!(setting.sizes("orders-value").len(), 2);
+}
+
+#[rstest::rstest]
+#[case::file(ORDERS, "set readyWhen: Registered in registrar.yaml")]
+#[case::manifest("schemas/orders.yaml", "set spec.readyWhen: Registered")]
+#[tokio::test]
+async fn revert_on_karapace_names_the_place_for_the_setting(#[case] path: &str, #[case] advice: &str) {
+    let setting = Setting::on(Flavour::Karapace).await;
+    for (fields, code, part) in [(A, 0, "1 new"), (B, 0, "1 changed"), (A, 1, advice)] {
+        let text = record("Order", fields);
+        let manifest = resource("Schema", "orders", &format!("schema: {}", serde_json::Value::from(text.as_str())));
+        setting.workspace.write(path, if path == ORDERS { text } else { manifest });
+        setting.workspace.commit();
+        setting.apply("--new-registry", code, part).await;
+    }
+}
+
+#[tokio::test]
 async fn hotfix_of_an_old_commit_does_not_replace_the_default_branch() {
     let setting = Setting::with_history(&[A, B]).await;
     setting.workspace.git("checkout --quiet -b hotfix HEAD~1");
