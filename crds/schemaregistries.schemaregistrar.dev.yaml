@@ -674,6 +674,7 @@ spec:
                             - InvalidElsewhere
                             - KeySchemaChanged
                             - FieldsShift
+                            - MessagesShift
                             type: string
                           subjects:
                             description: Subject patterns, as in the policy.
@@ -732,6 +733,7 @@ spec:
                         - InvalidElsewhere
                         - KeySchemaChanged
                         - FieldsShift
+                        - MessagesShift
                         type: string
                       maxItems: 64
                       minItems: 1

@@ -303,6 +303,13 @@ engine_advice! {
         example: r#"field "total" has the position that "id" had in version 3; older Java producers with use.latest.version write "id" into it, or fail"#,
         remedy: "keep the positions, or first replace that setting with use.schema.id and the id of their own version",
     }
+    /// A Protobuf message has another position in its file, by which Python, Go and Node producers with
+    /// `use.latest.version` name it.
+    MessagesShift {
+        audience: LatestVersionClients, in_policies: true,
+        example: r#"message "Order" has another position in the file than in version 3; its records from older Python, Go and Node producers with use.latest.version are read as "Line""#,
+        remedy: "keep the order of the messages, and add new ones at the end of the file",
+    }
 }
 
 other_findings! {

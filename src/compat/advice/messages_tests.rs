@@ -151,6 +151,10 @@ fn example(code: Code) -> Vec<Advice> {
         Code::InvalidElsewhere => avro("", r#"{"name":"total","type":["null","int"],"default":0}"#).collected(),
         Code::KeySchemaChanged => Case { is_key: true, ..avro(A, A_B_DEFAULT) }.collected(),
         Code::FieldsShift => avro(A_B, r#"{"name":"total","type":"int"}"#).collected(),
+        Code::MessagesShift => {
+            let text = |first: &str| format!("syntax = \"proto3\"; {first} message Order {{}}");
+            Case::of(SchemaType::Protobuf, &text(""), &text("message Line {}")).collected()
+        }
         Code::LatestClients => avro(A_B, A).collected(),
         Code::SubjectFrozen => {
             frozen(Level::FullTransitive, &history(&[A, TEXT]), &CONFLUENT_8_3, Policy::Strict).into_iter().collect()
@@ -466,7 +470,7 @@ fn expected_path(code: Code) -> &'static str {
         | Code::WireTypeChanged
         | Code::Renamed => "#/Order/1",
         Code::NumberChanged => "#/Order/3",
-        Code::ReservationDropped => "#/Order",
+        Code::ReservationDropped | Code::MessagesShift => "#/Order",
         Code::NotCompared => "#/Order/1/1",
         Code::LevelRefusesAdditions => "#/Order/Line",
         Code::OpenModel => "#/properties/note",

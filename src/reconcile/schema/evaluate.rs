@@ -27,8 +27,14 @@ use crate::schema::{Reading, Version, is_plainly_another_type, json};
 const MAX_HINTS: usize = 20;
 
 /// Advice that applies under any registry's rules.
-const ABOUT_DATA: [Code; 5] =
-    [Code::RenameWithoutAlias, Code::FullNameChanged, Code::EnumGrew, Code::InvalidElsewhere, Code::FieldsShift];
+const ABOUT_DATA: [Code; 6] = [
+    Code::RenameWithoutAlias,
+    Code::FullNameChanged,
+    Code::EnumGrew,
+    Code::InvalidElsewhere,
+    Code::FieldsShift,
+    Code::MessagesShift,
+];
 
 /// Evaluates the candidate at each declared level that the registry does not enforce, stopping at the first failure,
 /// and then at the registry's level.

@@ -676,6 +676,7 @@ spec:
                             - InvalidElsewhere
                             - KeySchemaChanged
                             - FieldsShift
+                            - MessagesShift
                             type: string
                           subjects:
                             description: Subject patterns, as in the policy.
@@ -734,6 +735,7 @@ spec:
                         - InvalidElsewhere
                         - KeySchemaChanged
                         - FieldsShift
+                        - MessagesShift
                         type: string
                       maxItems: 64
                       minItems: 1

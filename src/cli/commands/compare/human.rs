@@ -9,6 +9,7 @@ use super::comparison::{Comparison, ComparisonOptions, ExplainedFinding};
 use super::diagnostic::ExcerptRenderer;
 use crate::api::Level;
 use crate::cli::output::{Terminal, message_line};
+use crate::codes::Audience;
 use crate::compat::advice::Code;
 use crate::compat::explain::locate::Side;
 use crate::compat::model::direction::{Direction, UpgradeOrder};
@@ -133,8 +134,8 @@ impl Report<'_> {
         // Skip the upgrade-order advice, because the output has its own line for that.
         let remaining = self.comparison.advice.iter().filter(|(advice, _)| advice.code != Code::UpgradeOrder);
         let mut remaining: Vec<_> = remaining.collect();
-        // These two are only notes, because few clients use the latest version automatically.
-        let is_note = |code: Code| code.is_standing() || matches!(code, Code::LatestClients | Code::FieldsShift);
+        // Few clients use the latest version automatically.
+        let is_note = |code: Code| code.is_standing() || code.finding().audience == Audience::LatestVersionClients;
         let grade = |code: Code| if is_note(code) { Grade::NOTE } else { Grade::WARNING };
         let mut parts = Vec::new();
         while let Some(code) = remaining.first().map(|(advice, _)| advice.code) {

@@ -11,6 +11,7 @@ mod lint;
 mod lint_tests;
 mod moved_types;
 mod numbers;
+mod positions;
 mod scope;
 #[cfg(test)]
 mod tests;
@@ -41,6 +42,7 @@ pub(super) fn of_change(change: &Change<'_>, compared: &mut Compared, new: &Sche
     compared.deny(adviser.breaks);
     let mut collector = adviser.collector.into_vec();
     collector.extend(level_rejects_additions(change, compared));
+    collector.extend(positions::first_moved_message(new, old, change.old_name));
     let before = of_schema(old);
     collector.extend(of_schema(new).into_iter().filter(|one| !before.iter().any(|other| other.message == one.message)));
     collector

@@ -19,10 +19,10 @@ fn message(body: &str) -> String {
     format!("message M {{ {body} }}")
 }
 
-/// Lists codes and paths, except `LatestClients`, which every one-way compatible change gets.
+/// Lists codes and paths. Every one-way compatible change gets `LatestClients`, and `positions` has `MessagesShift`.
 fn codes_and_paths(case: &Case) -> String {
     let mut collected = case.collected();
-    collected.retain(|advice| advice.code != Code::LatestClients);
+    collected.retain(|advice| !matches!(advice.code, Code::LatestClients | Code::MessagesShift));
     places(&collected)
 }
 
