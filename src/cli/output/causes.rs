@@ -95,11 +95,14 @@ fn grouped<'a>(separate: Vec<Cause<'a>>, report: &Report) -> Vec<Cause<'a>> {
 
     // Edited Schemas come first, and a referenced one before those that reference it.
     let mut separate: Vec<_> = separate.into_iter().enumerate().collect();
-    separate.sort_by_key(|(_, cause)| cause.entry.map(|entry| (!is_edited(entry), entry.referenced_subjects.len())));
+    separate.sort_by_key(|(_, cause)| {
+        cause.entry.map(|entry| (!is_edited(entry), entry.referenced_subjects.len(), cause.is_in_another_file()))
+    });
 
     let mut causes: Vec<(usize, Cause<'_>)> = Vec::new();
     let mut by_text = HashMap::new();
     let mut by_subject = HashMap::<_, Vec<usize>>::new();
+    let mut by_place = HashMap::<_, usize>::new();
     for (position, next) in separate {
         let Cause { entry, finding, .. } = next;
         // An error in an edited text needs a fix of its own, even if another file has the same one.
@@ -122,13 +125,18 @@ fn grouped<'a>(separate: Vec<Cause<'a>>, report: &Report) -> Vec<Cause<'a>> {
         let has_cause = |subject: &String| in_references.iter().any(|index| causes[*index].1.is_about(subject));
         let is_explained =
             !next.is_from_comparison() || referenced.filter(|subject| edited_subjects.contains(subject)).all(has_cause);
-        if let Some(index) = by_text.get(&text).or(with_same_message).or(in_references.first().filter(|_| is_explained))
-        {
+        // Each Schema that inlines a shared type has the findings of that type's file.
+        let code_and_place = (&finding.code, finding.location.to_string());
+        let in_shared_file =
+            by_place.get(&code_and_place).filter(|index| next.repeats_in_shared_file(&causes[**index].1));
+        let known = by_text.get(&text).or(with_same_message).or(in_shared_file);
+        if let Some(index) = known.or(in_references.first().filter(|_| is_explained)) {
             causes[*index].1.others.push((entry, finding));
             continue;
         }
 
         by_text.insert(text, causes.len());
+        by_place.entry(code_and_place).or_insert(causes.len());
         if let Some(subject) = entry.and_then(|entry| entry.subject.as_ref()) {
             by_subject.entry(subject).or_default().push(causes.len());
         }
@@ -149,6 +157,19 @@ impl Cause<'_> {
 
     fn is_from_comparison(&self) -> bool {
         self.finding.is_violation || self.finding.code.parse::<Code>().is_ok()
+    }
+
+    fn is_in_another_file(&self) -> bool {
+        self.entry.is_some_and(|entry| entry.is_plain && entry.file != self.finding.location.file)
+    }
+
+    /// Whether another Schema's finding, which has the same code and place, stands for this one.
+    fn repeats_in_shared_file(&self, first: &Cause<'_>) -> bool {
+        let (Some(entry), Some(other)) = (self.entry, first.entry) else { return false };
+        self.is_in_another_file()
+            && self.is_from_comparison()
+            && entry.subject != other.subject
+            && entry.broken_level == other.broken_level
     }
 
     /// Whether this finding is only the effect of one in a Schema that it references.

@@ -29,7 +29,7 @@ pub fn reference_names(selection: &Selection) -> ReferenceNames<'_> {
     names
 }
 
-/// Drops the Avro IDL records that are only used inside other records, unless they have a subject in the registry.
+/// Drops the Avro types that are only used inside other records, unless they have a subject in the registry.
 pub fn leave_out_inlined_records(checked: &mut CheckedResources, planned: &mut Planned) {
     checked.retain(|(resource, entry)| {
         let is_unneeded = resource.source.is_only_inlined && entry.action == Action::Create;

@@ -287,7 +287,7 @@ impl<'a> Judge<'a> {
 
         for (resource, entry) in &mut checked {
             self.compare_unregistered_with_base(resource, entry, is_plan);
-            // `apply` creates no subject for an Avro IDL record that is only used inside other records. The operator
+            // `apply` creates no subject for an Avro type that is only used inside other records. The operator
             // does, if a manifest was generated for it.
             if entry.action == Action::Create && resource.source.is_only_inlined && !self.has_generated_file(resource) {
                 *entry = Entry { action: Action::Unchanged, ..preflight::empty_entry(&set.catalog, resource) };

@@ -268,7 +268,8 @@ impl Document {
     /// The location of a byte of a string field. Exact in a literal block or a plain file; otherwise that of the field.
     pub fn locate_within(&self, pointer: &str, offset: usize) -> Location {
         if let Some(file) = &self.schema_file {
-            return Location { file: file.name.clone(), position: file.position_in_file(offset) };
+            let (name, position) = file.file_and_position(offset);
+            return Location { file: name.to_owned(), position };
         }
         let (field, Origin { text, lines_before, .. }) = (self.locate_field(pointer), &*self.origin);
         let start: usize = text.split_inclusive('\n').take(field.position.line - lines_before - 1).map(str::len).sum();

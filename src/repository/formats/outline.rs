@@ -23,6 +23,16 @@ pub enum OriginalText {
     Idl(Rc<str>),
     /// It contains the schema, apart from whitespace.
     Rendered(Rc<str>),
+    /// The schema is joined from these parts, in order.
+    Inlined(Rc<[CopiedPart]>),
+}
+
+/// A part of a schema's text that comes from one file.
+pub struct CopiedPart {
+    /// The offset in the joined text.
+    pub start: usize,
+    pub file: Rc<SchemaFile>,
+    pub offset_in_file: usize,
 }
 
 impl SchemaFile {
@@ -34,7 +44,17 @@ impl SchemaFile {
         }
     }
 
-    pub fn position_in_file(&self, offset: usize) -> Position {
+    /// The file that a byte of the text was written in, with its position there.
+    pub fn file_and_position(&self, offset: usize) -> (&str, Position) {
+        if let Some(OriginalText::Inlined(parts)) = &self.original
+            && let Some(part) = parts.iter().rfind(|part| part.start <= offset)
+        {
+            return part.file.file_and_position(part.offset_in_file + offset - part.start);
+        }
+        (&self.name, self.position_in_file(offset))
+    }
+
+    fn position_in_file(&self, offset: usize) -> Position {
         let json = Json::read(&self.text).ok();
         match (&self.original, &json) {
             (Some(OriginalText::Rendered(file)), _) => {

@@ -78,18 +78,12 @@ impl SchemaBody {
     }
 
     fn visit_avro(&mut self, node: &Json, namespace: &str) {
-        let full = |space: &str, name: &str| {
-            if space.is_empty() || name.contains('.') { name.to_owned() } else { format!("{space}.{name}") }
-        };
-        self.uses.extend(node.as_text().map(|name| full(namespace, name)));
-        if let (Some("record" | "error" | "enum" | "fixed"), Some(name)) =
-            (node.get_text("type"), node.get_text("name"))
-        {
-            let name = full(node.get_text("namespace").unwrap_or(namespace), name);
+        self.uses.extend(node.as_text().map(|name| full_avro_name(namespace, name)));
+        if let Some(name) = defined_avro_name(node, namespace) {
             for field in
                 node.get("fields").and_then(Json::as_list).into_iter().flatten().filter_map(|field| field.get("type"))
             {
-                self.visit_avro(field, name.rsplit_once('.').map_or("", |(namespace, _)| namespace));
+                self.visit_avro(field, namespace_of(&name));
             }
             self.defines.insert(name);
         } else {
@@ -97,4 +91,19 @@ impl SchemaBody {
             parts.chain(node.as_list().into_iter().flatten()).for_each(|part| self.visit_avro(part, namespace));
         }
     }
+}
+
+pub fn full_avro_name(namespace: &str, name: &str) -> String {
+    if namespace.is_empty() || name.contains('.') { name.to_owned() } else { format!("{namespace}.{name}") }
+}
+
+pub fn namespace_of(full_name: &str) -> &str {
+    full_name.rsplit_once('.').map_or("", |(namespace, _)| namespace)
+}
+
+/// The full name of the type that a node defines, if it stands in `namespace`.
+pub fn defined_avro_name(node: &Json, namespace: &str) -> Option<String> {
+    let is_definition = matches!(node.get_text("type")?, "record" | "error" | "enum" | "fixed");
+    let name = node.get_text("name")?;
+    is_definition.then(|| full_avro_name(node.get_text("namespace").unwrap_or(namespace), name))
 }

@@ -13,13 +13,14 @@ use std::rc::Rc;
 use super::FileState;
 use super::classify::FileContent;
 use super::derive::{self, ProjectMember};
+use super::inlining::inline_shared_types;
 use super::reader::SchemaBodies;
 use super::scan::InventoryBuilder;
 use crate::repository::formats::pinpoint::{Located, Location};
 use crate::repository::formats::plain::PlainFile;
 use crate::repository::formats::source;
 use crate::repository::paths;
-use crate::repository::project::{Project, names_a_subject};
+use crate::repository::project::{AvroTypes, Project, names_a_subject};
 use crate::repository::references::buf::Modules;
 use crate::repository::resources::resource::{Resource, Role};
 use crate::repository::scope::is_selected_by;
@@ -145,8 +146,11 @@ impl InventoryBuilder<'_> {
         self.skip_links_to_owned(&mut files);
         self.mark_incidental(&mut files, generated);
 
-        for (project, members) in self.group_by_project(files).values() {
-            self.result.resources.extend(derive::derive_resources(project, members, &modules.roots));
+        for (project, mut members) in self.group_by_project(files).into_values() {
+            if project.avro_types == Some(AvroTypes::Inline) {
+                members = inline_shared_types(&project, &members, &modules.roots);
+            }
+            self.result.resources.extend(derive::derive_resources(&project, &members, &modules.roots));
         }
     }
 
@@ -274,6 +278,7 @@ impl InventoryBuilder<'_> {
                 display_name: self.tree.name(path),
                 role: owner.role,
                 inputs: inputs.clone(),
+                problem: None,
             });
         }
         members

@@ -9,14 +9,14 @@ use std::rc::Rc;
 
 use serde_json::{Value, json};
 
-use crate::api::Level;
+use crate::api::{Level, SchemaType};
 use crate::codes;
 use crate::repository::formats::document::Document;
 use crate::repository::formats::outline::SchemaFile;
 use crate::repository::formats::plain::PlainFile;
 use crate::repository::formats::validate::API_VERSION;
 use crate::repository::paths;
-use crate::repository::project::{Project, RuleReference, SubjectPlacement, resource_name};
+use crate::repository::project::{AvroTypes, Project, RuleReference, SubjectPlacement, resource_name};
 use crate::repository::references::imports::ImportIndex;
 use crate::repository::resources::resource::{Resource, Role, Source};
 
@@ -24,6 +24,7 @@ const NO_RECORD_NAME: &str =
     "it has no record name for {record}; correct the schema, or add a rule with another subject";
 
 /// A plain schema file, with the data needed to build its resource.
+#[derive(Clone)]
 pub struct ProjectMember {
     pub plain: Rc<PlainFile>,
     /// The file's name in messages.
@@ -31,6 +32,8 @@ pub struct ProjectMember {
     pub role: Role,
     /// The files that its text comes from.
     pub inputs: Vec<PathBuf>,
+    /// Why its shared types cannot be written out.
+    pub problem: Option<String>,
 }
 
 /// One of the Schemas that a file becomes.
@@ -126,7 +129,11 @@ impl<'a> DerivedSubject<'a> {
     fn source(&self, project: &Rc<Project>, inlined: &HashSet<&String>, reference_problem: Option<String>) -> Source {
         let plain = &self.member.plain;
         let role = if self.is_duplicate { Role::Incidental } else { self.member.role };
-        let problem = match reference_problem {
+        let is_inlined = |record: &String| inlined.contains(record);
+        let is_shared_type = project.avro_types == Some(AvroTypes::Inline)
+            && plain.body.schema_type == SchemaType::Avro
+            && plain.body.record.as_ref().is_some_and(is_inlined);
+        let problem = match self.member.problem.clone().or(reference_problem) {
             None if self.lacks_record => Some(NO_RECORD_NAME.to_owned()),
             problem => problem,
         };
@@ -135,7 +142,7 @@ impl<'a> DerivedSubject<'a> {
             project: Some(project.clone()),
             plain: Some(plain.clone()),
             has_default_subject: self.is_default,
-            is_only_inlined: self.is_default && plain.part.as_ref().is_some_and(|record| inlined.contains(record)),
+            is_only_inlined: self.is_default && (is_shared_type || plain.part.as_ref().is_some_and(is_inlined)),
             problem,
             ..Source::new(&plain.path, role)
         }

@@ -8,6 +8,7 @@ pub mod classify;
 mod consumers;
 mod derive;
 mod idl;
+mod inlining;
 mod kustomize;
 mod load;
 mod overlays;

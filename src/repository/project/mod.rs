@@ -67,6 +67,9 @@ pub struct Project {
     /// With LENIENT, Confluent 8.0.3 and later accept new optional properties in an open JSON Schema. Each JSON Schema
     /// file gets a SubjectConfig with this value.
     compatibility_policy: Option<CompatibilityPolicy>,
+    /// How an Avro file is registered that uses the types of other files. `Inline` writes them into its text, which Go
+    /// and Node readers need. A union of events keeps its references. Unset: `References`.
+    pub avro_types: Option<AvroTypes>,
     /// The registry's global level. `check` assumes it where no level is declared, and `apply --global` sets it.
     pub global_compatibility: Option<Level>,
     /// Whether `apply` resets a level or a read-only mode whose declaration was removed, as by a git revert. The
@@ -125,6 +128,13 @@ struct FileRule {
     /// References that the files' texts do not show: to a subject without a file, or under another name.
     #[serde(default)]
     references: Vec<RuleReference>,
+}
+
+#[derive(Clone, Copy, Deserialize, PartialEq)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub enum AvroTypes {
+    Inline,
+    References,
 }
 
 #[derive(Clone, Copy, Deserialize, Serialize)]

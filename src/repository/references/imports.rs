@@ -38,17 +38,19 @@ impl<'a> ImportIndex<'a> {
         for name in from.body.uses.difference(&from.body.defines) {
             let found = self.files_matching_import(from, name);
             let Some(file) = found.first() else { continue };
-            if let Some(other) = found.iter().find(|other| other.body.text != file.body.text) {
-                let [one, other] = [file, other].map(|definer| paths::display(&definer.path));
-                problem =
-                    Some(format!("{name:?} is defined in both {one:?} and {other:?}; rename or exclude one of them"));
-            }
+            problem = ambiguity(name, &found).or(problem);
             let record = file.body.record.as_ref().filter(|_| file.body.schema_type == SchemaType::Avro);
             all.push((record.unwrap_or(name).clone(), file));
         }
         all.sort_by(|a, b| a.0.cmp(&b.0));
         all.dedup_by(|a, b| a.0 == b.0);
         (all, problem)
+    }
+
+    /// The file that defines a name which `from` uses. Fails if there are different ones.
+    pub fn unique_definer(&self, from: &PlainFile, name: &str) -> Result<Option<&'a PlainFile>, String> {
+        let found = self.files_matching_import(from, name);
+        ambiguity(name, &found).map_or(Ok(found.first().copied()), Err)
     }
 
     fn files_matching_import(&self, from: &PlainFile, name: &str) -> Vec<&'a PlainFile> {
@@ -84,4 +86,12 @@ impl<'a> ImportIndex<'a> {
         }
         Ok(all)
     }
+}
+
+/// The error if the files that define a name differ.
+fn ambiguity(name: &str, definers: &[&PlainFile]) -> Option<String> {
+    let first = definers.first()?;
+    let other = definers.iter().find(|other| other.body.text != first.body.text)?;
+    let [one, other] = [first, other].map(|definer| paths::display(&definer.path));
+    Some(format!("{name:?} is defined in both {one:?} and {other:?}; rename or exclude one of them"))
 }

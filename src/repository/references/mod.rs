@@ -2,5 +2,6 @@
 
 pub mod buf;
 pub mod imports;
+pub mod inline;
 pub mod json_loader;
 pub mod json_refs;

@@ -76,7 +76,7 @@ pub struct Source {
     pub damaged_by_flux: Option<String>,
     /// Whether it is a plain file whose subject is only its path, because no rule or template gives it one.
     pub has_default_subject: bool,
-    /// Whether it is an Avro IDL record with a default subject that is only registered inside another record.
+    /// Whether it is an Avro type with a default subject that is only registered inside another record.
     pub is_only_inlined: bool,
     /// Whether it was found outside the checked paths, and may belong to another cluster. It can then only make the
     /// check stricter.

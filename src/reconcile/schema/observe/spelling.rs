@@ -18,12 +18,12 @@ pub fn is_exact(target: &Target) -> bool {
     target.session.quirks().normalizes_like_confluent && target.candidate.schema_type == SchemaType::Protobuf
 }
 
-/// Whether the registry may inline a referenced Avro type into the text that it stores. That text then differs from the
-/// spec, but a match of the lookup still proves that they are the same schema.
-pub fn may_inline_types(target: &Target) -> bool {
+/// Whether an Avro type may be inlined in one of the spec and the latest version, and referenced in the other. Their
+/// texts then differ, but a match of the lookup still proves that they are the same schema.
+pub fn may_inline_types(target: &Target, latest: &Stored) -> bool {
     target.session.quirks().normalizes_like_confluent
         && target.candidate.schema_type == SchemaType::Avro
-        && !target.references.is_empty()
+        && !(target.references.is_empty() && latest.references.is_empty())
 }
 
 /// Sets `Target::spelling`, if some version has the spec's schema. `looked_up` is the result of a lookup without a

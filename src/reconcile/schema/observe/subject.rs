@@ -288,7 +288,7 @@ async fn locate(
     }
     let lookup_finds_latest = || looked_up == Some(stored.version) && is_lookup_reliable(target, stored);
     // Confluent may inline referenced Avro types, so that the forms of one schema differ.
-    if spelling::may_inline_types(target) {
+    if spelling::may_inline_types(target, stored) {
         has_schema |= was_registered || lookup_finds_latest();
     }
     let registry_sees_same_schema = has_schema || lookup_finds_latest();

@@ -4,6 +4,7 @@ mod applied_ref;
 mod bad_days;
 mod bindings;
 mod history;
+mod inlined_types;
 mod input;
 mod level_entries;
 mod levels;

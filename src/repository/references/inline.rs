@@ -1,0 +1,295 @@
+//! Writes the Avro types of other files into a schema's text, each at its first use. No IO.
+//!
+//! The files' own texts are joined, so that each byte of the result can be traced to its file.
+
+use std::collections::{BTreeSet, HashMap, HashSet};
+use std::path::{Path, PathBuf};
+use std::rc::Rc;
+
+use super::imports::ImportIndex;
+use crate::api::SchemaType;
+use crate::repository::formats::outline::{CopiedPart, OriginalText, SchemaFile};
+use crate::repository::formats::plain::{PlainFile, SchemaBody, defined_avro_name, full_avro_name, namespace_of};
+use crate::schema::json_text::Json;
+
+/// The limit on nested types in the result, which bounds the recursion.
+const MAX_DEPTH: usize = 100;
+
+/// A schema with its shared types written out.
+pub struct Inlined {
+    pub body: SchemaBody,
+    /// The other files that it has text from.
+    pub inputs: BTreeSet<PathBuf>,
+}
+
+/// The Avro files of a project, each parsed once.
+pub struct Inliner<'a> {
+    index: &'a ImportIndex<'a>,
+    files: HashMap<FileKey<'a>, ParsedFile<'a>>,
+}
+
+type FileKey<'a> = (&'a Path, &'a str, Option<&'a str>);
+
+struct ParsedFile<'a> {
+    plain: &'a PlainFile,
+    root: Json<'a>,
+    source: Rc<SchemaFile>,
+}
+
+impl<'a> Inliner<'a> {
+    /// `files` pairs each file with its name in messages.
+    pub fn new(files: impl Iterator<Item = (&'a PlainFile, &'a str)>, index: &'a ImportIndex<'a>) -> Inliner<'a> {
+        let mut parsed = HashMap::new();
+        for (plain, name) in files.filter(|(plain, _)| plain.body.schema_type == SchemaType::Avro) {
+            let SchemaBody { text, original, .. } = &*plain.body;
+            let Ok(root) = Json::read(text) else { continue };
+            let source = Rc::new(SchemaFile { name: name.to_owned(), text: text.clone(), original: original.clone() });
+            parsed.insert(plain.key(), ParsedFile { plain, root, source });
+        }
+        Inliner { index, files: parsed }
+    }
+
+    /// Returns None if the file uses no type of another file. Unknown names are left for the parser to report.
+    pub fn inline(&self, plain: &'a PlainFile) -> Result<Option<Inlined>, String> {
+        let Some(file) = self.files.get(&plain.key()) else { return Ok(None) };
+        let mut writer = Writer {
+            inliner: self,
+            text: String::new(),
+            parts: Vec::new(),
+            written: HashMap::new(),
+            inputs: HashSet::new(),
+        };
+        let mut cursor = Cursor { file, offset: 0 };
+        writer.visit(&mut cursor, &file.root, "", 0)?;
+        writer.copy_until(&mut cursor, plain.body.text.len());
+        writer.inputs.remove(&*plain.path);
+        if writer.inputs.is_empty() {
+            return Ok(None);
+        }
+        let body = SchemaBody::new(SchemaType::Avro, &writer.text, Some(OriginalText::Inlined(writer.parts.into())));
+        Ok(Some(Inlined { body, inputs: writer.inputs.into_iter().map(Path::to_owned).collect() }))
+    }
+
+    /// Finds the file and the node that define a name which `from` uses.
+    fn definition<'i>(
+        &'i self,
+        from: &'i ParsedFile<'a>,
+        name: &str,
+    ) -> Result<Option<(&'i ParsedFile<'a>, &'i Json<'a>)>, String> {
+        let mut file = from;
+        if !from.plain.body.defines.contains(name) {
+            let definer = self.index.unique_definer(from.plain, name)?;
+            let Some(other) = definer.and_then(|plain| self.files.get(&plain.key())) else { return Ok(None) };
+            file = other;
+        }
+        Ok(find_definition(&file.root, "", name).map(|node| (file, node)))
+    }
+}
+
+/// The first byte of a file that has been neither copied nor skipped.
+struct Cursor<'i, 'a> {
+    file: &'i ParsedFile<'a>,
+    offset: usize,
+}
+
+struct Writer<'i, 'a> {
+    inliner: &'i Inliner<'a>,
+    text: String,
+    parts: Vec<CopiedPart>,
+    /// The definition that was written for each name.
+    written: HashMap<String, &'i Json<'a>>,
+    inputs: HashSet<&'a Path>,
+}
+
+impl<'i, 'a> Writer<'i, 'a> {
+    fn copy_until(&mut self, cursor: &mut Cursor<'i, 'a>, end: usize) {
+        let file = cursor.file.source.clone();
+        self.parts.push(CopiedPart { start: self.text.len(), file, offset_in_file: cursor.offset });
+        self.text += cursor.file.source.text.get(cursor.offset..end).unwrap_or_default();
+        cursor.offset = end;
+    }
+
+    /// Copies the text before a node, and leaves the node out.
+    fn skip(&mut self, cursor: &mut Cursor<'i, 'a>, node: &Json) {
+        self.copy_until(cursor, node.span().start);
+        cursor.offset = node.span().end;
+    }
+
+    /// Handles a type that stands in `namespace`.
+    fn visit(
+        &mut self,
+        cursor: &mut Cursor<'i, 'a>,
+        node: &'i Json<'a>,
+        namespace: &str,
+        depth: usize,
+    ) -> Result<(), String> {
+        if depth > MAX_DEPTH {
+            return Err(format!(
+                "with its shared types written out, it nests deeper than {MAX_DEPTH} levels; set avroTypes: References \
+                 in registrar.yaml"
+            ));
+        }
+        let Some(name) = defined_avro_name(node, namespace) else {
+            return match used_name(node) {
+                Some(name) => self.visit_use(cursor, node, &full_avro_name(namespace, name), namespace, depth),
+                None => inner_types(node).try_for_each(|inner| self.visit(cursor, inner, namespace, depth + 1)),
+            };
+        };
+        // Another file has used this type first.
+        if self.written.get(&name).is_some_and(|written| std::ptr::eq(*written, node)) {
+            self.skip(cursor, node);
+            self.text += &serde_json::Value::from(name).to_string();
+            return Ok(());
+        }
+        self.visit_definition(cursor, node, &name, depth)
+    }
+
+    fn visit_definition(
+        &mut self,
+        cursor: &mut Cursor<'i, 'a>,
+        node: &'i Json<'a>,
+        name: &str,
+        depth: usize,
+    ) -> Result<(), String> {
+        self.written.entry(name.to_owned()).or_insert(node);
+        inner_types(node).try_for_each(|inner| self.visit(cursor, inner, namespace_of(name), depth + 1))
+    }
+
+    /// Replaces the first use of a name with its definition.
+    fn visit_use(
+        &mut self,
+        cursor: &mut Cursor<'i, 'a>,
+        node: &Json,
+        name: &str,
+        namespace: &str,
+        depth: usize,
+    ) -> Result<(), String> {
+        if self.written.contains_key(name) {
+            return Ok(());
+        }
+        let Some((file, definition)) = self.inliner.definition(cursor.file, name)? else { return Ok(()) };
+        self.skip(cursor, node);
+        self.inputs.insert(&file.plain.path);
+
+        let span = definition.span();
+        let mut inner = Cursor { file, offset: span.start };
+        // It would otherwise take the namespace of its new place.
+        if defined_avro_name(definition, namespace).as_deref() != Some(name) {
+            self.copy_until(&mut inner, span.start + "{".len());
+            self.text += &format!(r#""namespace": {}, "#, serde_json::Value::from(namespace_of(name)));
+        }
+        self.visit_definition(&mut inner, definition, name, depth)?;
+        self.copy_until(&mut inner, span.end);
+        Ok(())
+    }
+}
+
+/// The name in `"Money"` or `{"type": "Money"}`.
+fn used_name<'j>(node: &'j Json) -> Option<&'j str> {
+    node.as_text().or_else(|| node.get_text("type").filter(|name| !matches!(*name, "array" | "map")))
+}
+
+/// The types of a record's fields, of an array's items, of a map's values, or of a union's branches.
+fn inner_types<'j, 't>(node: &'j Json<'t>) -> impl Iterator<Item = &'j Json<'t>> {
+    let only = match node.get_text("type") {
+        Some("array") => node.get("items"),
+        Some("map") => node.get("values"),
+        Some(_) => None,
+        None => node.get("type"),
+    };
+    let fields = node.get("fields").filter(|_| only.is_none()).and_then(Json::as_list).into_iter().flatten();
+    fields.filter_map(|field| field.get("type")).chain(only).chain(node.as_list().into_iter().flatten())
+}
+
+fn find_definition<'j, 't>(node: &'j Json<'t>, namespace: &str, wanted: &str) -> Option<&'j Json<'t>> {
+    let name = defined_avro_name(node, namespace);
+    if name.as_deref() == Some(wanted) {
+        return Some(node);
+    }
+    let namespace = name.as_deref().map_or(namespace, namespace_of);
+    inner_types(node).find_map(|inner| find_definition(inner, namespace, wanted))
+}
+
+#[cfg(test)]
+mod tests {
+    use rstest::rstest;
+    use serde_json::{Value, json};
+
+    use super::*;
+
+    fn record(name: &str, types: &[Value]) -> Value {
+        let fields = types.iter().enumerate().map(|(at, field)| json!({"name": format!("f{at}"), "type": field}));
+        json!({"type": "record", "name": name, "fields": Vec::from_iter(fields)})
+    }
+
+    fn unit(name: &str) -> Value {
+        json!({"type": "enum", "name": name, "symbols": ["A"]})
+    }
+
+    fn in_namespace(namespace: &str, mut definition: Value) -> Value {
+        definition["namespace"] = namespace.into();
+        definition
+    }
+
+    /// Inlines the first schema.
+    fn inlined(schemas: &[Value]) -> Result<Option<Value>, String> {
+        let file = |(at, schema): (usize, &Value)| {
+            let body = Rc::new(SchemaBody::new(SchemaType::Avro, &format!("{schema:#}"), None));
+            PlainFile { path: format!("/{at}.avsc").into(), name: format!("{at}.avsc"), part: None, body }
+        };
+        let files: Vec<_> = schemas.iter().enumerate().map(file).collect();
+        let index = ImportIndex::new(&Vec::from_iter(&files), &[]);
+        let result = Inliner::new(files.iter().map(|file| (file, &*file.name)), &index).inline(&files[0])?;
+        Ok(result.map(|result| result.body.text.parse().unwrap()))
+    }
+
+    #[rstest]
+    #[case::only_the_first_use(
+        [record("O", &[json!(["null", "E"]), json!("E")]), unit("E")],
+        record("O", &[json!(["null", unit("E")]), json!("E")])
+    )]
+    #[case::in_a_map_of_arrays(
+        [record("O", &[json!({"type": "map", "values": {"type": "array", "items": {"type": "E"}}})]), unit("E")],
+        record("O", &[json!({"type": "map", "values": {"type": "array", "items": unit("E")}})])
+    )]
+    #[case::type_that_uses_another(
+        [record("O", &[json!("M"), json!("E")]), record("M", &[json!("E")]), unit("E")],
+        record("O", &[record("M", &[unit("E")]), json!("E")])
+    )]
+    #[case::nested_type_before_its_parent(
+        [record("a.O", &[json!("b.E"), json!("b.M")]), record("b.M", &[unit("E")])],
+        record("a.O", &[in_namespace("b", unit("E")), record("b.M", &[json!("b.E")])])
+    )]
+    #[case::same_namespace(
+        [record("a.O", &[json!("E")]), in_namespace("a", unit("E"))],
+        record("a.O", &[in_namespace("a", unit("E"))])
+    )]
+    #[case::files_that_use_each_other(
+        [record("O", &[json!("M")]), record("M", &[json!(["null", "O"])])],
+        record("O", &[record("M", &[json!(["null", "O"])])])
+    )]
+    #[case::unknown_name_stays(
+        [record("O", &[json!("X"), json!("E")]), unit("E")],
+        record("O", &[json!("X"), unit("E")])
+    )]
+    fn shared_types_are_written_out<const N: usize>(#[case] files: [Value; N], #[case] expected: Value) {
+        assert_eq!(inlined(&files), Ok(Some(expected)));
+    }
+
+    #[test]
+    fn self_contained_file_is_left_alone() {
+        assert_eq!(inlined(&[record("O", &[unit("E"), json!("E")]), unit("E")]), Ok(None));
+    }
+
+    #[test]
+    fn ambiguous_name_is_an_error() {
+        let error = inlined(&[record("O", &[json!("E")]), unit("E"), record("E", &[])]).unwrap_err();
+        assert!(error.contains("is defined in both"), "{error}");
+    }
+
+    #[test]
+    fn long_chain_of_files_is_refused() {
+        let chain: Vec<_> = (0..200).map(|at| record(&format!("R{at}"), &[json!(format!("R{}", at + 1))])).collect();
+        assert!(inlined(&chain).unwrap_err().contains("deeper than 100 levels"));
+    }
+}

@@ -1,0 +1,89 @@
+//! With `avroTypes: Inline`, each version of a subject has a text of its own, which readers that cache by text need.
+
+use rstest::rstest;
+
+use super::*;
+
+const MONEY: &str = "schemas/Money.avsc";
+const INLINE: &str = "include: [schemas]\navroTypes: Inline";
+const CHECK: &str = "check --against-git HEAD";
+
+impl Setting {
+    async fn with_shared_type(flavour: Flavour, project: &str, part: &str) -> Setting {
+        let setting = Setting::on(flavour).await;
+        setting.workspace.write("registrar.yaml", project);
+        setting.workspace.write(MONEY, record("Money", A));
+        setting.commit_orders("total:Money tax:Money");
+        setting.apply("--new-registry", 0, part).await;
+        setting
+    }
+
+    fn has_in_latest_orders(&self, part: &str) -> bool {
+        let latest = self.fake.behind("GET", "/subjects/orders-value/versions/latest", Value::Null);
+        String::from_utf8_lossy(&latest.body).contains(part)
+    }
+}
+
+#[rstest]
+#[tokio::test]
+async fn edit_of_a_shared_type_and_its_revert_change_the_text_of_its_user(
+    #[values(Flavour::Confluent, Flavour::Karapace)] flavour: Flavour,
+) {
+    let project = format!("{INLINE}\nreadyWhen: Registered");
+    let setting = Setting::with_shared_type(flavour, &project, "1 resource: 1 new; 0 warnings").await;
+
+    setting.workspace.write(MONEY, record("Money", "id:string cents:int=0"));
+    setting.workspace.expect(CHECK, 0, "; 0 warnings").await;
+    setting.workspace.commit();
+    setting.apply("", 0, "1 resource: 1 changed; 0 warnings").await;
+    assert!(setting.has_in_latest_orders("cents"));
+
+    setting.workspace.git("revert --no-edit HEAD");
+    setting.apply("", 0, "orders-value").await;
+    assert_eq!(setting.has_in_latest_orders("cents"), matches!(flavour, Flavour::Karapace));
+}
+
+#[tokio::test]
+async fn break_in_a_shared_type_is_reported_once_and_in_its_own_file() {
+    let setting = Setting::with_shared_type(Flavour::Confluent, INLINE, "1 new").await;
+    let fields = "{\"name\": \"id\", \"type\": \"string\"},\n  {\"name\": \"cents\", \"type\": \"int\"}";
+    setting
+        .workspace
+        .write(MONEY, format!("{{\"type\": \"record\", \"name\": \"Money\", \"fields\": [\n  {fields}]}}"));
+
+    let checked = setting.workspace.expect(CHECK, 1, "schemas/Money.avsc:3:").await;
+    assert_eq!(checked.matches("error[").count(), 1, "{checked}");
+    setting.workspace.commit();
+    setting.apply_without_writes("", 1, "schemas/Money.avsc:3:").await;
+}
+
+#[tokio::test]
+async fn key_can_be_added_to_a_project_with_references() {
+    let setting = Setting::with_shared_type(Flavour::Confluent, "include: [schemas]", "2 new").await;
+
+    setting.workspace.write("registrar.yaml", INLINE);
+    setting.workspace.expect(CHECK, 0, "1 changed").await;
+    setting.workspace.commit();
+    setting.apply("", 0, "; 0 warnings").await;
+
+    setting.workspace.write(MONEY, record("Money", "id:string cents:int=0"));
+    setting.workspace.commit();
+    setting.apply("", 0, "2 changed; 0 warnings").await;
+    assert!(setting.has_in_latest_orders("cents"));
+}
+
+#[tokio::test]
+async fn union_of_events_keeps_its_references() {
+    let setting = Setting::new().await;
+    setting.workspace.write("registrar.yaml", INLINE);
+    setting.workspace.write(MONEY, record("Money", A));
+    for event in ["Paid", "Refunded"] {
+        setting.workspace.write(&format!("schemas/{event}.avsc"), record(event, "total:Money"));
+    }
+    setting.workspace.write(ORDERS, r#"["Paid", "Refunded"]"#);
+    setting.workspace.commit();
+
+    setting.apply("--new-registry", 0, "4 new; 0 warnings").await;
+
+    assert!(setting.has_in_latest_orders("Paid.avsc"));
+}
