@@ -72,7 +72,7 @@ fn proves(
         if !old_valid.is_valid(&instance) {
             continue;
         }
-        if policy == Policy::Lenient && has_added_property(&instance, &old, &new) {
+        if policy == Policy::Lenient && has_added_property(&instance, [&old, &new], &old, &new) {
             continue;
         }
         tried += 1;
@@ -115,15 +115,26 @@ fn proves(
 }
 
 /// Whether an instance has a key that `new` declares where `old` does not. LENIENT assumes that no data does.
-fn has_added_property(instance: &Value, old: &Value, new: &Value) -> bool {
+fn has_added_property(instance: &Value, roots: [&Value; 2], old: &Value, new: &Value) -> bool {
     let is_added = |name: &String| old["properties"].get(name).is_none() && has_key(instance, name);
+    let declares_more = |new: &Value, is_added: &dyn Fn(&String) -> bool| {
+        new["properties"].as_object().is_some_and(|declared| declared.keys().any(is_added))
+    };
+    // A `$ref` that leads elsewhere now declares the properties of its new target.
+    if old["$ref"] != new["$ref"] {
+        let target = |root, node: &'_ Value| Value::pointer(root, node["$ref"].as_str()?.strip_prefix('#')?);
+        let (before, now) = (target(roots[0], old).unwrap_or(old), target(roots[1], new).unwrap_or(new));
+        if declares_more(now, &|name| before["properties"].get(name).is_none() && has_key(instance, name)) {
+            return true;
+        }
+    }
     match new {
         Value::Object(members) => {
-            members.get("properties").and_then(Value::as_object).is_some_and(|declared| declared.keys().any(is_added))
-                || members.iter().any(|(key, child)| has_added_property(instance, &old[key], child))
+            declares_more(new, &is_added)
+                || members.iter().any(|(key, child)| has_added_property(instance, roots, &old[key], child))
         }
         Value::Array(items) => {
-            items.iter().enumerate().any(|(at, child)| has_added_property(instance, &old[at], child))
+            items.iter().enumerate().any(|(at, child)| has_added_property(instance, roots, &old[at], child))
         }
         _ => false,
     }
