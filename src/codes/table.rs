@@ -249,6 +249,13 @@ engine_advice! {
         example: "the text is unchanged, but its reference common.proto changed, which creates a new version with a new id",
         remedy: "check that a new version is intended",
     }
+    /// Avro: a referenced type changed, so the new version has the same text as the previous one. Readers that cache a
+    /// schema by its text then decode one version with the other; see [shared types](../guides/clients.md#shared-types).
+    SharedTypeChanged {
+        audience: Author, in_policies: false,
+        example: r#"shared type "shop.Money" changed, but this schema keeps the text of version 3, so running readers with Confluent's Node client, or its Go client before 2.16.1, fail or return wrong values"#,
+        remedy: "write the shared types into the text, as avroTypes: Inline in registrar.yaml does; without such readers, set avroTypes: References or acknowledge this advice",
+    }
     /// Another registry would give a different verdict. Reported on request.
     RegistriesDiffer {
         audience: Author, in_policies: false,

@@ -19,6 +19,9 @@ use crate::schema::{Reading, Version};
 /// The limit on bytes parsed to verify hints. Each hint needs another parse, so large schemas get fewer hints.
 const MAX_HINTED_BYTES: usize = 16 << 20;
 
+/// The limit on bytes parsed to find the earlier use of a Protobuf number.
+const MAX_SEARCHED_BYTES: usize = 1 << 20;
+
 /// The versions to compare with. They are parsed on demand, because parsed schemas are large.
 pub trait Versions {
     /// The version numbers, oldest first.
@@ -278,6 +281,18 @@ impl Request<'_> {
         Change { old, new, old_name, level, profile, policy, is_key }
     }
 
+    /// The readable versions before the newest with their names, newest first, parsed on demand.
+    fn before_newest(&self) -> impl Iterator<Item = (String, Parsed)> {
+        let mut bytes = 0;
+        let within_limit = self.history.numbers().into_iter().rev().skip(1).take_while(move |version| {
+            bytes += self.history.text(*version).map_or(0, str::len);
+            bytes <= MAX_SEARCHED_BYTES
+        });
+        within_limit.filter_map(|version| {
+            Some((self.history.name(version), self.history.parse(version, &CONFLUENT_8_3)?.schema.ok()?))
+        })
+    }
+
     fn advice_on(&self, schema: &Result<Parsed, Unreadable>, newest: Option<&Past>) -> Advised {
         let Ok(new) = schema else { return Advised::default() };
         let Some(newest) = newest else { return Advised { advice: advice::of_schema(new), order: None } };
@@ -285,6 +300,7 @@ impl Request<'_> {
         let name = self.history.name(newest.version);
         let change = self.change(new, old, &name, self.terms.profile);
         let mut advised = advice::of_change(&change);
+        advised.advice.extend(advice::reused_numbers(new, old, self.before_newest()));
         if self.detail == Detail::Everything {
             advised.advice.extend(advice::standing(&change));
         }

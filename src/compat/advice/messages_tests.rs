@@ -135,6 +135,7 @@ fn example(code: Code) -> Vec<Advice> {
         }
         Code::UncheckedHistory => of_history(Level::Backward, &history(&[A, TEXT]), &CONFLUENT_8_3, Policy::Strict),
         Code::ReferenceBump => reference_bump(&["common.proto"]).into_iter().collect(),
+        Code::SharedTypeChanged => shared_type_changed(&["shop.Money"], "version 3", false).into_iter().collect(),
         Code::PinnedReferenceNotPortable => vec![pinned_reference("common.proto", "common-value", version(2))],
         Code::RegistriesDiffer => {
             let theirs = Reply::Refuses { why: "FIELD_MOVED_TO_EXISTING_ONEOF".into(), path: "#/Order/c".into() };

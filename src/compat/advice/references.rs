@@ -17,6 +17,26 @@ pub fn reference_bump(changed: &[&str]) -> Option<Advice> {
     Some(advice(Code::ReferenceBump, "", message, "check that a new version is intended"))
 }
 
+/// Advice for an Avro text that stays the same while its data changes. `changed` lists the reference names.
+pub(crate) fn shared_type_changed(changed: &[&str], old_name: &str, is_union: bool) -> Option<Advice> {
+    if changed.is_empty() {
+        return None;
+    }
+    let names: Vec<_> = changed.iter().map(|name| format!("{name:?}")).collect();
+    let message = format!(
+        "shared type {} changed, but this schema keeps the text of {old_name}, so running readers with Confluent's \
+         Node client, or its Go client before 2.16.1, fail or return wrong values",
+        listed(&names)
+    );
+    let remedy = if is_union {
+        "a union needs its references, so give such readers one deserializer for each schema id; then acknowledge this \
+         advice"
+    } else {
+        Code::SharedTypeChanged.finding().remedy
+    };
+    Some(advice(Code::SharedTypeChanged, "", message, remedy))
+}
+
 /// Advice for a reference that uses a version number.
 pub fn pinned_reference(name: &str, subject: &str, version: Version) -> Advice {
     let message = format!(

@@ -108,7 +108,8 @@ fn add_later_advice(entry: &mut Entry, after: Registration, is_new_version: bool
     if let Some(found) = after.obstacles {
         let obstacles = entry.obstacles.get_or_insert_default();
         obstacles.retain(Obstacle::is_of_change);
-        obstacles.extend(found);
+        let is_reported = |new: &Obstacle| obstacles.iter().any(|known| known.advice() == new.advice());
+        obstacles.extend(Vec::from_iter(found.into_iter().filter(|new| !is_reported(new))));
     }
 }
 

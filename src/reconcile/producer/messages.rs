@@ -4,6 +4,7 @@ use super::obstacle::Obstacle;
 use super::running_builds::NORMALIZE;
 use crate::api::{AdviceStatus, SchemaType};
 use crate::reconcile::one_line;
+use crate::registry::products::dialect::MissedLookup;
 
 /// Below the CRD's limits.
 const MAX_MESSAGE: usize = 900;
@@ -95,6 +96,17 @@ impl Obstacle {
             Obstacle::CrlfInComment => "Java keeps the CRLF line ends inside an IDL doc comment, but the registered \
                  text has LF, so generated classes do not find it (40403)"
                 .to_owned(),
+            Obstacle::MissedByRegistry { registry, kind, .. } => {
+                let schema = match kind {
+                    MissedLookup::AnyProtobuf => "most Protobuf schemas",
+                    MissedLookup::ProtobufWithComment => "a Protobuf schema with a comment",
+                    MissedLookup::ProtobufWithMap => "a Protobuf schema with a map",
+                    MissedLookup::AvroWithReferences => "an Avro schema with references",
+                };
+                format!(
+                    "the lookups of Confluent's Java and Python serializers do not find {schema} in {registry} (40403)"
+                )
+            }
         }
     }
 
@@ -171,6 +183,12 @@ impl Obstacle {
             Obstacle::CrlfInComment => {
                 "save the IDL files with LF, and add \"*.avdl text eol=lf\" to .gitattributes".to_owned()
             }
+            Obstacle::MissedByRegistry { kind: MissedLookup::AvroWithReferences, .. } => "write the shared types into \
+                 the text, as avroTypes: Inline in registrar.yaml does, or give those producers the id of their own version"
+                .to_owned(),
+            Obstacle::MissedByRegistry { .. } => "set use.latest.version=true in Java, and give Python the id of its own \
+                 version, as the clients guide shows; Go and Node need no change"
+                .to_owned(),
         }
     }
 }

@@ -2,6 +2,7 @@
 
 use crate::api::SchemaType;
 use crate::codes::{NOT_FINDABLE, NOT_NORMALIZED};
+use crate::registry::products::dialect::MissedLookup;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Obstacle {
@@ -73,6 +74,13 @@ pub enum Obstacle {
     UnnamedSubject,
     /// An Avro IDL file has CRLF inside a doc comment.
     CrlfInComment,
+    /// The registry is known not to find this kind of schema.
+    MissedByRegistry {
+        registry: &'static str,
+        kind: MissedLookup,
+        /// Whether the lookup still finds the previous version, if there is one.
+        is_new: bool,
+    },
 }
 
 impl Obstacle {
@@ -98,6 +106,7 @@ impl Obstacle {
             Obstacle::HiddenBySetting { setting, .. } => Some(setting),
             Obstacle::HiddenByContract { .. } | Obstacle::ImportRenumbered => Some("metadata"),
             Obstacle::StoredNormalized => Some("normalize.schemas"),
+            Obstacle::MissedByRegistry { .. } => Some("lookup"),
             _ => None,
         }
     }
@@ -111,6 +120,7 @@ impl Obstacle {
                 | Obstacle::NormalizationEnds
                 | Obstacle::JavaStringsAdded
                 | Obstacle::JavaStringsDropped
+                | Obstacle::MissedByRegistry { is_new: true, .. }
         )
     }
 }

@@ -6,6 +6,7 @@
 //! that fixes a violation.
 
 use super::report::advice::fetched_url;
+use super::shared_types::same_text_with_other_data;
 use super::state::{EvaluationKey, LevelToCheck};
 use super::update::Update;
 use super::{EngineAnswer, Evaluation, Explained, Observed, SchemaState, Target};
@@ -271,6 +272,9 @@ impl Work {
             evaluation.levels =
                 evaluation.levels.map(|levels| Level::ALL.map(|level| rejection_to_unknown(levels.of(level))).into());
         }
+        if self.schema_type == SchemaType::Avro && evaluation.answer != EngineAnswer::Incompatible {
+            evaluation.advice.extend(same_text_with_other_data(&self.text, &self.references, &self.history));
+        }
         evaluation
     }
 
@@ -387,6 +391,20 @@ mod tests {
         let evaluation =
             Work { profile: &CONFLUENT_8_3, ..work(SchemaType::Json, &[&text("string")], &text("integer")) }.evaluate();
         assert_eq!((evaluation.answer, evaluation.violations.is_empty()), (expected, false));
+    }
+
+    #[rstest]
+    #[case::other_type("int64 note = 2;", true)]
+    #[case::other_meaning("string password = 2;", true)]
+    #[case::same_field_again("string note = 2;", false)]
+    #[case::unused_number("int64 total = 3;", false)]
+    fn number_of_an_earlier_version_is_reported_if_it_returns_changed(#[case] field: &str, #[case] expected: bool) {
+        let text = |field| format!("syntax = \"proto3\"; message M {{ string id = 1; {field} }}");
+        let advice =
+            work(SchemaType::Protobuf, &[&text("string note = 2;"), &text("")], &text(field)).evaluate().advice;
+        let reused = advice.iter().find(|advice| advice.code == Code::NumberReused);
+        assert_eq!(reused.map(|advice| &*advice.path), expected.then_some("#/M/2"), "{advice:?}");
+        assert!(reused.is_none_or(|advice| advice.message.contains(r#"was string "note" in version 1"#)));
     }
 
     fn work(schema_type: SchemaType, old: &[&str], new: &str) -> Work {

@@ -20,6 +20,7 @@ pub mod plan;
 pub mod references;
 pub mod rejection;
 pub mod report;
+mod shared_types;
 pub mod state;
 pub mod target;
 pub mod timeouts;

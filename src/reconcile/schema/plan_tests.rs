@@ -277,6 +277,7 @@ impl Scenario {
             has_same_text: false,
             is_respelled: false,
             has_java_strings: false,
+            is_missed_by_lookups: false,
             is_java_variant: false,
             stored: None,
         });
@@ -304,6 +305,7 @@ impl Scenario {
                 has_same_text: false,
                 is_respelled: false,
                 has_java_strings: false,
+                is_missed_by_lookups: false,
                 is_java_variant: false,
                 stored: None,
             })

@@ -122,6 +122,8 @@ pub(crate) struct Quirks {
     pub may_freeze_on_protobuf: bool,
     /// It normalizes and looks up schemas exactly as Confluent's serializers expect.
     pub normalizes_like_confluent: bool,
+    /// The schemas that it does not find when Confluent's Java and Python serializers look them up.
+    pub missed_lookups: &'static [MissedLookup],
     /// It resolves the unqualified name of a referenced subject in the referrer's context.
     pub resolves_references_in_context: bool,
     /// It also looks a schema up in other contexts, and calls it invalid if its references are not there.
@@ -135,6 +137,15 @@ pub(crate) struct Quirks {
     pub deleted_referrer_blocks_subject: bool,
     /// `referencedby` still lists the id of a permanently deleted referrer.
     pub lists_purged_referrers: bool,
+}
+
+/// A kind of schema that a serializer sends in another spelling than the registered one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum MissedLookup {
+    AnyProtobuf,
+    ProtobufWithComment,
+    ProtobufWithMap,
+    AvroWithReferences,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

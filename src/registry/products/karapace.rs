@@ -1,7 +1,8 @@
 //! Karapace, which Aiven also runs.
 
 use super::dialect::{
-    BlockingReferrers, Capabilities, Dialect, FeatureProbe, Import, ImportMethod, ListMethod, Listing, Quirks,
+    BlockingReferrers, Capabilities, Dialect, FeatureProbe, Import, ImportMethod, ListMethod, Listing, MissedLookup,
+    Quirks,
 };
 use crate::compat::model::profile::KARAPACE_6;
 use crate::registry::profile::Chosen;
@@ -34,6 +35,11 @@ pub(super) fn dialect(release: Option<Release>) -> Dialect {
             serves_while_loading: true,
             one_type_a_text: true,
             may_freeze_on_protobuf: true,
+            missed_lookups: &[
+                MissedLookup::ProtobufWithComment,
+                MissedLookup::ProtobufWithMap,
+                MissedLookup::AvroWithReferences,
+            ],
             deletes_referenced_subjects: true,
             ..assumed.quirks
         },

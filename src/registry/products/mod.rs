@@ -2,7 +2,7 @@
 
 mod apicurio;
 mod confluent;
-mod dialect;
+pub(crate) mod dialect;
 mod karapace;
 mod redpanda;
 #[cfg(test)]

@@ -9,8 +9,8 @@ use std::rc::Rc;
 
 use serde_json::{Value, json};
 
-use crate::api::{Level, SchemaType};
-use crate::codes;
+use crate::api::{Acknowledgement, Level, SchemaType};
+use crate::codes::{self, Code};
 use crate::repository::formats::document::Document;
 use crate::repository::formats::outline::SchemaFile;
 use crate::repository::formats::plain::PlainFile;
@@ -73,10 +73,15 @@ impl<'a> DerivedSubject<'a> {
     fn document(&self, project: &Project, references: Vec<Value>) -> Document {
         let body = &self.member.plain.body;
         // Warnings that only the CLI gives mean nothing to the operator, so they stay out of the manifest.
-        let acknowledged: Vec<_> = project
+        let mut acknowledged: Vec<_> = project
             .acknowledgements_of(&self.subject)
             .filter(|entry| !codes::is_command_line_warning(&entry.code))
             .collect();
+        let has_avro_references = body.schema_type == SchemaType::Avro && !references.is_empty();
+        if has_avro_references && project.avro_types == Some(AvroTypes::References) {
+            let reason = "registrar.yaml has avroTypes: References".to_owned();
+            acknowledged.push(Acknowledgement { code: Code::SharedTypeChanged.to_string(), path: None, reason });
+        }
         let value = json!({
             "apiVersion": API_VERSION,
             "kind": "Schema",

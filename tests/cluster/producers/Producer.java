@@ -257,6 +257,8 @@ public final class Producer {
     switch (field.getJavaType()) {
       case MESSAGE:
         return protobufSample(builder.newBuilderForField(field));
+      case ENUM:
+        return field.getEnumType().getValues().get(1);
       case INT:
         return field.getNumber();
       case LONG:

@@ -143,6 +143,7 @@ fn builds(schema: &Value, by_name: &BTreeMap<&str, &Value>, entry: &Value) -> Ve
         topic: topic.to_owned(),
         is_key: role == "key",
         settings: settings.iter().map(|setting| (*setting).to_owned()).collect(),
+        value: Value::Null,
         id: entry["id"].as_i64().expect("an id"),
     };
     type_names(text).into_iter().map(build).collect()

@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 use test_support::harness::workspace::Workspace;
 
-use super::project::{LOOK_UP, OWN_ID, Project, with_project};
+use super::project::{LOOK_UP, OWN_ID, Project, printed_lines, with_project};
 use super::recording::{Build, Client};
 use super::texts::{self, AVRO_FEE, LABELS};
 
@@ -66,17 +66,12 @@ impl Row {
 
     /// `printed` is the output of `init`.
     async fn build(&self, project: &Project, printed: &str) -> Build {
-        let heading = format!("# {}", self.heading);
-        let printed = printed.replace("=ID", "={id}");
-        let lines = printed.lines().map(str::trim).skip_while(|line| !line.starts_with(&heading)).skip(1);
+        let lines = printed_lines(&printed.replace("=ID", "={id}"), "Java", self.heading);
         let settings: Vec<_> = match self.client {
             // No file shows these two clients, so their settings are those of the guide.
             Client::Connect => vec![LOOK_UP, OWN_ID],
             Client::AnnotatedPojo => vec![LOOK_UP, "json.default.property.inclusion=NON_NULL"],
-            _ => [LOOK_UP]
-                .into_iter()
-                .chain(lines.take_while(|line| line.contains('=') && !line.contains(' ')))
-                .collect(),
+            _ => [LOOK_UP].into_iter().chain(lines.iter().map(String::as_str)).collect(),
         };
         project.build(self.client, &settings).await
     }

@@ -6,6 +6,7 @@ use std::panic::{AssertUnwindSafe, resume_unwind};
 use futures::FutureExt;
 use reqwest::Method;
 use serde_json::Value;
+use test_support::fake::Flavour;
 use test_support::harness::workspace::Workspace;
 
 use super::recorder::Recorder;
@@ -17,41 +18,74 @@ pub const LOOK_UP: &str = "auto.register.schemas=false";
 pub const NORMALIZE: &str = "normalize.schemas=true";
 pub const OWN_ID: &str = "use.schema.id={id}";
 
-enum Producers {
-    Real(Box<Recorder>),
-    Recorded(Replay),
+/// The registry of a test.
+#[derive(Clone, Copy)]
+pub enum Server<'a> {
+    Confluent,
+    Karapace,
+    /// A real one at this URL, on which Java's requests are replayed.
+    ApicurioForJava(&'a str),
+    /// A real one at this URL, on which the real clients run.
+    Apicurio(&'a str),
 }
 
 pub struct Project {
     pub workspace: Workspace,
     pub registry: Plain,
     files: BTreeMap<String, String>,
-    producers: Producers,
+    /// None if the registry is a fake.
+    recorder: Option<Recorder>,
+    /// None if the clients are real.
+    replay: Option<Replay>,
 }
 
 /// Runs a test whose recording has this name.
 pub async fn with_project(name: &str, test: impl AsyncFnOnce(&mut Project)) {
-    let producers = match std::env::var("PRODUCER_REGISTRY_URL") {
-        Ok(url) => Producers::Real(Box::new(Recorder::start(name, &url).await)),
-        Err(_) => Producers::Recorded(Replay::start(name).await),
+    with_project_on(Server::Confluent, name, test).await;
+}
+
+pub async fn with_project_on(server: Server<'_>, name: &str, test: impl AsyncFnOnce(&mut Project)) {
+    let real_confluent = std::env::var("PRODUCER_REGISTRY_URL").ok();
+    let real_url = match server {
+        Server::Confluent => real_confluent.clone(),
+        Server::Karapace => std::env::var("PRODUCER_KARAPACE_URL").ok(),
+        Server::ApicurioForJava(url) | Server::Apicurio(url) => Some(url.to_owned()),
     };
-    let registry = Plain::new(&match &producers {
-        Producers::Real(recorder) => recorder.proxy.url(),
-        Producers::Recorded(replay) => replay.fake.url(),
-    });
-    let mut project = Project { workspace: Workspace::new(), registry, files: BTreeMap::new(), producers };
+    let recorder = match real_url {
+        Some(url) => Some(Recorder::start(name, &url).await),
+        None => None,
+    };
+    let replay = match (server, &recorder) {
+        (Server::Karapace, None) => Some(Replay::on_fake(name, Flavour::Karapace).await),
+        (_, None) => Some(Replay::on_fake(name, Flavour::Confluent).await),
+        (Server::ApicurioForJava(url), _) if real_confluent.is_none() => Some(Replay::new(name, url, None)),
+        _ => None,
+    };
+    let url = recorder.as_ref().map(|recorder| recorder.proxy.url()).or(replay.as_ref().map(Replay::url));
+    let registry = Plain::new(&url.expect("a registry"));
+    let mut project = Project { workspace: Workspace::new(), registry, files: BTreeMap::new(), recorder, replay };
     project.workspace.commit();
+
     let result = AssertUnwindSafe(test(&mut project)).catch_unwind().await;
-    match project.producers {
-        Producers::Real(mut recorder) => {
-            if result.is_ok() {
-                recorder.save().await;
-            }
-            recorder.empty_the_registry().await;
+    if let Some(mut recorder) = project.recorder {
+        if result.is_ok() && project.replay.is_none() && !matches!(server, Server::Apicurio(_)) {
+            recorder.save().await;
         }
-        Producers::Recorded(replay) => assert!(result.is_err() || replay.remaining.is_empty(), "record it again"),
+        recorder.empty_the_registry().await;
     }
     result.unwrap_or_else(|panic| resume_unwind(panic));
+    assert!(project.replay.is_none_or(|replay| replay.remaining.is_empty()), "record it again");
+}
+
+/// The lines that `init` has printed for a language under the first heading that starts with `heading`.
+pub fn printed_lines(printed: &str, language: &str, heading: &str) -> Vec<String> {
+    let section = printed.lines().skip_while(|line| !line.starts_with(&format!("Settings for {language}"))).skip(1);
+    let section = section.map_while(|line| line.strip_prefix("  "));
+    let title = |line: &str| line.strip_prefix("# ").or(line.strip_prefix("// ")).map(str::to_owned);
+    let from_heading = section.skip_while(|line| !title(line).is_some_and(|title| title.starts_with(heading)));
+    let lines: Vec<_> = from_heading.skip(1).take_while(|line| title(line).is_none()).map(str::to_owned).collect();
+    assert!(!lines.is_empty(), "{language} has no {heading:?} in\n{printed}");
+    lines
 }
 
 impl Project {
@@ -102,14 +136,15 @@ impl Project {
             topic: "parcels".to_owned(),
             is_key: false,
             settings: settings.iter().map(|setting| (*setting).to_owned()).collect(),
+            value: Value::Null,
             id: self.latest("parcels-value").await["id"].as_i64().unwrap_or_default(),
         }
     }
 
     pub async fn produce(&mut self, build: &Build) -> Value {
-        match &mut self.producers {
-            Producers::Real(recorder) => recorder.produce(build).await,
-            Producers::Recorded(replay) => replay.produce(build),
+        match (&mut self.replay, &mut self.recorder) {
+            (Some(replay), _) => replay.produce(build).await,
+            (None, recorder) => recorder.as_mut().expect("a real registry").produce(build).await,
         }
     }
 

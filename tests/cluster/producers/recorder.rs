@@ -1,16 +1,12 @@
-//! Runs `Producer.java` on a real Confluent, and writes the recording.
+//! Runs producers on a real registry, and writes the recording.
 
 use std::collections::BTreeMap;
-use std::io::{BufRead, BufReader, Write};
-use std::process::{Child, Command, Stdio};
-use std::sync::{LazyLock, Mutex};
 
 use reqwest::Method;
 use serde_json::{Value, json};
 use test_support::fake::session::Exchange;
-use test_support::harness::Scratch;
 
-use super::DIRECTORY;
+use super::programs;
 use super::recording::{self, Build, Line, Production, decisive};
 use crate::fixture::plain::Plain;
 use crate::qualify::cleanup::Initial;
@@ -18,13 +14,6 @@ use crate::qualify::proxy::Proxy;
 
 /// The tests have the same subjects, so they take turns.
 static REGISTRY: tokio::sync::Mutex<()> = tokio::sync::Mutex::const_new(());
-
-/// It ends with this process, which closes its input.
-static JAVA: LazyLock<Mutex<Child>> = LazyLock::new(|| {
-    let mut java = Command::new("java");
-    java.arg(format!("{DIRECTORY}/Producer.java")).stdin(Stdio::piped()).stdout(Stdio::piped());
-    Mutex::new(java.spawn().expect("java starts"))
-});
 
 pub struct Recorder {
     name: String,
@@ -44,19 +33,8 @@ impl Recorder {
     }
 
     pub async fn produce(&mut self, build: &Build) -> Value {
-        let directory = Scratch::new("producer");
-        for (name, text) in &build.files {
-            let path = directory.join(name);
-            std::fs::create_dir_all(path.parent().expect("a parent")).expect(name);
-            std::fs::write(path, text).expect(name);
-        }
         let own_proxy = Proxy::start(&self.proxy.url(), true).await.expect("a proxy");
-        let mut job = json!(build);
-        job["settings"] = build.settings.iter().map(|setting| setting.replace("{id}", &build.id.to_string())).collect();
-        job["directory"] = json!(directory.path());
-        job["producerUrl"] = json!(own_proxy.url());
-        job["consumerUrl"] = json!(self.proxy.url());
-        let result = tokio::task::spawn_blocking(move || run_job(&job)).await.expect("the job ends");
+        let result = programs::produce(build, &own_proxy.url(), &self.proxy.url()).await;
 
         let mut exchanges = exchanges_of(&own_proxy).await;
         // The fake has no associations, and nothing here creates one.
@@ -67,7 +45,10 @@ impl Recorder {
             *path = path.replace(&format!("/ids/{}", build.id), "/ids/{id}");
             *answer = decisive(answer.take());
         }
-        self.lines.push(Line::Production(Production { build: build.digest(), result: result.clone(), exchanges }));
+        // The record has an id, which differs between runs.
+        let mut recorded = result.clone();
+        recorded.as_object_mut().expect("an object").remove("result");
+        self.lines.push(Line::Production(Production { build: build.digest(), result: recorded, exchanges }));
         result
     }
 
@@ -104,12 +85,4 @@ impl Recorder {
 
 async fn exchanges_of(proxy: &Proxy) -> Vec<Exchange> {
     proxy.recording().await.lines().map(|line| serde_json::from_str(line).expect("an exchange")).collect()
-}
-
-fn run_job(job: &Value) -> Value {
-    let mut java = JAVA.lock().expect("no earlier job has crashed");
-    writeln!(java.stdin.as_mut().expect("a pipe"), "{job}").expect("java reads");
-    let mut line = String::new();
-    BufReader::new(java.stdout.as_mut().expect("a pipe")).read_line(&mut line).expect("java answers");
-    line.parse().unwrap_or_else(|_| panic!("Producer.java printed {line:?}; check CLASSPATH"))
 }

@@ -1,4 +1,4 @@
-//! What real producers sent and received in one test, and its replay on the fake.
+//! What real producers sent and received in one test, and its replay.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -7,9 +7,11 @@ use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 use test_support::fake::session::{Exchange, essence};
 use test_support::fake::{Fake, Flavour};
+use test_support::harness::Scratch;
 
 use super::DIRECTORY;
 use crate::cli::apply::registry;
+use crate::fixture::plain::Plain;
 
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
 pub enum Client {
@@ -23,6 +25,9 @@ pub enum Client {
     AnnotatedPojo,
     Streams,
     Connect,
+    Go,
+    Node,
+    Python,
 }
 
 /// An application, built from the schema files of one commit.
@@ -35,8 +40,11 @@ pub struct Build {
     pub type_name: String,
     pub topic: String,
     pub is_key: bool,
-    /// `{id}` stands for `id`.
+    /// `{id}` stands for `id`. In other languages than Java, these are lines of code.
     pub settings: Vec<String>,
+    /// What it writes. A Java build derives that from its schema.
+    #[serde(skip_serializing_if = "Value::is_null")]
+    pub value: Value,
     /// The id that its subject had at that commit. Ids differ between runs, so no recording has one.
     #[serde(skip)]
     pub id: i64,
@@ -49,6 +57,17 @@ impl Build {
         build
     }
 
+    /// A new directory with its files.
+    pub fn checked_out(&self) -> Scratch {
+        let directory = Scratch::new("producer");
+        for (name, text) in &self.files {
+            let path = directory.join(name);
+            std::fs::create_dir_all(path.parent().expect("a parent")).expect(name);
+            std::fs::write(path, text).expect(name);
+        }
+        directory
+    }
+
     pub fn digest(&self) -> String {
         Sha256::digest(json!(self).to_string()).iter().take(8).map(|byte| format!("{byte:02x}")).collect()
     }
@@ -58,7 +77,7 @@ impl Build {
 #[derive(Serialize, Deserialize)]
 pub struct Production {
     pub build: String,
-    /// Either `written` and `read`, or `error`.
+    /// Either `error`, or for Java `written` and `read`.
     pub result: Value,
     pub exchanges: Vec<Exchange>,
 }
@@ -84,29 +103,45 @@ pub fn decisive(answer: Value) -> Value {
 }
 
 pub struct Replay {
-    pub fake: Fake,
+    registry: Plain,
+    /// None if the registry is real.
+    _fake: Option<Fake>,
     pub remaining: VecDeque<Production>,
 }
 
 impl Replay {
-    pub async fn start(name: &str) -> Replay {
-        let mut replay = Replay { fake: registry(Flavour::Confluent).await, remaining: VecDeque::new() };
-        for line in std::fs::read_to_string(path(name)).expect(name).lines() {
-            match serde_json::from_str(line).expect("a line of a recording") {
-                Line::Production(production) => replay.remaining.push_back(production),
-                Line::Spelling { sent, stored, normalized } => replay.fake.learn_spelling(sent, stored, normalized),
-            }
-        }
-        replay
+    pub async fn on_fake(name: &str, flavour: Flavour) -> Replay {
+        let fake = registry(flavour).await;
+        Replay::new(name, &fake.url(), Some(fake))
     }
 
-    pub fn produce(&mut self, build: &Build) -> Value {
+    pub fn new(name: &str, url: &str, fake: Option<Fake>) -> Replay {
+        let mut remaining = VecDeque::new();
+        for line in std::fs::read_to_string(path(name)).expect(name).lines() {
+            match (serde_json::from_str(line).expect("a line of a recording"), &fake) {
+                (Line::Production(production), _) => remaining.push_back(production),
+                (Line::Spelling { sent, stored, normalized }, Some(fake)) => {
+                    fake.learn_spelling(sent, stored, normalized)
+                }
+                (Line::Spelling { .. }, None) => {}
+            }
+        }
+        Replay { registry: Plain::new(url), _fake: fake, remaining }
+    }
+
+    pub fn url(&self) -> String {
+        self.registry.url().to_owned()
+    }
+
+    pub async fn produce(&mut self, build: &Build) -> Value {
         let recorded = self.remaining.pop_front().filter(|recorded| recorded.build == build.digest());
         let recorded =
             recorded.unwrap_or_else(|| panic!("record this build, as CONTRIBUTING.md says: {}", json!(build)));
         for Exchange(method, path, body, status, expected) in recorded.exchanges {
-            let answer = self.fake.behind(&method, &path.replace("{id}", &build.id.to_string()), body.clone());
-            let given = decisive(essence(answer.status, &answer.body));
+            let path = path.replace("{id}", &build.id.to_string());
+            let sent = Some(body.clone()).filter(|body| !body.is_null());
+            let answer = self.registry.send(method.parse().expect("a method"), &path, sent).await;
+            let given = decisive(essence(answer.status, answer.body.to_string().as_bytes()));
             assert_eq!((answer.status, given), (status, expected), "{method} {path} {body}");
         }
         recorded.result

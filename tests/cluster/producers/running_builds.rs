@@ -147,7 +147,7 @@ async fn a_plain_string_beside_java_strings_is_found_by_no_setting() {
 async fn a_type_that_is_nested_in_another_file_and_its_edit_cause_no_warning() {
     with_project("nested-type", async |project| {
         let fee = json!({"name": "fee", "type": AVRO_FEE.parse::<Value>().unwrap()});
-        project.configure("");
+        project.configure("avroTypes: References");
         project.write_schema("parcels-value.avsc", &texts::avro_with_fee(&[]));
         for optional in [&[][..], &["note"]] {
             project.write_schema("letters-value.avsc", &texts::avro(fee.clone(), optional).replace("Parcel", "Letter"));

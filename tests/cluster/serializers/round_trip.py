@@ -10,7 +10,7 @@ from datetime import datetime, timezone
 from pathlib import Path
 
 from confluent_kafka.schema_registry import (
-    Schema,
+    RegisteredSchema,
     SchemaRegistryClient,
     SchemaRegistryError,
     avro,
@@ -21,12 +21,11 @@ from confluent_kafka.serialization import MessageField, SerializationContext
 from grpc_tools import protoc
 
 
-class TextLookupClient(SchemaRegistryClient):
-    """Looks up the .proto text, because Apicurio does not match the serializer's binary descriptor with it."""
+class OwnIdClient(SchemaRegistryClient):
+    """Skips the lookup, because Apicurio does not match the serializer's binary descriptor with the text."""
 
     def lookup_schema(self, subject_name, schema, *args, **kwargs):
-        source = Schema(Path("payment.proto").read_text(), "PROTOBUF")
-        return super().lookup_schema(subject_name, source, *args, **kwargs)
+        return RegisteredSchema(subject_name, 1, resource["status"]["id"], None, schema)
 
 
 client = SchemaRegistryClient({"url": sys.argv[1]})
@@ -50,10 +49,10 @@ else:
     record = importlib.import_module("payment_pb2").Payment(id="1", amount=250, currency="EUR")
     try:
         protobuf.ProtobufSerializer(type(record), client, config)(record, context)
-        sys.exit("the unmodified client works now; remove TextLookupClient here and in docs/guides/clients.md")
+        sys.exit("the unmodified client works now; remove OwnIdClient here and in docs/guides/clients.md")
     except SchemaRegistryError as error:
         assert error.error_code == 40403
-    serialize = protobuf.ProtobufSerializer(type(record), TextLookupClient({"url": sys.argv[1]}), config)
+    serialize = protobuf.ProtobufSerializer(type(record), OwnIdClient({"url": sys.argv[1]}), config)
     deserialize = protobuf.ProtobufDeserializer(type(record))
 
 message = serialize(record, context)

@@ -68,12 +68,18 @@ pub fn mtlsproxy() -> PathBuf {
     Module::read("mtlsproxy", "go").built_tool()
 }
 
+/// Confluent's Go client, see `go/kafkaclient/main.go`.
+pub fn kafka_client() -> PathBuf {
+    Module { uses_c: true, ..Module::read("kafkaclient", "github.com/confluentinc/confluent-kafka-go/v2") }.built_tool()
+}
+
 /// One folder of `tests/support/harness/go`.
 struct Module {
     name: &'static str,
     folder: PathBuf,
     /// The version of the module's main dependency.
     version: String,
+    uses_c: bool,
 }
 
 impl Module {
@@ -86,7 +92,7 @@ impl Module {
             (path == dependency && !rest.starts_with("=>")).then(|| rest.split(' ').next().unwrap_or(rest).to_owned())
         });
         let version = version.unwrap_or_else(|| panic!("{}/go.mod does not require {dependency}", folder.display()));
-        Self { name, folder, version }
+        Self { name, folder, version, uses_c: false }
     }
 
     /// `("1", "34")` of `v1.34.4`.
@@ -106,7 +112,9 @@ impl Module {
         let hash = cache::sha256(&[&sources.concat(), link_flags.as_bytes()].concat());
         cache::ensure(&format!("{}-{}-{}", self.name, self.version, &hash[..8]), |target| {
             let mut go = Command::new("go");
-            go.current_dir(&self.folder).env("CGO_ENABLED", "0").args(["build", "-trimpath"]);
+            go.current_dir(&self.folder)
+                .env("CGO_ENABLED", if self.uses_c { "1" } else { "0" })
+                .args(["build", "-trimpath"]);
             go.arg(format!("-gcflags=all={compiler_flags}")).env("GOGC", "400");
             go.arg(format!("-ldflags=-s -w {link_flags}")).arg("-o").arg(target).args(packages);
             let status = go.status().unwrap_or_else(|error| {

@@ -17,6 +17,7 @@ pub mod go;
 pub mod java;
 pub mod jwt;
 pub mod keycloak;
+pub mod node;
 pub mod operator;
 pub mod pki;
 mod ports;

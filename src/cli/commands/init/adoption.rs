@@ -85,13 +85,25 @@ impl Adoption {
         !has(Normalization::Off) && (has(Normalization::On) || format == SchemaType::Protobuf)
     }
 
+    /// Whether no Avro subject has references, so that the project can write shared types into each text.
+    pub fn inlines_avro_types(&self) -> bool {
+        let mut avro = self.registered.subjects.iter().filter(|subject| subject.schema_type == SchemaType::Avro);
+        avro.all(|subject| subject.references.is_empty())
+    }
+
+    /// Whether a subject has the text of a file's generated class, and `apply` would register another.
+    fn has_only_generated_text(&self, found: &Match) -> bool {
+        let subject = &self.registered.subjects[found.subject];
+        subject.generated_from.contains(&found.file) && (subject.has_java_strings || !self.inlines_avro_types())
+    }
+
     /// The step for files that are registered only as the text of their generated classes.
     pub fn first_apply(&self) -> Option<String> {
-        if !self.sources().any(|(found, subject)| subject.generated_from.contains(&found.file)) {
+        if !self.sources().any(|(found, _)| self.has_only_generated_text(found)) {
             return None;
         }
         let has_inlined_files = self.placements.iter().any(|placement| matches!(placement, Placement::Used));
-        let (flag, reason) = if has_inlined_files {
+        let (flag, reason) = if has_inlined_files && !self.inlines_avro_types() {
             (" --new-registry", " The second flag confirms that the inlined types never had subjects.")
         } else {
             ("", "")
@@ -153,7 +165,7 @@ impl Adoption {
     pub fn report(&self) -> Vec<String> {
         let subjects = &self.registered.subjects;
         let (mut sources, mut without_subject) = (Vec::new(), Vec::new());
-        for (SchemaFile { name, .. }, placement) in self.placed_files() {
+        for (SchemaFile { name, body, .. }, placement) in self.placed_files() {
             let resemblance = |subject: &usize| {
                 let subject = &subjects[*subject].name;
                 format!(
@@ -172,6 +184,9 @@ impl Adoption {
                 ),
                 Placement::Differs(subject) => resemblance(subject),
                 Placement::Misnamed(subject) => format!("left out; {}, and include it", resemblance(subject)),
+                Placement::Used if body.schema_type == SchemaType::Avro && self.inlines_avro_types() => {
+                    "it is written into the files that use it".to_owned()
+                }
                 Placement::Used => "another file uses it, so apply would register it".to_owned(),
                 Placement::Unregistered => {
                     "left out; to use it, remove it from exclude or add its directory to include".to_owned()
@@ -200,7 +215,7 @@ impl Adoption {
         let subject = &subjects[found.subject];
         let level = subject.level.map(|level| format!(", {level}")).unwrap_or_default();
         let mut parts = vec![format!("{}, version {version}{level}", subject.name)];
-        if subject.generated_from.contains(&found.file) {
+        if self.has_only_generated_text(found) {
             parts.push("that is the text of its generated class, with avro.java.string or inlined types".to_owned());
         }
         if subject.inherits_level {

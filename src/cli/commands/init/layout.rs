@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use super::adoption::{Adoption, RegistrySource};
 use super::openapi;
 use super::plugins::Declarations;
-use super::recipe::{Recipe, import_paths, is_built_in_copy};
+use super::recipe::{Recipe, import_paths, is_built_in_copy, shared_avro_types};
 use super::rules::{Member, SubjectRule, format_rules, idl_rules, subject_rules};
 use super::survey::{ExistingResources, File, relative_path_text, schema_files, schemas_in};
 use super::unrelated;
@@ -193,21 +193,26 @@ impl Layout {
         } else {
             HashMap::new()
         };
+        let inlines = is_new_project
+            && !declarations.has_references
+            && adoption.as_ref().is_none_or(Adoption::inlines_avro_types);
+        let sources: HashSet<_> = files.iter().map(|file| &file.path).collect();
+        schemas.retain(|schema| sources.contains(&schema.path));
+        let inlined = if inlines { shared_avro_types(&schemas) } else { HashSet::new() };
         let member = |File { path, body }: &File| {
             let generated = existing.subjects.get(path).map(|subject| vec![subject.clone()]);
             Member {
                 path: relative_path_text(path, top),
                 name: relative_path_text(path, root_of(path).map_or(top, |root| root)),
                 import_path: imports.get(path).cloned(),
+                is_inlined: inlined.contains(&*relative_path_text(path, top)),
                 schema_type: body.as_ref().map(|body| body.schema_type),
                 subjects: generated.or_else(|| declarations.subjects.get(path).cloned()).unwrap_or_default(),
             }
         };
         let members: Vec<_> = files.iter().map(member).collect();
-        let sources: HashSet<_> = files.iter().map(|file| &file.path).collect();
         let others = listing.keys().filter(|path| !sources.contains(path)).map(|path| relative_path_text(path, top));
         layout.formats = format_rules(&members, &others.collect::<Vec<_>>());
-        schemas.retain(|schema| sources.contains(&schema.path));
         layout.subjects = match &adoption {
             Some(adoption) => adoption.rules(|path| sources.contains(&path.to_owned())),
             None => subject_rules(&members, &declarations.levels).into_iter().chain(idl_rules(&schemas)).collect(),
@@ -216,7 +221,8 @@ impl Layout {
             Some(adoption) => adoption.normalizes(format),
             None => is_new_project && (declarations.normalizes || format == SchemaType::Protobuf),
         };
-        layout.recipe = Recipe::new(&schemas, &layout.subjects, normalizes);
+        let file_names = listing.keys().map(|path| paths::file_name(path)).collect();
+        layout.recipe = Recipe::new(&schemas, &layout.subjects, normalizes, inlines, &file_names);
         if adoption.is_none() {
             let has_rule = |member: &&Member| layout.subjects.iter().any(|rule| rule.path == member.path);
             layout.files_without_rule =

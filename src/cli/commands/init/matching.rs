@@ -38,6 +38,7 @@ pub struct RegisteredSubject {
     pub has_hidden_level: bool,
     /// The positions of the files that match the latest version only as a generated Java class.
     pub generated_from: Vec<usize>,
+    pub has_java_strings: bool,
     pub normalization: Normalization,
 }
 

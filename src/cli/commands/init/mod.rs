@@ -1,6 +1,7 @@
 //! `init`: writes a `registrar.yaml` for the schema files of a repository.
 
 mod adoption;
+mod clients;
 mod generated_avro;
 mod layout;
 mod matching;

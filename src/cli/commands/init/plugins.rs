@@ -1,5 +1,6 @@
 //! Reads the subjects and levels that the registry plugins of Maven and Gradle declare.
 
+use std::borrow::Cow;
 use std::collections::{BTreeMap, HashMap};
 use std::path::{Path, PathBuf};
 
@@ -21,6 +22,8 @@ pub struct Declarations {
     pub global_level: Option<Level>,
     /// Whether a plugin registers with normalization.
     pub normalizes: bool,
+    /// Whether a plugin registers a schema with references.
+    pub has_references: bool,
     /// The subjects whose file was not found, each with the path as it is written.
     pub unresolved: BTreeMap<String, String>,
 }
@@ -36,6 +39,7 @@ impl Declarations {
                 _ => continue,
             };
             all.normalizes |= turns_on_normalization(&text()) == Some(true);
+            all.has_references |= declares_references(&text()) == Some(true);
             for (subject, value) in pairs.unwrap_or_default() {
                 if let Ok(level) = value.parse() {
                     all.levels.entry(subject).or_insert(level);
@@ -54,8 +58,20 @@ impl Declarations {
     }
 }
 
+fn without_comments(build_file: &str) -> Option<Cow<'_, str>> {
+    Some(Regex::new(r"(?ms)<!--.*?-->|^\s*/\*.*?\*/|^\s*//[^\n]*").ok()?.replace_all(build_file, ""))
+}
+
+/// The references of Protobuf and JSON Schema are named like files, and do not count.
+fn declares_references(build_file: &str) -> Option<bool> {
+    let reference = Regex::new(r#"(?s)<reference>.*?<name>\s*([^<\s]+)|\baddReference\s*\([^"']*["']([^"']+)"#).ok()?;
+    let code = without_comments(build_file)?;
+    let mut names = reference.captures_iter(&code).map(|found| found.extract::<1>().1);
+    Some(names.any(|[name]| !name.contains('/') && !is_candidate(Path::new(name))))
+}
+
 fn turns_on_normalization(build_file: &str) -> Option<bool> {
-    let code = Regex::new(r"(?ms)<!--.*?-->|^\s*/\*.*?\*/|^\s*//[^\n]*").ok()?.replace_all(build_file, "");
+    let code = without_comments(build_file)?;
     let setting = Regex::new(r"(?:<normalizeSchemas>|setNormalized\s*\()\s*((?i:true)|\$\{([\w.-]+)\})").ok()?;
     let is_on = |found: regex::Captures<'_>| match found.get(2) {
         Some(property) => code.to_lowercase().contains(&format!("<{}>true<", property.as_str().to_lowercase())),
@@ -106,6 +122,15 @@ fn resolve_declared_path(build_file: &Path, written: &str, listing: &Listing) ->
 
 #[cfg(test)]
 mod tests {
+    #[rstest::rstest]
+    #[case("<reference>\n <name>shop.Money</name><subject>money</subject></reference>", true)]
+    #[case("subject('a', 'a.avsc').addReference('shop.Money', 'money', 1)", true)]
+    #[case("<reference><name>money.proto</name></reference>", false)]
+    #[case("<!-- <reference><name>shop.Money</name></reference> -->", false)]
+    fn a_plugins_avro_references_are_read(#[case] build_file: &str, #[case] expected: bool) {
+        assert_eq!(super::declares_references(build_file), Some(expected));
+    }
+
     #[rstest::rstest]
     #[case("<normalizeSchemas>\r\n TRUE </normalizeSchemas>", true)]
     #[case("<a.b>true</a.b><normalizeSchemas>${a.b}</normalizeSchemas>", true)]

@@ -1,9 +1,10 @@
-//! How a project registers each format, and the producer settings that go with that. No IO.
+//! How a project registers each format, and the client settings that go with that. No IO.
 
 use std::collections::{HashMap, HashSet};
 use std::path::{Path, PathBuf};
 
 use super::adoption::Adoption;
+use super::clients::{self, CLIENTS, Client, JAVA, LOOK_UP, NORMALIZE, REMOVE_JAVA_STRINGS, Schemas};
 use super::matching::SchemaFile;
 use super::rules::SubjectRule;
 use super::survey::{File, relative_path_text};
@@ -11,14 +12,10 @@ use crate::api::SchemaType;
 use crate::compat::diff::listed;
 use crate::reconcile::producer::java_strings::has_java_strings;
 use crate::repository::formats::plain::PlainFile;
+use crate::repository::project::names_a_subject;
 use crate::repository::references::imports::ImportIndex;
 use crate::schema::protobuf::is_built_in_file;
 
-const LOOK_UP: &str = "auto.register.schemas=false";
-const NORMALIZE: &str = "normalize.schemas=true";
-const REMOVE_JAVA_STRINGS: &str = "avro.remove.java.properties=true";
-/// Otherwise Java writes an unset field as `null`, which its schema forbids.
-const OMIT_NULLS: &str = "json.default.property.inclusion=NON_NULL";
 const STRATEGY: &str = "value.subject.name.strategy=io.confluent.kafka.serializers.subject.";
 
 #[derive(Default)]
@@ -26,10 +23,12 @@ pub struct Recipe {
     /// The formats that `normalize` lists.
     normalized: Vec<SchemaType>,
     has_unnormalized_protobuf: bool,
-    groups: Vec<Group>,
+    inlines_avro_types: bool,
+    /// The clients of the repository's languages, each with its settings.
+    clients: Vec<(&'static Client, Vec<Group>)>,
 }
 
-/// Files whose producers have the same settings.
+/// Files whose clients have the same settings.
 struct Group {
     title: &'static str,
     settings: Vec<String>,
@@ -37,7 +36,14 @@ struct Group {
 }
 
 impl Recipe {
-    pub fn new(schemas: &[SchemaFile], rules: &[SubjectRule], normalizes: impl Fn(SchemaType) -> bool) -> Recipe {
+    /// `file_names` has the names of all files in the repository.
+    pub fn new(
+        schemas: &[SchemaFile],
+        rules: &[SubjectRule],
+        normalizes: impl Fn(SchemaType) -> bool,
+        inlines_avro_types: bool,
+        file_names: &HashSet<&str>,
+    ) -> Recipe {
         let has = |format| schemas.iter().any(|schema| schema.body.schema_type == format);
         // Protobuf is listed even without a file, so that the first one is right.
         let is_listed = |format: &SchemaType| normalizes(*format) && (has(*format) || *format == SchemaType::Protobuf);
@@ -47,20 +53,47 @@ impl Recipe {
                 .filter(is_listed)
                 .collect(),
             has_unnormalized_protobuf: has(SchemaType::Protobuf) && !normalizes(SchemaType::Protobuf),
-            ..Recipe::default()
+            inlines_avro_types,
+            clients: Vec::new(),
         };
+        let is_used = |client: &&Client| client.build_files.iter().any(|name| file_names.contains(name));
+        let mut clients: Vec<_> = CLIENTS.into_iter().filter(is_used).collect();
+        if clients.is_empty() {
+            clients.push(&JAVA);
+        }
+        recipe.clients = clients.into_iter().map(|client| (client, recipe.groups(client, schemas, rules))).collect();
+        recipe
+    }
+
+    fn groups(&self, client: &Client, schemas: &[SchemaFile], rules: &[SubjectRule]) -> Vec<Group> {
         let with_java_strings = files_with_java_strings(schemas);
-        for schema in schemas {
-            let (title, settings) =
-                settings_for(schema, &with_java_strings, recipe.normalized.contains(&schema.body.schema_type));
-            let settings: Vec<_> =
-                settings.into_iter().map(str::to_owned).chain(subject_strategy(schema, rules)).collect();
-            match recipe.groups.iter_mut().find(|group| group.title == title && group.settings == settings) {
-                Some(group) => group.files.push(schema.name.clone()),
-                None => recipe.groups.push(Group { title, settings, files: vec![schema.name.clone()] }),
+        let mut inlined = if self.inlines_avro_types { shared_avro_types(schemas) } else { HashSet::new() };
+        rules.iter().for_each(|rule| _ = inlined.remove(&*rule.path));
+        let written: Vec<_> = schemas.iter().filter(|schema| !inlined.contains(&*schema.name)).collect();
+        let mut groups = Vec::<Group>::new();
+        for recipe in client.recipes {
+            let is_normalized = self.normalized.contains(&recipe.format);
+            for schema in written.iter().filter(|schema| is_for(recipe, schema, is_normalized)) {
+                let mut settings: Vec<_> = recipe.lines.iter().map(|line| (*line).to_owned()).collect();
+                if recipe.lines.contains(&REMOVE_JAVA_STRINGS) {
+                    settings.retain(|line| line != REMOVE_JAVA_STRINGS || !with_java_strings.contains(&*schema.name));
+                    settings.extend(is_normalized.then(|| NORMALIZE.to_owned()));
+                }
+                if client.language == JAVA.language {
+                    settings.extend(subject_strategy(schema, rules));
+                }
+                match groups.iter_mut().find(|group| group.title == recipe.title && group.settings == settings) {
+                    Some(group) => group.files.push(schema.name.clone()),
+                    None => groups.push(Group { title: recipe.title, settings, files: vec![schema.name.clone()] }),
+                }
             }
         }
-        recipe
+        groups
+    }
+
+    /// The line of registrar.yaml.
+    pub fn avro_types_line(&self) -> &'static str {
+        if self.inlines_avro_types { "avroTypes: Inline" } else { "# avroTypes: Inline" }
     }
 
     /// The line of registrar.yaml.
@@ -70,15 +103,14 @@ impl Recipe {
 
     pub fn report(&self, adoption: Option<&Adoption>) -> Vec<String> {
         let mut lines = Vec::new();
-        if !self.groups.is_empty() {
+        for (client, groups) in self.clients.iter().filter(|(_, groups)| !groups.is_empty()) {
             lines.push(String::new());
-            lines.push(
-                "Settings for Java producers. In Kafka Streams, give them only to the serdes of output topics:".into(),
-            );
-        }
-        for Group { title, settings, files } in &self.groups {
-            lines.push(format!("  # {title}: {}", listed(files)));
-            lines.extend(settings.iter().map(|setting| format!("  {setting}")));
+            lines
+                .push(format!("Settings for {}, run with {}. {}", client.language, client.library, client.explanation));
+            for Group { title, settings, files } in groups {
+                lines.push(format!("  {} {title}: {}", client.comment, listed(files)));
+                lines.extend(settings.iter().map(|setting| format!("  {setting}")));
+            }
         }
         if adoption.is_some() {
             lines.push(format!(
@@ -121,28 +153,32 @@ fn files_with_java_strings(schemas: &[SchemaFile]) -> HashSet<&str> {
     found
 }
 
-fn settings_for(
-    schema: &SchemaFile,
-    with_java_strings: &HashSet<&str>,
-    is_normalized: bool,
-) -> (&'static str, Vec<&'static str>) {
-    let text = schema.body.text.trim_start();
-    match schema.body.schema_type {
-        SchemaType::Protobuf => ("Protobuf", vec![LOOK_UP, NORMALIZE]),
-        // A class without `@Schema` sends a schema that is derived from its fields, which no lookup finds.
-        SchemaType::Json => {
-            ("JSON Schema", vec![LOOK_UP, "use.latest.version=true", "latest.compatibility.strict=false", OMIT_NULLS])
+fn is_for(recipe: &clients::Recipe, schema: &SchemaFile, is_normalized: bool) -> bool {
+    let body = &schema.body;
+    let is_union = body.text.trim_start().starts_with('[');
+    // IDL is registered as the text that it compiles to.
+    let is_verbatim = !is_normalized && body.original.is_none() && body.uses.is_subset(&body.defines);
+    body.schema_type == recipe.format
+        && match recipe.schemas {
+            Schemas::All => true,
+            Schemas::Unions => is_union,
+            Schemas::ExceptUnions => !is_union,
+            Schemas::Verbatim => is_verbatim,
+            Schemas::ExceptVerbatim => !is_verbatim,
         }
-        SchemaType::Avro if text.starts_with('[') => {
-            ("A union, where ID is the id that apply prints for the build's commit", vec![LOOK_UP, "use.schema.id=ID"])
-        }
-        SchemaType::Avro => {
-            let mut settings = vec![LOOK_UP];
-            settings.extend((!with_java_strings.contains(&*schema.name)).then_some(REMOVE_JAVA_STRINGS));
-            settings.extend(is_normalized.then_some(NORMALIZE));
-            ("Avro", settings)
-        }
-    }
+}
+
+/// The names of the Avro files whose type another file uses, and whose own name gives them no subject.
+pub fn shared_avro_types(schemas: &[SchemaFile]) -> HashSet<&str> {
+    let avro = || schemas.iter().filter(|schema| schema.body.schema_type == SchemaType::Avro);
+    // The events of a union are written by producers.
+    let users = avro().filter(|schema| !schema.body.text.trim_start().starts_with('['));
+    let used: HashSet<_> = users.flat_map(|user| user.body.uses.difference(&user.body.defines)).collect();
+    let is_shared = |schema: &&SchemaFile| {
+        let stem = schema.path.file_stem().unwrap_or_default().to_string_lossy();
+        !names_a_subject(&stem) && schema.body.record.as_ref().is_some_and(|name| used.contains(name))
+    };
+    avro().filter(is_shared).map(|schema| &*schema.name).collect()
 }
 
 /// The setting for a file whose known subject is named after its record.

@@ -11,6 +11,7 @@ use crate::api::{Level, SchemaType};
 use crate::gate::progress::progress_bar;
 use crate::reconcile::common::naming::record_name;
 use crate::reconcile::history::MAX_VERSIONS;
+use crate::reconcile::producer::java_strings::has_java_strings;
 use crate::reconcile::schema::references_of;
 use crate::reconcile::{Connection, Result as RegistryResult, Session};
 use crate::registry::archive::model::matches_any;
@@ -124,6 +125,7 @@ async fn read_subject(
             .collect(),
         level: None,
         generated_from: index.sources_of(&latest),
+        has_java_strings: has_java_strings(&latest.text),
         normalization: Normalization::Either,
         inherits_level: false,
         has_hidden_level: false,

@@ -25,13 +25,16 @@ pub struct Member {
     pub subjects: Vec<String>,
     /// The path under which Protobuf files import it.
     pub import_path: Option<String>,
+    /// Whether it is a shared Avro type that is written into the files that use it.
+    pub is_inlined: bool,
 }
 
 impl Member {
     /// Whether neither its name, a build file nor an import gives it a subject.
     pub fn lacks_subject(&self) -> bool {
         let stem = Path::new(&self.path).file_stem().unwrap_or_default().to_string_lossy();
-        self.schema_type.is_some() && self.subjects.is_empty() && self.import_path.is_none() && !names_a_subject(&stem)
+        let is_part = self.import_path.is_some() || self.is_inlined;
+        self.schema_type.is_some() && self.subjects.is_empty() && !is_part && !names_a_subject(&stem)
     }
 }
 
@@ -51,8 +54,10 @@ pub fn subject_rules(members: &[Member], levels: &BTreeMap<String, Level>) -> Ve
     for member in members.iter().filter(|member| member.schema_type.is_some()) {
         let stem = Path::new(&member.path).file_stem().unwrap_or_default().to_string_lossy();
         let default = if names_a_subject(&stem) { stem.to_string() } else { member.name.clone() };
-        let needs_review =
-            !names_a_subject(&stem) && member.import_path.is_none() && members.len() <= MAX_FILES_WITH_RULES;
+        let needs_review = !names_a_subject(&stem)
+            && member.import_path.is_none()
+            && !member.is_inlined
+            && members.len() <= MAX_FILES_WITH_RULES;
         let mut subjects = member.subjects.clone();
         if subjects.is_empty() && (member.import_path.is_none() || names_a_subject(&stem)) {
             subjects.push(default.clone());

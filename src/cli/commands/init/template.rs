@@ -52,6 +52,7 @@ pub fn render_project_file(layout: &Layout, directory: &Path) -> String {
     );
     let output = &layout.output;
     let normalize = layout.recipe.normalize_line();
+    let avro_types = layout.recipe.avro_types_line();
     let global_level = layout.adoption.as_ref().and_then(Adoption::global_level).map_or_else(String::new, |level| {
         format!("\n\n# The registry's global level. `check` assumes it, and `apply --global` sets it.\nglobalCompatibility: {level}")
     });
@@ -79,6 +80,9 @@ resetRemovedSettings: true
 
 # The formats that are registered normalized. Their producers need normalize.schemas=true.
 {normalize}
+
+# Writes shared Avro types into each text. With references, Go and Node readers return wrong values after such a type changes.
+{avro_types}
 
 # The namespace and the registry resource of the generated Schemas.
 # namespace: kafka

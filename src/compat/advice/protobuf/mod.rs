@@ -6,6 +6,7 @@
 mod defaults;
 mod enums;
 mod fields;
+mod history;
 mod lint;
 #[cfg(test)]
 mod lint_tests;
@@ -31,6 +32,7 @@ use crate::compat::model::rule::protobuf::Rule;
 use crate::schema::protobuf::{Body, Definition, Field, FieldType, Group, Message, Oneof, Schema, Target, TypeId};
 use moved_types::{DeclaredType, TargetPair};
 
+pub(crate) use history::reused_numbers;
 pub(super) use lint::of_schema;
 
 /// Limit on the total bytes of paths and message names, which are built for every field, changed or not.

@@ -37,8 +37,8 @@ pub struct ProducerAdvice {
     profile: &'static Profile,
     /// The warnings of the first Schema that has each cause.
     warnings: HashMap<ResourceId, Vec<Diagnostic>>,
-    /// The subjects that share each message.
-    subjects: HashMap<String, Vec<String>>,
+    /// The subjects that share each message, by whether its cause is older than the change.
+    subjects: HashMap<(String, bool), Vec<String>>,
     /// The obstacles that each SubjectConfig causes, as far as the files show.
     obstacles_by_config: HashMap<ResourceId, Vec<Obstacle>>,
 }
@@ -66,6 +66,11 @@ impl ProducerAdvice {
         if resource.source.plain.is_some() {
             entry.findings.retain(|finding| finding.code != Code::ReferenceBump.as_str());
         }
+        // Files outside a project may be meant for gRPC, or for another tool.
+        let is_for_a_registry = !resource.is_outside_project() || entry.obstacles.is_some();
+        if !is_for_a_registry {
+            entry.findings.retain(|finding| finding.code != Code::SharedTypeChanged.as_str());
+        }
         let change = past.and_then(|past| Change::since(past, placed, &snapshot));
         if entry.action == Action::Unchanged && change.as_ref().is_some_and(Change::is_empty) {
             // Advice that the registry differs from the files (a gap) is not caused by this change.
@@ -73,19 +78,21 @@ impl ProducerAdvice {
             return;
         }
 
-        let obstacles = self.find_obstacles(placed, &snapshot, change.as_ref(), entry);
+        let obstacles = self.find_obstacles(placed, &snapshot, change.as_ref(), is_for_a_registry, entry);
         self.record_for_configs(placed, &obstacles);
 
-        let mut all_advice: Vec<_> = obstacles.iter().map(|obstacle| remedies::advice(obstacle, placed)).collect();
+        let is_old = |obstacle: &Obstacle| matches!(obstacle, Obstacle::MissedByRegistry { is_new: false, .. });
+        let mut all_advice: Vec<_> =
+            obstacles.iter().map(|obstacle| (remedies::advice(obstacle, placed), is_old(obstacle))).collect();
         if let Some(change) = &change
             && entry.action == Action::Unchanged
             && entry.findings.iter().all(|finding| finding.code != REFERENCE_BEHIND)
         {
-            all_advice.extend(change.references_left_behind());
+            all_advice.extend(change.references_left_behind().into_iter().map(|advice| (advice, false)));
         }
-        for advice in all_advice {
+        for (advice, is_old) in all_advice {
             if !schema.spec.acknowledge.iter().any(|known| acknowledges(known, &advice)) {
-                self.record_warning(placed, advice);
+                self.record_warning(placed, advice, is_old);
             }
         }
     }
@@ -96,10 +103,9 @@ impl ProducerAdvice {
         placed: &PlacedSchema,
         snapshot: &Snapshot,
         change: Option<&Change<'_>>,
+        is_for_a_registry: bool,
         entry: &mut Entry,
     ) -> Vec<Obstacle> {
-        // Files outside a project may be meant for gRPC, or for another tool.
-        let is_for_a_registry = !placed.resource.is_outside_project() || entry.obstacles.is_some();
         let is_on_confluent = self.is_on_confluent(placed);
 
         let mut obstacles = Vec::new();
@@ -126,11 +132,11 @@ impl ProducerAdvice {
     }
 
     /// Records a warning for the first Schema with this message, and only the subject of each later one.
-    fn record_warning(&mut self, placed: &PlacedSchema, advice: AdviceStatus) {
-        let subjects = self.subjects.entry(advice.message.clone()).or_default();
+    fn record_warning(&mut self, placed: &PlacedSchema, advice: AdviceStatus, is_old: bool) {
+        let subjects = self.subjects.entry((advice.message.clone(), is_old)).or_default();
         if subjects.is_empty() {
             let location = location_in_text(&placed.catalog, &placed.resource, None);
-            let warning = Diagnostic::warning(advice.code, advice.message, location);
+            let warning = Diagnostic { is_old, ..Diagnostic::warning(advice.code, advice.message, location) };
             self.warnings.entry(placed.resource.id).or_default().push(warning);
         }
         subjects.push(format!("{:?}", placed.subject));
@@ -167,7 +173,8 @@ impl ProducerAdvice {
 
     fn report_on_schema(&mut self, schema: &Resource, entry: &mut Entry) {
         for mut warning in self.warnings.remove(&schema.id).unwrap_or_default() {
-            if let Some([_own, others @ ..]) = self.subjects.get(&warning.message).map(Vec::as_slice)
+            if let Some([_own, others @ ..]) =
+                self.subjects.get(&(warning.message.clone(), warning.is_old)).map(Vec::as_slice)
                 && !others.is_empty()
             {
                 warning.message += &format!(" (also for {})", listed(others));

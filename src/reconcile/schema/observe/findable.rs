@@ -11,6 +11,7 @@ use super::hidden_versions;
 use crate::api::{ManagedKind, Schema, SchemaType};
 use crate::reconcile::producer::java_strings::{change_of_java_strings, has_java_strings};
 use crate::reconcile::producer::lookup::{self, Answer, Asked, Unanswered};
+use crate::reconcile::producer::missed_lookups;
 use crate::reconcile::producer::obstacle::Obstacle;
 use crate::reconcile::producer::requests::Requests;
 use crate::reconcile::producer::running_builds::{NORMALIZE, contract_setting, is_import_path, normalizes};
@@ -39,6 +40,7 @@ pub async fn observe(
     };
     let is_declared =
         |subject: &str| !session.env.claimants(ManagedKind::Schema, subject, &session.registry_id()).is_empty();
+    found.obstacles.extend(producer.known_miss(observed.latest()));
     found.obstacles.extend(hidden_versions::observe(observed, target, state).await?);
     found.obstacles.extend(producer.requests.messages_without_subject(is_declared));
     Ok(found)
@@ -77,6 +79,14 @@ impl Producer<'_> {
             obstacles.extend(change_of_java_strings(latest.has_java_strings, candidate_has_java_strings));
         }
         Ok(Findability { obstacles, ..Findability::default() })
+    }
+
+    /// No request can show such a miss, because ours have the registered spelling.
+    fn known_miss(&self, latest: Option<&Latest>) -> Option<Obstacle> {
+        let session = &self.target.session;
+        let kind = missed_lookups::first_that_applies(session.quirks().missed_lookups, &self.requests.own.expected)?;
+        let is_new = !latest.is_some_and(|latest| latest.is_spec() || latest.is_missed_by_lookups);
+        Some(Obstacle::MissedByRegistry { registry: session.server.dialect().name, kind, is_new })
     }
 
     /// Looks up the imports of a new text, unless a dry run has only planned one of them.

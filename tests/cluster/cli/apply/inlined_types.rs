@@ -87,3 +87,22 @@ async fn union_of_events_keeps_its_references() {
 
     assert!(setting.has_in_latest_orders("Paid.avsc"));
 }
+
+#[rstest]
+#[case::without_the_key("", "id:string cents:int=0", true)]
+#[case::references_are_chosen("avroTypes: References", "id:string cents:int=0", false)]
+#[case::only_a_doc_changes("", A, false)]
+#[tokio::test]
+async fn edit_of_a_referenced_type_warns_of_readers_that_cache_by_text(
+    #[case] key: &str,
+    #[case] fields: &str,
+    #[case] warns: bool,
+) {
+    let setting = Setting::with_shared_type(Flavour::Confluent, &format!("include: [schemas]\n{key}"), "2 new").await;
+    setting.workspace.write(MONEY, record("Money", fields).replacen('{', r#"{"doc": "An amount.", "#, 1));
+
+    let expected = if warns { "warning[SharedTypeChanged]" } else { "; 0 warnings" };
+    setting.workspace.expect(CHECK, 0, expected).await;
+    setting.workspace.commit();
+    setting.apply("", 0, expected).await;
+}

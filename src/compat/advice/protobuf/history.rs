@@ -1,0 +1,59 @@
+//! Detects a field number that the previous version lacks, and that an earlier one used for something else.
+
+use std::collections::BTreeMap;
+
+use crate::compat::advice::code::Code;
+use crate::compat::advice::messages::advice;
+use crate::compat::advice::model::Advice;
+use crate::compat::decoding::protobuf::names::is_similar_name;
+use crate::compat::decoding::protobuf::types::ResolvedType;
+use crate::compat::formats::Parsed;
+use crate::schema::protobuf::{Body, Field, Schema};
+
+const MAX_REPORTED: usize = 10;
+
+/// `earlier` has the versions before `previous` with their names, newest first. They are read only as far as needed.
+pub(crate) fn reused_numbers(
+    new: &Parsed,
+    previous: &Parsed,
+    mut earlier: impl Iterator<Item = (String, Parsed)>,
+) -> Vec<Advice> {
+    let (Parsed::Protobuf(new), Parsed::Protobuf(previous)) = (new, previous) else { return Vec::new() };
+    let mut added: BTreeMap<_, _> = fields(new).collect();
+    fields(previous).for_each(|(key, _)| _ = added.remove(&key));
+
+    let mut all = Vec::new();
+    while !added.is_empty()
+        && let Some((version, Parsed::Protobuf(old))) = earlier.next()
+    {
+        for ((message, number), before) in fields(&old) {
+            let Some(now) = added.remove(&(message.clone(), number)) else { continue };
+            let (is, was) = (ResolvedType::of(&now.field_type, new), ResolvedType::of(&before.field_type, &old));
+            if is.is_readable_as(&was) && (now.name == before.name || is_similar_name(&now.name, &before.name)) {
+                continue;
+            }
+            let text = format!(
+                "number {number} of message \"{message}\" was {} \"{}\" in {version}, and is now {} \"{}\", so data of \
+                 that version is misread",
+                was.describe(),
+                before.name,
+                is.describe(),
+                now.name
+            );
+            let remedy = format!("give \"{}\" an unused number, and reserve {number}", now.name);
+            all.push(advice(Code::NumberReused, format!("#/{}/{number}", message.replace('.', "/")), text, remedy));
+        }
+    }
+    all.truncate(MAX_REPORTED);
+    all
+}
+
+/// The fields of a file's own messages, by message and number.
+fn fields(schema: &Schema) -> impl Iterator<Item = ((String, i32), &Field)> {
+    let messages = schema.definitions().filter_map(|definition| match &definition.body {
+        Body::Message(message) if schema.declares(definition) => Some((&definition.local_name, message)),
+        _ => None,
+    });
+    messages
+        .flat_map(|(name, message)| message.all_fields().map(move |field| ((name.to_string(), field.number), field)))
+}

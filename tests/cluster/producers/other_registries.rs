@@ -1,0 +1,98 @@
+//! Java producers on Karapace and Apicurio, whose lookups miss some schemas.
+
+use test_support::harness::Registry;
+
+use super::project::{Project, Server, printed_lines, with_project_on};
+use super::recording::{Build, Client};
+use super::texts::{self, AVRO_FEE};
+
+const MISSED: &str = "warning[NotFindable]: the lookups of Confluent's Java and Python serializers do not find";
+const NO_WARNINGS: &str = "; 0 warnings";
+const SCHEMAS: [&str; 6] = ["shared_type", "json", "options", "comment", "map", "import"];
+
+fn write(project: &mut Project, schema: &str, optional: &[&str]) -> (Client, &'static str) {
+    let protobuf = match schema {
+        "shared_type" => {
+            project.write_schema("Fee.avsc", AVRO_FEE);
+            project.write_schema("parcels-value.avsc", &texts::avro_with_fee(optional));
+            return (Client::AvroClass, "Avro");
+        }
+        "json" => {
+            project.write_schema("parcels-value.json", &texts::json_schema(optional));
+            return (Client::PlainPojo, "JSON Schema");
+        }
+        "options" => texts::protobuf_with_options(optional),
+        "comment" => texts::protobuf("// A parcel.", "Parcel", "string id = 1;", optional),
+        "map" => texts::protobuf_with_map(optional),
+        _ => {
+            project.write_schema("post/fee.proto", &texts::protobuf("// A fee.", "Fee", "int64 cents = 1;", &[]));
+            texts::protobuf_with_fee(optional)
+        }
+    };
+    project.write_schema("parcels-value.proto", &protobuf);
+    (Client::ProtobufClass, "Protobuf on Karapace and Apicurio")
+}
+
+async fn build(project: &Project, client: Client, printed: &str, heading: &str) -> Build {
+    Build { settings: printed_lines(printed, "Java", heading), ..project.build(client, &[]).await }
+}
+
+async fn first_version_and_added_field(project: &mut Project, schema: &str, is_missed: bool) {
+    let (client, heading) = write(project, schema, &[]);
+    let printed = project.workspace.expect("init", 0, "").await;
+    let expected = if is_missed { MISSED } else { NO_WARNINGS };
+    let applied = project.apply(expected).await;
+    assert!(applied.matches("warning[").count() <= 1, "{applied}");
+    if client == Client::ProtobufClass {
+        let with_lookup = build(project, client, &printed, "Protobuf on Confluent").await;
+        if is_missed {
+            project.expect_not_found(&with_lookup).await;
+        } else {
+            project.expect_right_values(&with_lookup).await;
+        }
+    }
+    let first = build(project, client, &printed, heading).await;
+    project.expect_right_values(&first).await;
+
+    write(project, schema, &["note"]);
+    project.merge(&[NO_WARNINGS]).await;
+    project.expect_right_values(&build(project, client, &printed, heading).await).await;
+    project.expect_right_values(&first).await;
+}
+
+#[tokio::test]
+async fn printed_settings_work_on_karapace() {
+    for schema in SCHEMAS {
+        let is_missed = ["comment", "map", "import"].contains(&schema);
+        let test = async |project: &mut Project| first_version_and_added_field(project, schema, is_missed).await;
+        with_project_on(Server::Karapace, &format!("karapace-java-{schema}"), test).await;
+    }
+}
+
+#[tokio::test]
+async fn inlining_makes_a_shared_type_findable_on_karapace() {
+    with_project_on(Server::Karapace, "karapace-java-references", async |project| {
+        write(project, "shared_type", &[]);
+        project.configure("");
+        project.apply("an Avro schema with references in Karapace").await;
+        let build = project.build(Client::AvroClass, &["auto.register.schemas=false"]).await;
+        project.expect_not_found(&build).await;
+        project.expect_right_values(&build.with("use.schema.id={id}")).await;
+
+        project.configure("avroTypes: Inline");
+        project.merge(&[NO_WARNINGS]).await;
+        project.expect_right_values(&build).await;
+    })
+    .await;
+}
+
+#[tokio::test]
+async fn printed_settings_work_on_apicurio() {
+    let registry = Registry::start_with("producers-java", &[]).await;
+    registry.set_global_level("BACKWARD").await;
+    for schema in SCHEMAS {
+        let is_missed = !["shared_type", "json"].contains(&schema);
+        let test = async |project: &mut Project| first_version_and_added_field(project, schema, is_missed).await;
+        with_project_on(Server::ApicurioForJava(&registry.url()), &format!("apicurio-java-{schema}"), test).await;
+    }
+}
