@@ -254,7 +254,7 @@ engine_advice! {
     SharedTypeChanged {
         audience: Author, in_policies: false,
         example: r#"shared type "shop.Money" changed, but this schema keeps the text of version 3, so running readers with Confluent's Node client, or its Go client before 2.16.1, fail or return wrong values"#,
-        remedy: "write the shared types into the text, as avroTypes: Inline in registrar.yaml does; without such readers, set avroTypes: References or acknowledge this advice",
+        remedy: "before this is registered, write the shared types into the text, as avroTypes: Inline in registrar.yaml does; afterwards, give such readers one deserializer for each schema id; if there are none, acknowledge this advice",
     }
     /// Another registry would give a different verdict. Reported on request.
     RegistriesDiffer {

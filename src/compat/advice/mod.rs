@@ -38,7 +38,7 @@ pub use level::of_level;
 pub(crate) use messages::ACKNOWLEDGE;
 pub use model::{Advice, Advised, Change};
 pub(crate) use protobuf::reused_numbers;
-pub(crate) use references::shared_type_changed;
+pub(crate) use references::{UNION_REMEDY, shared_type_changed};
 pub use references::{pinned_reference, reference_bump};
 
 /// Returns the advice and the upgrade order for a change.

@@ -94,7 +94,7 @@ fn remedy(mismatch: &Mismatch) -> &'static str {
             "register it, or remove spec.ruleSet if the registry drops rules, as Confluent's community edition does"
         }
         Mismatch::SharedType { .. } => {
-            "set follow: Always on the references that lead to it, or if they have that, see \"kubectl get rschema -o wide\""
+            "register it first; a Schema resource needs follow: Always on the references that lead to it, and \"kubectl get rschema -o wide\" shows why it waits"
         }
         _ => NEXT_STEP,
     }

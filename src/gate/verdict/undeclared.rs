@@ -14,7 +14,6 @@ use super::judge::Judge;
 use super::preflight::CheckedResources;
 use crate::compat::model::profile::CONFLUENT_8_3;
 use crate::gate::report::{Action, Entry, Severity};
-use crate::repository::formats::outline::OriginalText;
 use crate::repository::inventory::Inventory;
 use crate::repository::past::revision::Revision;
 use crate::repository::resources::catalog::Snapshot;
@@ -99,8 +98,7 @@ fn is_valid(snapshot: &Snapshot) -> bool {
 /// Whether a schema was converted from another syntax, such as Avro IDL, and its file did not change.
 fn is_unchanged_translation(resource: &Resource, head: &Revision, before: Option<&Inventory>) -> bool {
     let Some(before) = before else { return false };
-    let original = resource.source.plain.as_ref().and_then(|plain| plain.body.original.as_ref());
-    let is_translated = matches!(original, Some(OriginalText::Idl(_) | OriginalText::Yaml(_)));
+    let is_translated = resource.source.plain.as_ref().is_some_and(|plain| plain.body.is_translated());
     let digest_in = |inventory: &Inventory| inventory.files.get(&resource.source.path).map(|file| file.digest);
     is_translated && digest_in(before) == digest_in(&head.inventory)
 }

@@ -103,9 +103,8 @@ impl Obstacle {
                     MissedLookup::ProtobufWithMap => "a Protobuf schema with a map",
                     MissedLookup::AvroWithReferences => "an Avro schema with references",
                 };
-                format!(
-                    "the lookups of Confluent's Java and Python serializers do not find {schema} in {registry} (40403)"
-                )
+                let languages = if *kind == MissedLookup::AvroWithReferences { "Java" } else { "Java and Python" };
+                format!("the lookups of Confluent's {languages} serializers do not find {schema} in {registry} (40403)")
             }
         }
     }

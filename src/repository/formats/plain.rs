@@ -49,6 +49,11 @@ pub struct SchemaBody {
 }
 
 impl SchemaBody {
+    /// Whether the file has another syntax than the registered text, such as Avro IDL.
+    pub fn is_translated(&self) -> bool {
+        matches!(self.original, Some(OriginalText::Idl(_) | OriginalText::Yaml(_)))
+    }
+
     pub fn new(schema_type: SchemaType, text: &str, original: Option<OriginalText>) -> SchemaBody {
         let (defines, uses, links) = Default::default();
         let record = record_name(schema_type, text);

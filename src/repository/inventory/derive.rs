@@ -195,7 +195,7 @@ fn mark_duplicates(subjects: &mut [DerivedSubject<'_>]) {
         members_by_subject.entry(derived.subject.clone()).or_default().push(derived.member);
     }
 
-    let is_converted = |member: &ProjectMember| member.plain.body.original.is_some();
+    let is_converted = |member: &ProjectMember| member.plain.body.is_translated();
     for derived in subjects {
         let sharing = &members_by_subject[&derived.subject];
         let has_built_json = is_converted(derived.member) && sharing.iter().any(|other| !is_converted(other));

@@ -89,7 +89,7 @@ impl<'a> ImportIndex<'a> {
 }
 
 /// The error if the files that define a name differ.
-fn ambiguity(name: &str, definers: &[&PlainFile]) -> Option<String> {
+pub(super) fn ambiguity(name: &str, definers: &[&PlainFile]) -> Option<String> {
     let first = definers.first()?;
     let other = definers.iter().find(|other| other.body.text != first.body.text)?;
     let [one, other] = [first, other].map(|definer| paths::display(&definer.path));

@@ -6,7 +6,7 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use super::imports::ImportIndex;
+use super::imports::{ImportIndex, ambiguity};
 use crate::api::SchemaType;
 use crate::repository::formats::outline::{CopiedPart, OriginalText, SchemaFile};
 use crate::repository::formats::plain::{PlainFile, SchemaBody, defined_avro_name, full_avro_name, namespace_of};
@@ -58,6 +58,8 @@ impl<'a> Inliner<'a> {
             parts: Vec::new(),
             written: HashMap::new(),
             inputs: HashSet::new(),
+            definitions: HashMap::new(),
+            whole_files: HashMap::new(),
         };
         let mut cursor = Cursor { file, offset: 0 };
         writer.visit(&mut cursor, &file.root, "", 0)?;
@@ -70,19 +72,12 @@ impl<'a> Inliner<'a> {
         Ok(Some(Inlined { body, inputs: writer.inputs.into_iter().map(Path::to_owned).collect() }))
     }
 
-    /// Finds the file and the node that define a name which `from` uses.
-    fn definition<'i>(
-        &'i self,
-        from: &'i ParsedFile<'a>,
-        name: &str,
-    ) -> Result<Option<(&'i ParsedFile<'a>, &'i Json<'a>)>, String> {
-        let mut file = from;
-        if !from.plain.body.defines.contains(name) {
-            let definer = self.index.unique_definer(from.plain, name)?;
-            let Some(other) = definer.and_then(|plain| self.files.get(&plain.key())) else { return Ok(None) };
-            file = other;
+    /// Finds the file that defines a name which `from` uses.
+    fn definer<'i>(&'i self, from: &'i ParsedFile<'a>, name: &str) -> Result<Option<&'i ParsedFile<'a>>, String> {
+        if from.plain.body.defines.contains(name) {
+            return Ok(Some(from));
         }
-        Ok(find_definition(&file.root, "", name).map(|node| (file, node)))
+        Ok(self.index.unique_definer(from.plain, name)?.and_then(|plain| self.files.get(&plain.key())))
     }
 }
 
@@ -99,6 +94,10 @@ struct Writer<'i, 'a> {
     /// The definition that was written for each name.
     written: HashMap<String, &'i Json<'a>>,
     inputs: HashSet<&'a Path>,
+    /// The named types of each file that was used.
+    definitions: HashMap<FileKey<'a>, HashMap<String, &'i Json<'a>>>,
+    /// The file of each written type that has a file of its own.
+    whole_files: HashMap<String, &'a PlainFile>,
 }
 
 impl<'i, 'a> Writer<'i, 'a> {
@@ -164,10 +163,20 @@ impl<'i, 'a> Writer<'i, 'a> {
         namespace: &str,
         depth: usize,
     ) -> Result<(), String> {
+        let Some(file) = self.inliner.definer(cursor.file, name)? else { return Ok(()) };
+        if file.plain.body.record.as_deref() == Some(name) {
+            let first = *self.whole_files.entry(name.to_owned()).or_insert(file.plain);
+            ambiguity(name, &[first, file.plain]).map_or(Ok(()), Err)?;
+        }
         if self.written.contains_key(name) {
             return Ok(());
         }
-        let Some((file, definition)) = self.inliner.definition(cursor.file, name)? else { return Ok(()) };
+        let definitions = self.definitions.entry(file.plain.key()).or_insert_with(|| {
+            let mut all = HashMap::new();
+            collect_definitions(&file.root, "", &mut all);
+            all
+        });
+        let Some(definition) = definitions.get(name).copied() else { return Ok(()) };
         self.skip(cursor, node);
         self.inputs.insert(&file.plain.path);
 
@@ -201,13 +210,13 @@ fn inner_types<'j, 't>(node: &'j Json<'t>) -> impl Iterator<Item = &'j Json<'t>>
     fields.filter_map(|field| field.get("type")).chain(only).chain(node.as_list().into_iter().flatten())
 }
 
-fn find_definition<'j, 't>(node: &'j Json<'t>, namespace: &str, wanted: &str) -> Option<&'j Json<'t>> {
+fn collect_definitions<'j, 't>(node: &'j Json<'t>, namespace: &str, all: &mut HashMap<String, &'j Json<'t>>) {
     let name = defined_avro_name(node, namespace);
-    if name.as_deref() == Some(wanted) {
-        return Some(node);
+    if let Some(name) = &name {
+        all.entry(name.clone()).or_insert(node);
     }
     let namespace = name.as_deref().map_or(namespace, namespace_of);
-    inner_types(node).find_map(|inner| find_definition(inner, namespace, wanted))
+    inner_types(node).for_each(|inner| collect_definitions(inner, namespace, all));
 }
 
 #[cfg(test)]

@@ -144,8 +144,6 @@ impl<'a> Topic<'a> {
             project.workspace.write(build_file, if build_file == "package.json" { "{}" } else { "" });
         }
         let printed = project.workspace.expect("init", 0, "").await;
-        let settings = project.workspace.read("registrar.yaml");
-        project.workspace.write("registrar.yaml", settings.replace("# readyWhen", "readyWhen"));
         Topic { project, schema, is_on_confluent, printed, readers: Vec::new(), records: Vec::new() }
     }
 

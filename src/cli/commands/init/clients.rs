@@ -16,6 +16,8 @@ pub struct Client {
     pub explanation: &'static str,
     /// What starts a comment.
     pub comment: &'static str,
+    /// Whether one of its recipes has the serializer look up its own spelling of the schema.
+    pub looks_up: bool,
     pub recipes: &'static [Recipe],
 }
 
@@ -49,6 +51,7 @@ pub const JAVA: Client = Client {
     build_files: &["pom.xml", "build.gradle", "build.gradle.kts", "build.sbt"],
     explanation: "These are for producers. In Kafka Streams, give them only to the serdes of output topics.",
     comment: "#",
+    looks_up: true,
     recipes: &[
         Recipe { schemas: Schemas::ExceptUnions, ..recipe("Avro", Avro, &[LOOK_UP, REMOVE_JAVA_STRINGS]) },
         Recipe {
@@ -104,9 +107,15 @@ const GO: Client = Client {
     build_files: &["go.mod"],
     explanation: "`schemaID` is the id that `schema-registrar lookup` prints for the build's files.",
     comment: "//",
+    looks_up: false,
     recipes: &[
         go!("Avro producer", Avro, "avrov2", producer),
-        go!("Avro reader", Avro, "avrov2", reader),
+        go!(
+            "Avro reader; set config.UseLatestVersion too if old records must get new defaults",
+            Avro,
+            "avrov2",
+            reader
+        ),
         go!("Protobuf producer", Protobuf, "protobuf", producer),
         go!("Protobuf reader", Protobuf, "protobuf", reader),
         go!("JSON Schema producer", Json, "jsonschema", producer),
@@ -124,6 +133,7 @@ const NODE: Client = Client {
     explanation: "`schemaId` is the id that `schema-registrar lookup` prints for the build's files, as a number. \
                   `OrderSchema` is a top-level message from protoc-gen-es.",
     comment: "//",
+    looks_up: false,
     recipes: &[
         recipe(
             "Avro producer",
@@ -131,7 +141,7 @@ const NODE: Client = Client {
             &[NODE_PRODUCER, "const serializer = new AvroSerializer(client, SerdeType.VALUE, config);"],
         ),
         recipe(
-            "Avro reader",
+            "Avro reader; add useLatestVersion: true if old records must get new defaults",
             Avro,
             &[
                 r#"const deserializer = new AvroDeserializer(client, SerdeType.VALUE, { subjectNameStrategyType: "TOPIC" });"#,
@@ -178,6 +188,7 @@ const PYTHON: Client = Client {
     explanation: "`schema_id` is the id that `schema-registrar lookup` prints for the build's files, `schema_text` is the \
                   file's text, and `Order` is a generated class.",
     comment: "#",
+    looks_up: true,
     recipes: &[
         Recipe {
             schemas: Schemas::Verbatim,

@@ -53,6 +53,8 @@ pub struct Layout {
     /// The subjects that a build file declares for a file that was not found, each with that path.
     pub unresolved_subjects: BTreeMap<String, String>,
     pub output: String,
+    /// Whether no resource was generated from the files before.
+    pub is_new: bool,
     pub environments: Vec<Environment>,
     /// Whether there is any environment, also one that a deployer applies.
     pub needs_rendering: bool,
@@ -231,7 +233,7 @@ impl Layout {
         layout.unresolved_subjects = declarations.unresolved;
         layout.unplaced_levels = declarations.levels;
         layout.unplaced_levels.retain(|subject, _| layout.subjects.iter().all(|rule| rule.subject != *subject));
-        Ok(Layout { adoption, ..layout })
+        Ok(Layout { adoption, is_new: is_new_project, ..layout })
     }
 }
 

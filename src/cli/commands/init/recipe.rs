@@ -24,6 +24,10 @@ pub struct Recipe {
     normalized: Vec<SchemaType>,
     has_unnormalized_protobuf: bool,
     inlines_avro_types: bool,
+    /// The files that are only registered inside others.
+    inlined_files: Vec<String>,
+    /// Whether the repository has the build file of an application.
+    has_applications: bool,
     /// The clients of the repository's languages, each with its settings.
     clients: Vec<(&'static Client, Vec<Group>)>,
 }
@@ -54,10 +58,17 @@ impl Recipe {
                 .collect(),
             has_unnormalized_protobuf: has(SchemaType::Protobuf) && !normalizes(SchemaType::Protobuf),
             inlines_avro_types,
-            clients: Vec::new(),
+            ..Recipe::default()
         };
         let is_used = |client: &&Client| client.build_files.iter().any(|name| file_names.contains(name));
         let mut clients: Vec<_> = CLIENTS.into_iter().filter(is_used).collect();
+        recipe.has_applications = !clients.is_empty();
+        if inlines_avro_types {
+            let without_rule = |name: &&str| rules.iter().all(|rule| rule.path != *name);
+            recipe.inlined_files =
+                shared_avro_types(schemas).into_iter().filter(without_rule).map(str::to_owned).collect();
+            recipe.inlined_files.sort();
+        }
         if clients.is_empty() {
             clients.push(&JAVA);
         }
@@ -67,9 +78,8 @@ impl Recipe {
 
     fn groups(&self, client: &Client, schemas: &[SchemaFile], rules: &[SubjectRule]) -> Vec<Group> {
         let with_java_strings = files_with_java_strings(schemas);
-        let mut inlined = if self.inlines_avro_types { shared_avro_types(schemas) } else { HashSet::new() };
-        rules.iter().for_each(|rule| _ = inlined.remove(&*rule.path));
-        let written: Vec<_> = schemas.iter().filter(|schema| !inlined.contains(&*schema.name)).collect();
+        let written: Vec<_> =
+            schemas.iter().filter(|schema| self.inlined_files.binary_search(&schema.name).is_err()).collect();
         let mut groups = Vec::<Group>::new();
         for recipe in client.recipes {
             let is_normalized = self.normalized.contains(&recipe.format);
@@ -79,8 +89,15 @@ impl Recipe {
                     settings.retain(|line| line != REMOVE_JAVA_STRINGS || !with_java_strings.contains(&*schema.name));
                     settings.extend(is_normalized.then(|| NORMALIZE.to_owned()));
                 }
+                let (strategy, comment) = (subject_strategy(schema, rules), client.comment);
                 if client.language == JAVA.language {
-                    settings.extend(subject_strategy(schema, rules));
+                    settings.extend(strategy);
+                } else if strategy.is_some() {
+                    settings.push(format!(
+                        "{comment} This subject is named after its record, so replace the topic strategy."
+                    ));
+                } else if is_union(schema) {
+                    settings.push(format!("{comment} A union needs more; see \"Unions\" in the clients guide."));
                 }
                 match groups.iter_mut().find(|group| group.title == recipe.title && group.settings == settings) {
                     Some(group) => group.files.push(schema.name.clone()),
@@ -89,6 +106,16 @@ impl Recipe {
             }
         }
         groups
+    }
+
+    /// Whether commits probably change a schema together with its producer.
+    pub fn has_applications(&self) -> bool {
+        self.has_applications
+    }
+
+    /// Whether every producer is given its id, so that no lookup of the registry matters.
+    pub fn needs_no_lookups(&self) -> bool {
+        self.clients.iter().all(|(client, _)| !client.looks_up)
     }
 
     /// The line of registrar.yaml.
@@ -103,6 +130,12 @@ impl Recipe {
 
     pub fn report(&self, adoption: Option<&Adoption>) -> Vec<String> {
         let mut lines = Vec::new();
+        if adoption.is_none() && !self.inlined_files.is_empty() {
+            lines.push(format!(
+                "Shared types without a subject: {}. If a producer writes one by itself, give it a rule.",
+                listed(&self.inlined_files)
+            ));
+        }
         for (client, groups) in self.clients.iter().filter(|(_, groups)| !groups.is_empty()) {
             lines.push(String::new());
             lines
@@ -153,16 +186,19 @@ fn files_with_java_strings(schemas: &[SchemaFile]) -> HashSet<&str> {
     found
 }
 
+fn is_union(schema: &SchemaFile) -> bool {
+    schema.body.text.trim_start().starts_with('[')
+}
+
 fn is_for(recipe: &clients::Recipe, schema: &SchemaFile, is_normalized: bool) -> bool {
     let body = &schema.body;
-    let is_union = body.text.trim_start().starts_with('[');
     // IDL is registered as the text that it compiles to.
-    let is_verbatim = !is_normalized && body.original.is_none() && body.uses.is_subset(&body.defines);
+    let is_verbatim = !is_normalized && !body.is_translated() && body.uses.is_subset(&body.defines);
     body.schema_type == recipe.format
         && match recipe.schemas {
             Schemas::All => true,
-            Schemas::Unions => is_union,
-            Schemas::ExceptUnions => !is_union,
+            Schemas::Unions => is_union(schema),
+            Schemas::ExceptUnions => !is_union(schema),
             Schemas::Verbatim => is_verbatim,
             Schemas::ExceptVerbatim => !is_verbatim,
         }
@@ -172,7 +208,7 @@ fn is_for(recipe: &clients::Recipe, schema: &SchemaFile, is_normalized: bool) ->
 pub fn shared_avro_types(schemas: &[SchemaFile]) -> HashSet<&str> {
     let avro = || schemas.iter().filter(|schema| schema.body.schema_type == SchemaType::Avro);
     // The events of a union are written by producers.
-    let users = avro().filter(|schema| !schema.body.text.trim_start().starts_with('['));
+    let users = avro().filter(|schema| !is_union(schema));
     let used: HashSet<_> = users.flat_map(|user| user.body.uses.difference(&user.body.defines)).collect();
     let is_shared = |schema: &&SchemaFile| {
         let stem = schema.path.file_stem().unwrap_or_default().to_string_lossy();

@@ -53,6 +53,16 @@ pub fn render_project_file(layout: &Layout, directory: &Path) -> String {
     let output = &layout.output;
     let normalize = layout.recipe.normalize_line();
     let avro_types = layout.recipe.avro_types_line();
+    let ready_when = if layout.is_new && layout.recipe.has_applications() { "" } else { "# " };
+    let ready_when = format!("{ready_when}readyWhen: Registered");
+    let (acknowledge, acknowledged) = if layout.is_new && layout.recipe.needs_no_lookups() {
+        (
+            "",
+            "  - {subject: \"*\", code: NotFindable, path: lookup, reason: \"Go and Node producers are given their ids\"}\n",
+        )
+    } else {
+        ("# ", "")
+    };
     let global_level = layout.adoption.as_ref().and_then(Adoption::global_level).map_or_else(String::new, |level| {
         format!("\n\n# The registry's global level. `check` assumes it, and `apply --global` sets it.\nglobalCompatibility: {level}")
     });
@@ -102,7 +112,7 @@ subject: "{{default}}"
 {environments}
 
 # If a commit changes a schema together with its producer: let its git revert pass.
-# readyWhen: Registered
+{ready_when}
 
 # If other clients register versions too: leave unedited files alone, and register edits after those versions.
 # driftPolicy: Ignore
@@ -113,8 +123,8 @@ subject: "{{default}}"
 #   - {{subject: orders-value, fingerprint: "...", replacesFingerprint: "...", reason: "no consumer reads it yet"}}
 
 # Advice that you have considered.
-# acknowledge:
+{acknowledge}acknowledge:
 #   - {{subject: orders-value, code: RenameWithoutAlias, reason: "the old field was never filled"}}
-"#
+{acknowledged}"#
     )
 }

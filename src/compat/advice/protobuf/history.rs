@@ -8,7 +8,7 @@ use crate::compat::advice::model::Advice;
 use crate::compat::decoding::protobuf::names::is_similar_name;
 use crate::compat::decoding::protobuf::types::ResolvedType;
 use crate::compat::formats::Parsed;
-use crate::schema::protobuf::{Body, Field, Schema};
+use crate::schema::protobuf::{Body, Field, Message, Schema};
 
 const MAX_REPORTED: usize = 10;
 
@@ -21,6 +21,10 @@ pub(crate) fn reused_numbers(
     let (Parsed::Protobuf(new), Parsed::Protobuf(previous)) = (new, previous) else { return Vec::new() };
     let mut added: BTreeMap<_, _> = fields(new).collect();
     fields(previous).for_each(|(key, _)| _ = added.remove(&key));
+    // `ReservedReused` reports those.
+    let messages: BTreeMap<_, _> = messages(previous).collect();
+    added
+        .retain(|(name, number), _| !messages.get(&**name).is_some_and(|message| message.reserved.has_number(*number)));
 
     let mut all = Vec::new();
     while !added.is_empty()
@@ -48,12 +52,16 @@ pub(crate) fn reused_numbers(
     all
 }
 
-/// The fields of a file's own messages, by message and number.
-fn fields(schema: &Schema) -> impl Iterator<Item = ((String, i32), &Field)> {
-    let messages = schema.definitions().filter_map(|definition| match &definition.body {
-        Body::Message(message) if schema.declares(definition) => Some((&definition.local_name, message)),
+/// A file's own messages by name.
+fn messages(schema: &Schema) -> impl Iterator<Item = (&str, &Message)> {
+    schema.definitions().filter_map(|definition| match &definition.body {
+        Body::Message(message) if schema.declares(definition) => Some((&*definition.local_name, message)),
         _ => None,
-    });
-    messages
-        .flat_map(|(name, message)| message.all_fields().map(move |field| ((name.to_string(), field.number), field)))
+    })
+}
+
+/// Their fields, by message and number.
+fn fields(schema: &Schema) -> impl Iterator<Item = ((String, i32), &Field)> {
+    messages(schema)
+        .flat_map(|(name, message)| message.all_fields().map(move |field| ((name.to_owned(), field.number), field)))
 }

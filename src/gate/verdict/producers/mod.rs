@@ -19,7 +19,7 @@ use super::details::location_in_text;
 use super::preflight::CheckedResources;
 use crate::api::{AdviceStatus, ImplementationChoice};
 use crate::codes::REFERENCE_BEHIND;
-use crate::compat::advice::Code;
+use crate::compat::advice::{Code, UNION_REMEDY};
 use crate::compat::diff::listed;
 use crate::compat::model::profile::Profile;
 use crate::gate::report::{Action, Diagnostic, Entry};
@@ -70,6 +70,12 @@ impl ProducerAdvice {
         let is_for_a_registry = !resource.is_outside_project() || entry.obstacles.is_some();
         if !is_for_a_registry {
             entry.findings.retain(|finding| finding.code != Code::SharedTypeChanged.as_str());
+        }
+        if remedies::keeps_references_despite_inlining(placed) {
+            for finding in entry.findings.iter_mut().filter(|finding| finding.code == Code::SharedTypeChanged.as_str())
+            {
+                finding.message = finding.message.replace(Code::SharedTypeChanged.finding().remedy, UNION_REMEDY);
+            }
         }
         let change = past.and_then(|past| Change::since(past, placed, &snapshot));
         if entry.action == Action::Unchanged && change.as_ref().is_some_and(Change::is_empty) {

@@ -9,7 +9,7 @@ use crate::api::{AdviceStatus, SchemaType};
 use crate::reconcile::producer::obstacle::Obstacle;
 use crate::repository::formats::plain::PlainFile;
 use crate::repository::past::revision::PlacedSchema;
-use crate::repository::project::{Normalize, Project};
+use crate::repository::project::{AvroTypes, Normalize, Project};
 
 pub fn advice(obstacle: &Obstacle, placed: &PlacedSchema) -> AdviceStatus {
     match remedy_in_project(obstacle, placed) {
@@ -38,6 +38,9 @@ fn remedy_in_project(obstacle: &Obstacle, placed: &PlacedSchema) -> Option<Strin
             let subjects = subjects_of(file, project).into_iter().chain([subject.clone()]);
             format!("if it is sent, {}", suggest_rules(file, project, subjects))
         }
+        Obstacle::MissedByRegistry { .. } if keeps_references_despite_inlining(placed) => {
+            "set use.schema.id in those producers to the id of their own version".to_owned()
+        }
         Obstacle::ImportWithoutReference { .. } => {
             "copy the file that your build uses to that path, below a directory of include in registrar.yaml".to_owned()
         }
@@ -60,6 +63,16 @@ fn remedy_in_project(obstacle: &Obstacle, placed: &PlacedSchema) -> Option<Strin
         }
         _ => return None,
     })
+}
+
+/// Whether an Avro Schema has references although its project inlines types, as the events of a union do.
+pub fn keeps_references_despite_inlining(placed: &PlacedSchema) -> bool {
+    let inlines =
+        placed.resource.source.project.as_ref().is_some_and(|project| project.avro_types == Some(AvroTypes::Inline));
+    let spec = placed.resource.schema().map(|schema| &schema.spec);
+    inlines
+        && placed.resource.source.plain.is_some()
+        && spec.is_some_and(|spec| spec.schema_type == SchemaType::Avro && !spec.references.is_empty())
 }
 
 fn subjects_of(file: &PlainFile, project: &Project) -> Vec<String> {

@@ -203,7 +203,7 @@ fn refused(observed: &Observed, names: &Names, refused: &Refused) -> String {
         // This wording shows that the registry failed while comparing, so the text itself may be valid.
         Refused::NotTaken(message) if is_compared(observed) && message.contains("compatibility rule") => format!(
             "registry {registry} cannot compare this schema with version {latest} ({message}); if the text is correct, \
-             set NONE for this one change"
+             set NONE for this one change, and then declare the earlier level again"
         ),
         Refused::NotTaken(message) => format!("registry {registry} rejected this schema: {message}"),
     }

@@ -106,3 +106,56 @@ async fn edit_of_a_referenced_type_warns_of_readers_that_cache_by_text(
     setting.workspace.commit();
     setting.apply("", 0, expected).await;
 }
+
+#[tokio::test]
+async fn two_files_for_one_subject_stay_an_error() {
+    let setting = Setting::with_shared_type(Flavour::Confluent, INLINE, "1 new").await;
+    setting.workspace.write("schemas/copy/orders-value.avsc", record("Order", A));
+    setting.workspace.expect("check", 1, "error[InvalidResource]").await;
+}
+
+#[tokio::test]
+async fn two_definitions_of_one_shared_type_are_not_mixed() {
+    let workspace = Workspace::new();
+    workspace.write("registrar.yaml", INLINE);
+    for (path, name, fields) in [
+        ("a/Money", "Money", "cents:long"),
+        ("b/Money", "Money", "cents:string"),
+        ("b/Fee", "Fee", "amount:Money"),
+        ("a/orders-value", "Order", "total:Money fee:Fee"),
+    ] {
+        workspace.write(&format!("schemas/{path}.avsc"), record(name, fields));
+    }
+    workspace.expect("check", 1, "is defined in both").await;
+}
+
+#[tokio::test]
+async fn event_of_a_union_is_not_told_to_inline() {
+    let setting = Setting::with_shared_type(Flavour::Confluent, INLINE, "1 new").await;
+    setting.workspace.write("schemas/events-value.avsc", r#"["Order"]"#);
+    setting.workspace.commit();
+    setting.workspace.write(MONEY, record("Money", B));
+
+    let checked = setting.workspace.expect(CHECK, 0, "one deserializer for each schema id").await;
+    assert!(!checked.contains("avroTypes"), "{checked}");
+}
+
+#[tokio::test]
+async fn new_go_project_gets_no_warning_of_lookups_and_passes_its_revert() {
+    let setting = Setting::on(Flavour::Karapace).await;
+    let commit = |fields: &str| {
+        let text = format!("syntax = \"proto3\";\n// An order.\nmessage Order {{ string id = 1; {fields} }}\n");
+        setting.workspace.write("schemas/orders-value.proto", text);
+        setting.workspace.commit();
+    };
+    setting.workspace.write("go.mod", "");
+    commit("");
+    setting.workspace.expect("init", 0, "Settings for Go").await;
+    setting.workspace.commit();
+    setting.apply("--new-registry", 0, "; 0 warnings").await;
+    commit("string note = 2;");
+    setting.apply("", 0, "; 0 warnings").await;
+
+    setting.workspace.git("revert --no-edit HEAD");
+    setting.apply("", 0, "version 1").await;
+}
