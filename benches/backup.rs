@@ -90,8 +90,7 @@ async fn operator_growth(url: &str) -> u64 {
     let secret = json!({"apiVersion": "v1", "kind": "Secret", "metadata": metadata, "stringData": keys});
     server.kubectl(&["apply", "-f-"], &secret.to_string()).await.ok();
     let peak_once = async |backup: Value, condition: &str| {
-        let spec =
-            json!({"urls": [url], "limits": {"requestsPerSecond": 60000, "timeoutSeconds": 120}, "backup": backup});
+        let spec = json!({"urls": [url], "limits": {"timeoutSeconds": 120}, "backup": backup});
         let registry = json!({"apiVersion": "schemaregistrar.dev/v1alpha1", "kind": "SchemaRegistry", "metadata": {"name": "default"}, "spec": spec});
         server.kubectl(&["apply", "-f-"], &registry.to_string()).await.ok();
         let wait = ["wait", &format!("--for=condition={condition}"), "--timeout=10s", "rregistry/default"];

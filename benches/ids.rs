@@ -43,7 +43,7 @@ async fn connect(server: &ApiServer, fake: &Fake, store: &S3) {
     )
     .await;
     let backup = json!({"url": "s3://backups/bench", "endpoint": store.endpoint(), "secretRef": {"name": "store"}});
-    let spec = json!({"urls": [fake.url()], "limits": {"requestsPerSecond": 100_000}, "backup": backup});
+    let spec = json!({"urls": [fake.url()], "backup": backup});
     apply(server, json!({"apiVersion": "schemaregistrar.dev/v1alpha1", "kind": "SchemaRegistry", "metadata": {"name": "default"}, "spec": spec})).await;
 }
 

@@ -38,8 +38,8 @@ async fn create_consumer(api: &Api<SchemaConsumer>, at: usize, subject: usize) {
     api.create(&Default::default(), &consumer).await.expect("it is created");
 }
 
-async fn connect(server: &ApiServer, fake: &Fake, rate: u32) {
-    let spec = json!({"urls": [fake.url()], "limits": {"requestsPerSecond": rate}});
+async fn connect(server: &ApiServer, fake: &Fake) {
+    let spec = json!({"urls": [fake.url()]});
     let registry = json!({"apiVersion": "schemaregistrar.dev/v1alpha1", "kind": "SchemaRegistry", "metadata": {"name": "default"}, "spec": spec});
     server.kubectl(&["apply", "-f-"], &registry.to_string()).await.ok();
 }
@@ -62,7 +62,7 @@ async fn reach(operator: &Operator, metric: &str, count: usize, pause: u64) {
 async fn measure(count: usize) -> f64 {
     let (server, fake) = (ApiServer::start("scale").await, Fake::start(Flavour::Confluent).await);
     chart::install(&server).await;
-    connect(&server, &fake, 100_000).await;
+    connect(&server, &fake).await;
     let api = Api::namespaced(server.client().await, "default");
     stream::iter(0..count).for_each_concurrent(16, |at| create(&api, at)).await;
     let mut first = start(&server).await;
@@ -70,7 +70,6 @@ async fn measure(count: usize) -> f64 {
     let (cpu, memory) = (first.cpu().as_secs_f64(), first.peak_memory());
     first.sigterm(TIMEOUT).await;
 
-    connect(&server, &fake, 100).await;
     fake.clear_log();
     let restarted = Instant::now();
     let mut leader = start(&server).await;
@@ -134,7 +133,7 @@ async fn measure_consumers() {
     const CONSUMERS: usize = 10_000;
     let (server, fake) = (ApiServer::start("scale").await, Fake::start(Flavour::Confluent).await);
     chart::install(&server).await;
-    connect(&server, &fake, 100_000).await;
+    connect(&server, &fake).await;
     let (schemas, consumers) =
         (Api::namespaced(server.client().await, "default"), Api::namespaced(server.client().await, "default"));
     stream::iter(0..SUBJECTS).for_each_concurrent(16, |at| create(&schemas, at)).await;
@@ -188,8 +187,7 @@ async fn measure_pods() {
     for team in 0..NAMESPACES {
         server.kubectl(&["create", "namespace", &namespace(team)], "").await.ok();
     }
-    let spec =
-        json!({"urls": [fake.url()], "limits": {"requestsPerSecond": 100_000}, "access": [{"namespaceSelector": {}}]});
+    let spec = json!({"urls": [fake.url()], "access": [{"namespaceSelector": {}}]});
     let registry = json!({"apiVersion": "schemaregistrar.dev/v1alpha1", "kind": "ClusterSchemaRegistry", "metadata": {"name": "main"}, "spec": spec});
     server.kubectl(&["apply", "-f-"], &registry.to_string()).await.ok();
     fake.store_verbatim("events", "AVRO", &text(0, FIELDS));
@@ -250,7 +248,7 @@ async fn measure_levels() {
     let server = ApiServer::start("scale").await;
     let fake = Fake::start(Flavour::Confluent).await;
     chart::install(&server).await;
-    connect(&server, &fake, 100_000).await;
+    connect(&server, &fake).await;
     for at in 0..SUBJECTS {
         fake.store_verbatim(&format!("cdc.shop.table{at}-value"), "AVRO", &text(at, 1));
     }

@@ -153,7 +153,6 @@ async fn fill(servers: &Servers, namespace: &str) {
         "metadata": { "name": "default", "namespace": namespace },
         "spec": {
             "urls": [servers.url],
-            "limits": { "requestsPerSecond": 100_000, "maxInFlight": 16 },
         },
     });
     servers.api.kubectl(&["create", "-f", "-"], &registry.to_string()).await.ok();

@@ -148,6 +148,11 @@ pub struct SchemaRegistrySpec {
 }
 
 impl SchemaRegistrySpec {
+    /// Whether requests identify an account, whose rights may be limited.
+    pub(crate) fn has_account(&self) -> bool {
+        self.auth.is_some() || self.tls.as_ref().is_some_and(|tls| tls.client_certificate_ref.is_some())
+    }
+
     pub(crate) fn resets_removed_settings(&self) -> bool {
         self.reset_removed_settings == Some(true)
     }
@@ -275,7 +280,7 @@ pub enum ImplementationChoice {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Limits {
-    /// The maximum average request rate. Default 100, 1 to 100,000.
+    /// The maximum average request rate. Default 1,000, 1 to 100,000. On Confluent Cloud, 100 and 1,000 mean 20.
     #[serde(default = "default_requests_per_second")]
     #[schemars(range(min = 1, max = 100000))]
     pub requests_per_second: i32,
@@ -304,7 +309,7 @@ fn default_drift_check_seconds() -> i32 {
 }
 
 fn default_requests_per_second() -> i32 {
-    100
+    1000
 }
 
 fn default_max_in_flight() -> i32 {

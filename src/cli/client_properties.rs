@@ -2,7 +2,7 @@
 //!
 //! The file has secrets, so no message quotes a value from it, except for a file's path.
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 use std::fmt;
 use std::path::{Path, PathBuf};
 
@@ -10,14 +10,14 @@ use percent_encoding::percent_decode_str;
 use url::Url;
 
 use super::pem::{PemPart, read_pem};
+use crate::registry::credentials::RESERVED_HEADERS;
 use crate::repository::error::CommandError;
 use crate::repository::formats::source::read_bytes;
 use crate::schema::encoding::decode;
 
 /// Confluent's clients accept each registry setting with this prefix.
 const PREFIX: &str = "schema.registry.";
-/// How Kafka's config providers are usually called.
-const PLACEHOLDERS: [&str; 3] = ["${env:", "${file:", "${dir:"];
+const HEADER_PREFIX: &str = "request.header.";
 /// The limit on the file's size, in bytes.
 const MAX_SIZE: u64 = 1 << 20;
 
@@ -61,6 +61,11 @@ impl ClientProperties {
         if !values.keys().any(is_for_a_registry) {
             return Err("it has no setting for a registry; add schema.registry.url".to_owned());
         }
+        if values.iter().any(|(key, value)| key.contains(HEADER_PREFIX) && uses_config_provider(value)) {
+            return Err(
+                "a request.header uses a config provider, which is not supported; write the value itself".to_owned()
+            );
+        }
         Ok(ClientProperties { file: file.into(), values })
     }
 
@@ -79,7 +84,7 @@ impl ClientProperties {
 
     fn require(&self, key: &str) -> Result<String, CommandError> {
         let value = self.get(key).ok_or_else(|| self.error(&format!("{key} is missing; add it")))?;
-        if PLACEHOLDERS.iter().any(|start| value.contains(start)) {
+        if uses_config_provider(value) {
             return Err(
                 self.error(&format!("{key} uses a config provider, which is not supported; write the value itself"))
             );
@@ -156,13 +161,16 @@ impl ClientProperties {
         value.ok_or_else(|| self.error(&format!("sasl.jaas.config has no quoted {name}; use basic.auth.user.info")))
     }
 
-    /// The headers with which Confluent Cloud selects the registry and the identity pool.
+    /// The headers with which Confluent Cloud selects the registry and the identity pool, and those of `request.header.*`.
     pub fn headers(&self) -> impl Iterator<Item = (&str, &str)> {
         let keys = [
             ("target-sr-cluster", "bearer.auth.logical.cluster"),
             ("Confluent-Identity-Pool-Id", "bearer.auth.identity.pool.id"),
         ];
-        keys.into_iter().filter_map(|(header, key)| Some((header, self.get(key)?)))
+        let names = self.values.keys().map(|key| key.strip_prefix(PREFIX).unwrap_or(key));
+        let custom: BTreeSet<_> = names.filter_map(|key| Some((key.strip_prefix(HEADER_PREFIX)?, key))).collect();
+        let custom = custom.into_iter().filter(|(name, _)| !RESERVED_HEADERS.contains(&&*name.to_lowercase()));
+        keys.into_iter().chain(custom).filter_map(|(header, key)| Some((header, self.get(key)?)))
     }
 
     /// A part of the TLS settings, from the file itself or from the store that it names.
@@ -177,6 +185,14 @@ impl ClientProperties {
         }
         self.prefixed(location).map(|file| read_pem(Path::new(file), part)).transpose()
     }
+}
+
+/// Whether a value has `${PROVIDER:…}`. Users choose the names of their providers.
+fn uses_config_provider(value: &str) -> bool {
+    let is_name =
+        |name: &str| !name.is_empty() && name.chars().all(|next| next.is_ascii_alphanumeric() || "-_.".contains(next));
+    let mut placeholders = value.split("${").skip(1).filter_map(|rest| rest.split_once('}')?.0.split_once(':'));
+    placeholders.any(|(provider, _)| is_name(provider))
 }
 
 /// The value in `name="value"` or `name='value'`.

@@ -14,6 +14,7 @@ use super::values;
 use crate::api::{DataKind, ImplementationChoice, Management, Reason, SchemaRegistry, SchemaRegistrySpec};
 use crate::gate::remote::RegistryConnection;
 use crate::reconcile::connection::session::Session;
+use crate::reconcile::connection::{CHECK_ACCESS, CLOUD_RATE};
 use crate::reconcile::dry_run::loaded;
 use crate::reconcile::dry_run::manifests::{MemoryStore, store};
 use crate::reconcile::{Connection, Env, RunSettings, Writer};
@@ -25,8 +26,6 @@ use crate::repository::formats::source::read_text;
 
 const REGISTRY_VARIABLE: &str = "SCHEMA_REGISTRAR_REGISTRY";
 const CONNECT_PAUSE: Duration = Duration::from_millis(500);
-/// Confluent Cloud allows 75 reads and 25 writes a second, which producers need a share of.
-const CLOUD_RATE: u16 = 20;
 
 #[derive(Args, Debug)]
 #[command(next_help_heading = "Registry")]
@@ -106,7 +105,7 @@ pub struct RegistryFlags {
     /// The timeout of one request.
     #[arg(long, hide_short_help = true, value_name = "SECONDS", default_value_t = 10, value_parser = clap::value_parser!(u8).range(1..=120))]
     timeout: u8,
-    /// The maximum request rate. Default: 20 on Confluent Cloud; elsewhere no limit, until the registry answers HTTP 429.
+    /// The maximum request rate. Default: 20 on Confluent Cloud, where 100 and 1000 mean that too; elsewhere no limit, until the registry answers HTTP 429.
     #[arg(long, hide_short_help = true, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
     requests_per_second: Option<u16>,
 }
@@ -201,6 +200,7 @@ impl RegistryFlags {
         let (resource, secrets) = self.resource_and_secrets(Management::Observe)?;
         let allow_link_local = false;
         let connection = Connection::new(&resource, allow_link_local)?;
+        connection.pace_for_a_command();
         let credentials = credentials::build(&resource.spec, &secrets);
         connection.set_credentials(Ok(credentials.map_err(|error| CommandError::Usage(error.to_string()))?));
         Ok(connection)
@@ -322,6 +322,13 @@ fn add_secret(secrets: &mut Objects, flags: &str, data: &[(&str, &str)]) -> Valu
     let data = data.iter().map(|(key, value)| ((*key).to_owned(), value.as_bytes().to_vec())).collect();
     secrets.insert((DataKind::Secret, flags.to_owned()), Object { is_labelled: true, data });
     json!({"name": flags})
+}
+
+/// For a command that has found subjects to be absent.
+pub fn warn_if_subjects_may_be_hidden(connection: &Connection) {
+    if connection.may_hide_subjects() {
+        eprintln!("warning: {CHECK_ACCESS}");
+    }
 }
 
 /// CI services turn a secret that is not set into an empty variable.

@@ -331,6 +331,11 @@ other_findings! {
         reporter: Operator, audience: Author,
         remedy: "review the operator's findings; `verdict` on the SchemaRegistry selects which check must pass",
     }
+    /// The account may not set the Schema's level. Changes of this Schema must pass it, but other clients are not bound.
+    LEVEL_NOT_SET = "LevelNotSet" {
+        reporter: Operator, audience: Author,
+        remedy: "give the account [the right](schemaregistry.md#rights-of-the-registry-account) to read and change the subject's settings, or have the registry's owner set that level",
+    }
     /// The change violates a [policy](policies.md). With `enforcement: Block`, it is not registered.
     POLICY_VIOLATION = "PolicyViolation" {
         reporter: Operator, audience: Author,
@@ -543,7 +548,7 @@ other_findings! {
         remedy: "disable force for it, or first set `deletionPolicy: Retain`. Acknowledge the warning if `force` applies only to other resources",
     }
     /// With `--registry`: the registry lacks the subject, and the change breaks the version in the base. `check` also
-    /// rejects the change.
+    /// rejects the change. On Karapace, which may only hide the subject from this account, any change gets the warning.
     SUBJECT_NOT_REGISTERED = "SubjectNotRegistered" {
         reporter: CommandLine, audience: Author,
         remedy: "correct the subject. If the base was never registered, add the override",

@@ -33,6 +33,11 @@ impl RegistryFailure {
         RegistryFailure { reason, message, passes: is_transient, is_of_subject: false }
     }
 
+    /// Whether the account has logged in, but lacks the right for a request.
+    pub(crate) fn is_denial(&self) -> bool {
+        self.reason == Reason::RegistryUnauthorized && self.is_of_subject
+    }
+
     /// Whether even a converged resource must report this error in its own status.
     pub(crate) fn affects_converged(&self) -> bool {
         self.is_of_subject || self.reason == Reason::RegistryIdentityChanged

@@ -60,10 +60,13 @@ impl Client {
         }
         if self.capabilities().check_all_versions {
             let reply = self.ask(Route::CheckAll, subject, "", submission).await?;
-            if !reply.is_missing_route() {
+            // Apicurio lets a reader check only one version at a time.
+            let needs_write_access = reply.status == 403 && self.dialect().has_native_api();
+            if reply.is_missing_route() {
+                self.update(|known| known.check_all_versions = false);
+            } else if !needs_write_access {
                 return self.answer(subject, &reply).await;
             }
-            self.update(|known| known.check_all_versions = false);
         }
         self.check_each(subject, submission, level).await
     }
@@ -117,11 +120,7 @@ impl Client {
             // Karapace also returns 404 if the account lacks permission.
             (404, _) if reply.is_not_found() => match self.versions(subject).await?.is_empty() {
                 true => Ok(Check::Compatible),
-                false => Err(RegistryError::Forbidden {
-                    host: reply.host.clone(),
-                    status: reply.status,
-                    message: reply.short_message(),
-                }),
+                false => Err(reply.denied()),
             },
             (400 | 422, Some(42201 | 44302 | 422)) => Ok(Check::Invalid { message: reply.about_schema() }),
             (500, _) if reply.is_candidate_failure() => Ok(Check::CandidateFailed { message: reply.summary() }),

@@ -97,6 +97,7 @@ pub(super) struct Inner {
     /// The last connection or authentication error of each host, with a more specific message.
     explanations: RwLock<HashMap<String, (RegistryError, String)>>,
     pub bucket: Bucket,
+    pub is_for_a_command: std::sync::atomic::AtomicBool,
     pub gate: std::sync::OnceLock<WriteGate>,
     latency: Histogram,
     pub counts: Arc<CallCounts>,
@@ -119,6 +120,7 @@ impl Client {
     pub(crate) fn with_options(config: ClientConfig, options: ClientOptions) -> Client {
         let inner = Inner {
             bucket: Bucket::new(config.requests_per_second),
+            is_for_a_command: false.into(),
             config,
             options,
             active_url: AtomicUsize::new(0),

@@ -101,9 +101,7 @@ impl Client {
         let message = || reply.short_message();
         match (reply.status, reply.code()) {
             (200..300, _) => Ok(SetLevel::Stored),
-            (404, Some(40401)) if self.capabilities().not_found_may_be_forbidden => {
-                Err(RegistryError::Forbidden { host: reply.host.clone(), status: reply.status, message: message() })
-            }
+            (404, Some(40401)) if self.capabilities().not_found_may_be_forbidden => Err(reply.denied()),
             (404, _) if reply.is_not_found() => Ok(SetLevel::SubjectMissing),
             (422, Some(42205)) => Ok(SetLevel::ReadOnly { message: message() }),
             // Apicurio's read-only storage has no error code.

@@ -13,7 +13,7 @@ use super::tls::{self, PemError};
 use crate::api::{BasicAuth, CREDENTIALS_LABEL, DataKind, Header, OAuth2, SchemaRegistrySpec, Tls};
 
 /// Headers that frame the request.
-const RESERVED_HEADERS: [&str; 6] =
+pub const RESERVED_HEADERS: [&str; 6] =
     ["connection", "content-length", "content-type", "host", "transfer-encoding", "upgrade"];
 
 /// Parameters of a token request that come from other settings.

@@ -24,13 +24,13 @@ pub enum RegistryError {
         host: String,
     },
     /// 403, or a registry's equivalent.
-    #[error("{host} denied access ({status}){}; check the permissions of the account", with_colon(message))]
+    #[error("{host} denied access ({status}){}; check the account and its rights", with_colon(message))]
     Forbidden {
         /// The host and port.
         host: String,
         /// The HTTP status.
         status: u16,
-        /// The registry's message; may be empty.
+        /// The request, the right that it needs, and the registry's message.
         message: String,
     },
     /// 429 or 503. A write was not applied.

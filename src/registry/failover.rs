@@ -36,7 +36,17 @@ mod tests {
 
     fn reply(status: u16) -> Result<Reply, RegistryError> {
         let (host, retry_after, redirect_to, server, content_type, body) = Default::default();
-        Ok(Reply { host, route: Route::Latest, status, retry_after, redirect_to, server, content_type, body })
+        Ok(Reply {
+            missing_right: String::new(),
+            host,
+            route: Route::Latest,
+            status,
+            retry_after,
+            redirect_to,
+            server,
+            content_type,
+            body,
+        })
     }
 
     fn refused() -> Result<Reply, RegistryError> {

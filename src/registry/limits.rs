@@ -1,6 +1,7 @@
 //! Rate and concurrency limits for one registry.
 
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use tokio::sync::{Mutex, OwnedSemaphorePermit, Semaphore};
@@ -9,10 +10,13 @@ use tokio::time::Instant;
 use crate::sync::lock;
 
 /// The cap on a Retry-After delay.
-const MAX_RETRY_AFTER: Duration = Duration::from_secs(60);
+pub(super) const MAX_RETRY_AFTER: Duration = Duration::from_secs(60);
 
 /// Bounds of the rate after HTTP 429, in requests a second. Confluent Cloud allows 75 reads and 25 writes.
 const THROTTLED_RATE: (u32, u32) = (5, 50);
+
+/// The pieces of background work that may start in a second.
+const BACKGROUND_RATE: u32 = 100;
 
 /// Halves the request rate on HTTP 429, then raises it by one request a second, each second. Pure.
 #[derive(Debug)]
@@ -123,6 +127,8 @@ pub enum Priority {
 pub struct Permits {
     all: Arc<Semaphore>,
     drift: Arc<Semaphore>,
+    drift_rate: Arc<Bucket>,
+    is_rate_lifted: Arc<AtomicBool>,
 }
 
 /// A concurrency permit, released on drop.
@@ -136,7 +142,16 @@ impl Permits {
     /// Permits for `max_in_flight` pieces of work at once, at least 1.
     pub fn new(max_in_flight: usize) -> Permits {
         let all = max_in_flight.clamp(1, Semaphore::MAX_PERMITS);
-        Permits { all: Arc::new(Semaphore::new(all)), drift: Arc::new(Semaphore::new(all.div_ceil(2))) }
+        Permits {
+            all: Arc::new(Semaphore::new(all)),
+            drift: Arc::new(Semaphore::new(all.div_ceil(2))),
+            drift_rate: Arc::new(Bucket::new(BACKGROUND_RATE)),
+            is_rate_lifted: Arc::default(),
+        }
+    }
+
+    pub(crate) fn lift_background_rate(&self) {
+        self.is_rate_lifted.store(true, Ordering::Relaxed);
     }
 
     /// Waits for a permit. Within a priority, first come, first served.
@@ -144,7 +159,12 @@ impl Permits {
         let drift = match priority {
             Priority::Change => None,
             // Acquired first, so that drift checks cannot fill the shared queue.
-            Priority::Drift => self.drift.clone().acquire_owned().await.ok(),
+            Priority::Drift => {
+                if !self.is_rate_lifted.load(Ordering::Relaxed) {
+                    self.drift_rate.take().await;
+                }
+                self.drift.clone().acquire_owned().await.ok()
+            }
         };
         Permit { _all: self.all.clone().acquire_owned().await.ok(), _drift: drift }
     }

@@ -14,6 +14,7 @@ mod client;
 mod config;
 pub(crate) mod contract;
 pub(crate) mod credentials;
+mod denial;
 mod diagnosis;
 mod error;
 mod failover;

@@ -3,10 +3,13 @@
 use std::fmt;
 use std::time::Duration;
 
+use base64::Engine;
+use base64::prelude::BASE64_STANDARD;
 use oauth2::basic::BasicClient;
 use oauth2::{
     AuthType, ClientId, ClientSecret, HttpRequest, HttpResponse, RequestTokenError, Scope, TokenResponse, TokenUrl,
 };
+use reqwest::header::{AUTHORIZATION, HeaderValue};
 use serde_json::{Value, json};
 use tokio::sync::Mutex;
 use tokio::time::Instant;
@@ -56,6 +59,12 @@ pub(super) enum TokenError {
 pub(super) struct Refusal {
     status: u16,
     code: Option<String>,
+}
+
+impl Refusal {
+    fn may_be_of_login(&self) -> bool {
+        self.status == 401 || self.code.as_deref() == Some("invalid_client")
+    }
 }
 
 impl fmt::Display for Refusal {
@@ -129,7 +138,23 @@ impl TokenSource {
         self.cache.lock().await.take_if(|cached| cached.result.as_ref().is_ok_and(|current| current == token));
     }
 
+    /// RFC 6749 has the id and the secret encoded inside the header. Java's Kafka clients send them as they are, and
+    /// some servers expect that.
     async fn fetch(&self) -> Result<(String, Duration), TokenError> {
+        let ClientCredentials { id, secret, authentication, .. } = &self.grant;
+        let is_changed =
+            |text: &String| url::form_urlencoded::byte_serialize(text.as_bytes()).collect::<String>() != *text;
+        let has_second_form = *authentication == ClientAuthentication::Header && (is_changed(id) || is_changed(secret));
+        match self.request(None).await {
+            Err(TokenError::Rejected(refusal)) if has_second_form && refusal.may_be_of_login() => {
+                let verbatim = format!("Basic {}", BASE64_STANDARD.encode(format!("{id}:{secret}")));
+                self.request(HeaderValue::try_from(verbatim).ok()).await
+            }
+            result => result,
+        }
+    }
+
+    async fn request(&self, authorization: Option<HeaderValue>) -> Result<(String, Duration), TokenError> {
         let ClientCredentials { token_url, id, secret, scopes, parameters, authentication } = self.grant.clone();
         let client = BasicClient::new(ClientId::new(id))
             .set_client_secret(ClientSecret::new(secret.clone()))
@@ -143,7 +168,12 @@ impl TokenSource {
             request = request.add_extra_param(name, value);
         }
         let http = self.http.clone();
-        let sender = move |request| send(http.clone(), request, secret.clone());
+        let sender = move |mut request: HttpRequest| {
+            if let Some(value) = &authorization {
+                request.headers_mut().insert(AUTHORIZATION, value.clone());
+            }
+            send(http.clone(), request, secret.clone())
+        };
         let response = request.request_async(&sender).await.map_err(|error| match error {
             RequestTokenError::Request(error) => error,
             _ => TokenError::NoToken,

@@ -119,6 +119,8 @@ impl Client {
         let reply = self.get(Route::Types, "/schemas/types", "").await?;
         match reply.status {
             200..300 | 400 | 404..=407 => Ok(()),
+            // Confluent gives this code only to an account that has logged in.
+            403 if reply.code() == Some(40301) => Ok(()),
             500.. => self.get(Route::GetGlobalLevel, "/config", "").await.and_then(|second| match second.status {
                 200..300 | 400 | 403..=407 => Ok(()),
                 _ => Err(reply.error()),

@@ -83,9 +83,7 @@ impl Client {
             (422, Some(403)) => Err(reply.error()),
             (400 | 413 | 422, _) => Ok(Register::Refused { message: reply.summary() }),
             // Karapace returns 404 to a read-only account.
-            (404, Some(40401)) => {
-                Err(RegistryError::Forbidden { host: reply.host.clone(), status: reply.status, message: message() })
-            }
+            (404, Some(40401)) => Err(reply.denied()),
             (500, _) if reply.is_candidate_failure() => Ok(Register::CandidateFailed { message: reply.summary() }),
             _ => Err(reply.write_error()),
         }

@@ -28,6 +28,8 @@ pub(super) struct Reply {
     /// The `Content-Type` header.
     pub content_type: Option<String>,
     pub body: Vec<u8>,
+    /// The request and its right, if the status may be a denial.
+    pub missing_right: String,
 }
 
 /// A registry's error body.
@@ -157,7 +159,7 @@ impl Reply {
         match status {
             401 => RegistryError::Unauthorized { host },
             // Karapace's 403 has no error code.
-            403 => RegistryError::Forbidden { host, status, message: one_line(&self.message()) },
+            403 => self.denied(),
             409 => RegistryError::Conflict { host, message: self.short_message() },
             429 | 503 => RegistryError::Overloaded { host, status, retry_after: self.retry_after },
             408 | 500.. => RegistryError::Failing { host, status, code, message: self.short_message() },
@@ -167,6 +169,16 @@ impl Reply {
             _ if looks_like_html(&self.text()) => self.unexpected(Problem::Html(status)),
             _ => self.unexpected(Problem::Status(status, code, self.short_message())),
         }
+    }
+
+    /// The error for a 403, or for a 404 that stands for one.
+    pub fn denied(&self) -> RegistryError {
+        let message = match one_line(&self.message()).trim_end_matches('.') {
+            // A 404 only says that the subject does not exist.
+            reason if reason.is_empty() || self.status != 403 => self.missing_right.clone(),
+            reason => format!("{} ({reason})", self.missing_right),
+        };
+        RegistryError::Forbidden { host: self.host.clone(), status: self.status, message }
     }
 
     /// Whether this is a 500 without a specific error code, which the submitted schema usually causes.
@@ -260,6 +272,7 @@ mod tests {
             server: None,
             content_type: Some("text/plain; charset=utf-8".into()),
             body: body.as_bytes().to_vec(),
+            missing_right: String::new(),
         }
     }
 

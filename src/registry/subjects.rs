@@ -7,6 +7,7 @@ use super::base_url::segment;
 use super::calls::{Endpoint, Route};
 use super::client::{Candidate, Client, Placement, Submission};
 use super::error::{Problem, RegistryError};
+use super::products::dialect::ListMethod;
 use super::reply::Reply;
 use super::transport::versions_path;
 use super::wire::{MetadataBody, ReferenceBody, StoredBody};
@@ -73,7 +74,16 @@ impl Client {
         limit: usize,
     ) -> Result<Vec<Stored>, RegistryError> {
         let prefix = context.map(|it| format!("&subjectPrefix={}", segment(&format!(":.{it}:")))).unwrap_or_default();
-        self.listed(&format!("latestOnly=true&offset={offset}&limit={limit}{prefix}")).await
+        let listing = self.dialect().listing;
+        if listing.method == ListMethod::Whole && offset > 0 {
+            return Ok(Vec::new());
+        }
+        let live = if listing.inverts_deleted { "&deleted=true" } else { "" };
+        match self.listed(&format!("latestOnly=true&offset={offset}&limit={limit}{prefix}{live}")).await {
+            // A smaller page would be the same download.
+            Err(RegistryError::ReplyTooLarge { .. }) if listing.method == ListMethod::Whole => Ok(Vec::new()),
+            result => result,
+        }
     }
 
     /// Every version, including the soft-deleted ones, of a registry that lists them at once.

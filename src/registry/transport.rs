@@ -14,9 +14,11 @@ use super::auth::Channel;
 use super::base_url::{BaseUrl, segment};
 use super::calls::{Endpoint, Outcome, Route};
 use super::client::Client;
+use super::denial::missing_right;
 use super::diagnosis::{Diagnosis, demands_tls, diagnose};
 use super::error::{Cause, RegistryError, Unknown};
 use super::failover::{self, Failover};
+use super::limits::MAX_RETRY_AFTER;
 use super::network::host_and_port;
 use super::oauth::TokenError;
 use super::reply::Reply;
@@ -151,7 +153,7 @@ impl Client {
         let mut rate_limit_retries = self.inner.options.rate_limit_retries;
         loop {
             let result = self.send_authenticated(&call).await;
-            if rate_limit_retries > 0 && is_briefly_rate_limited(&result) {
+            if rate_limit_retries > 0 && self.waits_for_rate_limit(&result) {
                 // The request was not processed, and the bucket delays the next attempt.
                 rate_limit_retries -= 1;
                 continue;
@@ -162,6 +164,16 @@ impl Client {
             tokio::time::sleep(retry_delay(&result).unwrap_or(PAUSE.delay(RETRIES - retries, fastrand::f64()))).await;
             retries -= 1;
         }
+    }
+
+    fn waits_for_rate_limit(&self, result: &Result<Reply, RegistryError>) -> bool {
+        let longest = if self.inner.is_for_a_command.load(Ordering::Relaxed) { MAX_RETRY_AFTER } else { LONGEST_PAUSE };
+        result.as_ref().is_ok_and(|reply| reply.status == 429 && reply.retry_after <= Some(longest))
+    }
+
+    /// Makes requests wait out a long Retry-After. The operator reconciles again later instead, but a command would end.
+    pub(crate) fn wait_for_rate_limits(&self) {
+        self.inner.is_for_a_command.store(true, Ordering::Relaxed);
     }
 
     async fn send_authenticated(&self, call: &Call) -> Result<Reply, RegistryError> {
@@ -248,7 +260,7 @@ impl Client {
             return Err(self.explained(&host, error, "this replica's leader lease has expired".into()));
         }
         let started = Instant::now();
-        let result = self.exchange(call, url, channel, token).await;
+        let mut result = self.exchange(call, url, channel, token).await;
         self.latency().observe(started.elapsed().as_secs_f64());
         if let Ok(Reply { status: 429, retry_after, .. }) = &result {
             self.inner.bucket.rest(retry_after.unwrap_or(RATE_LIMIT_PAUSE), Instant::now());
@@ -267,6 +279,9 @@ impl Client {
             let encoded = position.and_then(|position| url.path_segments()?.nth_back(position));
             percent_encoding::percent_decode_str(encoded.unwrap_or_default()).decode_utf8_lossy()
         };
+        if let Ok(reply @ Reply { status: 403 | 404, .. }) = &mut result {
+            reply.missing_right = missing_right(call.endpoint(), &subject());
+        }
         if call.route.is_write() {
             tracing::info!(
                 host = host_and_port(url),
@@ -344,6 +359,7 @@ impl Client {
             server: header(headers, SERVER).map(str::to_owned),
             content_type: header(headers, CONTENT_TYPE).map(str::to_owned),
             body: Vec::new(),
+            missing_right: String::new(),
         };
         loop {
             match response.chunk().await {
@@ -391,10 +407,6 @@ pub(super) fn normalize_query(normalize: Option<bool>) -> &'static str {
         Some(true) => "normalize=true",
         Some(false) => "normalize=false",
     }
-}
-
-fn is_briefly_rate_limited(result: &Result<Reply, RegistryError>) -> bool {
-    result.as_ref().is_ok_and(|reply| reply.status == 429 && reply.retry_after <= Some(LONGEST_PAUSE))
 }
 
 /// Whether to retry a GET immediately. Timeouts are not retried.

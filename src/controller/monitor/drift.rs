@@ -1,21 +1,23 @@
 //! Detects drift: changes that another client has made in the registry.
 //!
 //! For a converged resource, each tick makes the cheapest request that would show a change, and enqueues the resource
-//! only if there is one. Other resources are reconciled on every tick.
+//! only if there is one. Other resources are reconciled on every tick. Each resource has its own time within a tick, so
+//! that the registry's other clients meet no burst.
 //!
 //! A resource is *converged* if its status shows nothing left to do. A *level* is a compatibility level.
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap, HashSet};
 use std::hash::{DefaultHasher, Hash, Hasher};
-use std::sync::Arc;
-use std::time::Duration;
+use std::sync::{Arc, Mutex};
 
 use futures::{StreamExt, stream};
+use tokio::time::{Instant, sleep, sleep_until};
 
 use crate::api::{LevelStatus, ManagedKind, Schema, SubjectConfig};
 use crate::controller::context::Context;
 use crate::reconcile::bindings::levels::REGISTRY_LEVELS;
 use crate::reconcile::consumer::owner::needs_polling;
+use crate::reconcile::schema::bulk;
 use crate::reconcile::schema::references::tracks_latest;
 use crate::reconcile::schema::report::status::is_converged as schema_is_converged;
 use crate::reconcile::settings::declared;
@@ -25,9 +27,16 @@ use crate::reconcile::{Connection, ObjectKey, subject_of};
 use crate::registry::admin::LEVEL;
 use crate::registry::{LevelSource, Priority};
 use crate::schema::{Subject, Version};
+use crate::sync::lock;
 
 /// A converged subject gets a full reconcile once in this many ticks.
 const FULL_RECONCILE_TICKS: u64 = 6;
+
+/// The resources are listed this often in a tick, so that a new one need not wait for the next tick.
+const SLICES: u32 = 20;
+
+/// Up to this many Schemas that have left the listing are checked at once.
+const MAX_UNLISTED: usize = 5;
 
 /// The periodic drift check of one connection.
 pub struct Sweep {
@@ -36,88 +45,171 @@ pub struct Sweep {
     ticks: u64,
     /// The versions of each Schema's subject, if the last tick read them.
     versions: HashMap<ObjectKey, Vec<Version>>,
+    /// The Schemas whose latest version the listing of this tick has confirmed.
+    confirmed: HashSet<ObjectKey>,
+    /// The Schemas whose level was read, although they have had no full reconcile.
+    with_verified_level: Mutex<HashSet<ObjectKey>>,
+}
+
+enum Due {
+    Config(ObjectKey),
+    Schema(ObjectKey),
+    /// The consumers of one subject share their requests.
+    Consumers(Vec<ObjectKey>),
 }
 
 impl Sweep {
     pub fn new(connection: Arc<Connection>, context: Arc<Context>) -> Sweep {
-        Sweep { connection, context, ticks: 0, versions: HashMap::new() }
-    }
-
-    /// The drift interval, shortened by up to 10% of jitter.
-    pub fn interval(&self) -> Duration {
-        self.connection.drift_check.mul_f64(0.9 + 0.1 * fastrand::f64())
-    }
-
-    pub async fn tick(&mut self) {
-        if self.context.is_registry_paused(&self.connection) {
-            return;
+        Sweep {
+            connection,
+            context,
+            ticks: 0,
+            versions: HashMap::new(),
+            confirmed: HashSet::new(),
+            with_verified_level: Mutex::default(),
         }
+    }
+
+    /// Each interval starts with a pause, because a new connection has just read everything.
+    pub async fn run(mut self) {
+        loop {
+            let interval = self.connection.drift_check.mul_f64(0.9 + 0.1 * fastrand::f64());
+            let end = Instant::now() + interval;
+            sleep(interval / 3).await;
+            if !self.is_stopped() {
+                self.tick(end).await;
+            }
+            sleep_until(end).await;
+        }
+    }
+
+    fn is_stopped(&self) -> bool {
+        self.context.is_registry_paused(&self.connection) || self.connection.is_breaker_open()
+    }
+
+    async fn tick(&mut self, end: Instant) {
         self.ticks += 1;
         self.connection.is_swept.store(true, std::sync::atomic::Ordering::Relaxed);
         if self.connection.resource.spec.global.is_some() {
             self.context.queues.registries.enqueue(self.connection.registry.clone());
         }
-        self.check_global().await;
+        check_global(&self.connection, &self.context).await;
 
         // A standby needs only the global settings, for the webhook.
         if !self.context.is_leader() {
             return;
         }
-        let concurrency = self.connection.drift_lanes();
-        let configs = self.context.env.index().users(ManagedKind::SubjectConfig, &self.connection.registry);
-        stream::iter(configs).for_each_concurrent(concurrency, |config| self.check_config(config)).await;
-
-        let schemas = self.context.env.index().users(ManagedKind::Schema, &self.connection.registry);
-        let checks = stream::iter(schemas).map(|schema| self.check_schema(schema)).buffer_unordered(concurrency);
-        let observed: Vec<_> = checks.filter_map(std::future::ready).collect().await;
+        self.compare_with_listing().await;
+        let start = Instant::now();
+        let length = end.saturating_duration_since(start) / SLICES;
+        let mut versions = HashMap::new();
+        for slice in 0..SLICES {
+            let slice_start = start + length * slice;
+            sleep_until(slice_start).await;
+            let due = self.due_in(slice);
+            let spacing = length.div_f64(due.len().max(1) as f64);
+            let start_of = |position: usize| slice_start + spacing.mul_f64(position as f64);
+            let checks: Vec<_> = due.into_iter().enumerate().map(|(at, due)| self.check(due, start_of(at))).collect();
+            let checks = stream::iter(checks).buffer_unordered(self.connection.drift_lanes());
+            versions.extend(checks.filter_map(std::future::ready).collect::<Vec<_>>().await);
+        }
         // Replacing the map drops deleted Schemas.
-        self.versions = observed.into_iter().collect();
-        self.check_consumers();
+        self.versions = versions;
+        let context = &self.context;
+        lock(&self.with_verified_level)
+            .retain(|key| context.cluster.schemas.get(key).is_some() && !context.states.schemas.contains(key));
     }
 
-    /// Enqueues the consumers whose subject no Schema watches. Those of one subject share their requests.
-    fn check_consumers(&self) {
+    fn due_in(&self, slice: u32) -> Vec<Due> {
+        let (env, registry) = (&self.context.env, &self.connection.registry);
+        let is_due = |hash: u64| (hash / FULL_RECONCILE_TICKS) % u64::from(SLICES) == u64::from(slice);
+        let of_kind = |kind| {
+            let mut keys = env.index().users(kind, registry);
+            keys.retain(|key| is_due(hash_of(key)));
+            keys.sort();
+            keys
+        };
+        let mut all: Vec<_> = of_kind(ManagedKind::SubjectConfig).into_iter().map(Due::Config).collect();
+        all.extend(of_kind(ManagedKind::Schema).into_iter().map(Due::Schema));
+
+        let mut by_subject = BTreeMap::<_, Vec<_>>::new();
+        for claim in
+            env.index().consumers.subjects.of_registry(registry).filter(|claim| is_due(hash_of(&claim.subject)))
+        {
+            by_subject.entry(claim.subject.clone()).or_default().push(claim.object.clone());
+        }
+        all.extend(by_subject.into_values().map(Due::Consumers));
+        all
+    }
+
+    async fn check(&self, due: Due, start: Instant) -> Option<(ObjectKey, Vec<Version>)> {
+        sleep_until(start).await;
+        match due {
+            _ if self.is_stopped() => {}
+            Due::Schema(key) => return self.check_schema(key).await,
+            Due::Config(key) => self.check_config(key).await,
+            Due::Consumers(mut keys) => {
+                // A Schema that watches their subject wakes them itself.
+                let env = &self.context.env;
+                keys.retain(|key| env.with_consumer(key, |consumer| needs_polling(consumer, env)) == Some(true));
+                keys.sort();
+                self.context.recheck_consumers(keys);
+            }
+        }
+        None
+    }
+
+    /// Spares the Schemas whose latest version a listing shows their own request, and wakes those for which that has
+    /// changed. Access rules can hide a subject from a listing, so one that it lacks gets its own request.
+    async fn compare_with_listing(&mut self) {
         let env = &self.context.env;
-        let mut claims: Vec<_> =
-            env.index().consumers.subjects.of_registry(&self.connection.registry).cloned().collect();
-        claims.retain(|claim| env.with_consumer(&claim.object, |consumer| needs_polling(consumer, env)) == Some(true));
-        claims.sort_by(|a, b| (&a.subject, &a.object).cmp(&(&b.subject, &b.object)));
-        self.context.recheck_consumers(claims.into_iter().map(|claim| claim.object));
+        let mut schemas = env.index().users(ManagedKind::Schema, &self.connection.registry);
+        schemas.retain(|key| env.with_schema(key, needs_reconcile) == Some(false));
+        let listing = match self.connection.failure() {
+            None => bulk::latest_versions(&self.connection, schemas.len()).await,
+            Some(_) => HashMap::new(),
+        };
+        let confirmed_before = std::mem::take(&mut self.confirmed);
+        let mut unlisted = Vec::new();
+        for key in schemas {
+            let compare = |schema: &Schema| {
+                let applied = schema.status.as_ref()?.last_applied.as_ref()?;
+                let listed = listing.get(subject_of(schema)?.without_default_context())?;
+                Some(*listed == (applied.version, applied.id) && latest_of(schema) == Some(applied.version))
+            };
+            match env.with_schema(&key, compare).flatten() {
+                Some(true) => _ = self.confirmed.insert(key),
+                Some(false) if confirmed_before.contains(&key) => self.enqueue_drifted(&key),
+                None if confirmed_before.contains(&key) => unlisted.push(key),
+                _ => {}
+            }
+        }
+        // More than a few mean that the listing has failed, and a burst would make that worse.
+        if unlisted.len() <= MAX_UNLISTED {
+            unlisted.iter().for_each(|key| self.enqueue_drifted(key));
+        }
     }
 
-    /// Reads the global settings, and enqueues the registry's resources if they changed.
-    pub async fn check_global(&self) {
-        if self.context.is_registry_paused(&self.connection) {
-            return;
-        }
-
-        let _permit = self.connection.permits.acquire(Priority::Drift).await;
-        let registry = &self.connection.registry;
-        let was_failing = self.connection.reported_failure().is_some();
-        match self.connection.global().await {
-            Ok(global) => {
-                let has_changed = self.connection.set_global(global);
-                if has_changed || was_failing {
-                    self.context.queues.registries.enqueue(registry.clone());
-                    self.context.enqueue_dependents(registry);
-                }
-            }
-            Err(failure) => {
-                if self.connection.set_global_failed(failure) {
-                    self.context.queues.registries.enqueue(registry.clone());
-                }
-            }
-        }
+    fn enqueue_drifted(&self, key: &ObjectKey) {
+        self.context.queues.schemas.enqueue(key.clone());
+        self.context.queues.configs.enqueue_all(self.context.env.config_of(key));
     }
 
     /// Enqueues a Schema if its versions changed. Returns them if they were read.
     async fn check_schema(&self, key: ObjectKey) -> Option<(ObjectKey, Vec<Version>)> {
         let object = self.context.cluster.schemas.get(&key)?;
         let Ok(schema) = &object.0 else { return None };
-        // The list of versions does not show a changed level or a newer referenced version.
-        let needs_reconcile = tracks_latest(&schema.spec) || schema.spec.compatibility.is_some();
-        if !schema_is_converged(schema) || needs_reconcile || self.is_due_in_full(&key) {
+        if needs_reconcile(schema) || self.is_due_in_full(&key) {
             self.context.queues.schemas.enqueue(key);
+            return None;
+        }
+
+        // After a restart, a Schema may have been confirmed only by a bulk read, which shows no levels. Check its level
+        // once.
+        let is_unverified =
+            !lock(&self.with_verified_level).contains(&key) && !self.context.states.schemas.contains(&key);
+        let is_confirmed = self.confirmed.contains(&key);
+        if is_confirmed && !is_unverified {
             return None;
         }
 
@@ -126,6 +218,15 @@ impl Sweep {
             return None;
         }
         let subject = subject_of(schema)?;
+        if is_unverified {
+            if !self.has_level_of_status(schema, &subject).await {
+                self.context.queues.schemas.enqueue(key.clone());
+            }
+            lock(&self.with_verified_level).insert(key.clone());
+        }
+        if is_confirmed {
+            return None;
+        }
         let versions = match self.connection.versions(&subject).await {
             Ok(versions) => versions,
             Err(failure) => {
@@ -137,15 +238,8 @@ impl Sweep {
             }
         };
 
-        // After a restart, a Schema may have been confirmed only by a bulk read, which shows no levels. Check its level
-        // once.
-        let is_unverified = !self.versions.contains_key(&key) && !self.context.states.schemas.contains(&key);
-        if is_unverified && !self.has_level_of_status(schema, &subject).await {
-            self.context.queues.schemas.enqueue(key.clone());
-        }
         if has_drifted(self.versions.get(&key), &versions, latest_of(schema)) {
-            self.context.queues.schemas.enqueue(key.clone());
-            self.context.queues.configs.enqueue_all(self.context.env.config_of(&key));
+            self.enqueue_drifted(&key);
         }
         Some((key, versions))
     }
@@ -185,9 +279,43 @@ impl Sweep {
 
     /// Whether it is this resource's turn for a full reconcile. The hash spreads the resources over the ticks.
     fn is_due_in_full(&self, key: &ObjectKey) -> bool {
-        let mut hasher = DefaultHasher::new();
-        key.hash(&mut hasher);
-        self.ticks.wrapping_add(hasher.finish()).is_multiple_of(FULL_RECONCILE_TICKS)
+        self.ticks.wrapping_add(hash_of(key)).is_multiple_of(FULL_RECONCILE_TICKS)
+    }
+}
+
+/// A list of versions does not show a changed level or a newer referenced version.
+fn needs_reconcile(schema: &Schema) -> bool {
+    !schema_is_converged(schema) || tracks_latest(&schema.spec) || schema.spec.compatibility.is_some()
+}
+
+fn hash_of(value: &impl Hash) -> u64 {
+    let mut hasher = DefaultHasher::new();
+    value.hash(&mut hasher);
+    hasher.finish()
+}
+
+/// Reads the global settings, and enqueues the registry's resources if they changed.
+pub async fn check_global(connection: &Connection, context: &Context) {
+    if context.is_registry_paused(connection) {
+        return;
+    }
+
+    let _permit = connection.permits.acquire(Priority::Drift).await;
+    let registry = &connection.registry;
+    let was_failing = connection.reported_failure().is_some();
+    match connection.global().await {
+        Ok(global) => {
+            let has_changed = connection.set_global(global);
+            if has_changed || was_failing {
+                context.queues.registries.enqueue(registry.clone());
+                context.enqueue_dependents(registry);
+            }
+        }
+        Err(failure) => {
+            if connection.set_global_failed(failure) {
+                context.queues.registries.enqueue(registry.clone());
+            }
+        }
     }
 }
 

@@ -13,7 +13,7 @@ use std::time::Duration;
 
 use tokio::time::{Instant, sleep, sleep_until};
 
-use self::drift::Sweep;
+use self::drift::{Sweep, check_global};
 use self::secrets::CredentialLoader;
 use super::context::Context;
 use crate::api::{ManagedKind, SchemaRegistrySpec};
@@ -57,10 +57,12 @@ async fn on_new_credentials(connection: &Connection, context: &Context) {
 /// Runs the health checks and the drift checks, and waits out each outage.
 async fn monitor(connection: Arc<Connection>, context: Arc<Context>) {
     first_probe(&connection, &context).await;
-    // A sweep is one drift check: it looks for changes that other clients have made in the registry.
-    let mut sweep = Sweep::new(connection.clone(), context.clone());
+    let sweep = Sweep::new(connection.clone(), context.clone());
+    tokio::join!(sweep.run(), watch_health(connection, context));
+}
+
+async fn watch_health(connection: Arc<Connection>, context: Arc<Context>) {
     let mut probed_at = Instant::now();
-    let mut next_sweep = Instant::now() + sweep.interval();
     let mut checked_at = Instant::now();
     loop {
         while connection.is_breaker_open() {
@@ -70,24 +72,22 @@ async fn monitor(connection: Arc<Connection>, context: Arc<Context>) {
         tokio::select! {
             () = connection.status_changed.notified() => context.queues.registries.enqueue(connection.registry.clone()),
             () = connection.global_stale.notified() => {
-                sweep.check_global().await;
+                check_global(&connection, &context).await;
                 checked_at = Instant::now();
             }
             () = sleep_until(next_health_check(&connection, checked_at)) => {
                 if connection.reported_failure().is_some() {
-                    sweep.check_global().await;
+                    check_global(&connection, &context).await;
                 } else {
                     ping(&connection, &context).await;
                 }
                 checked_at = Instant::now();
             }
-            () = sleep_until(next_sweep) => {
-                if probed_at.elapsed() >= PROBE_EVERY && !context.is_registry_paused(&connection) {
+            () = sleep_until(probed_at + PROBE_EVERY) => {
+                if !context.is_registry_paused(&connection) {
                     let _ = probe_again(&connection, &context).await;
-                    probed_at = Instant::now();
                 }
-                sweep.tick().await;
-                next_sweep = Instant::now() + sweep.interval();
+                probed_at = Instant::now();
             }
         }
     }

@@ -34,6 +34,11 @@ pub fn add(
             next.inherited_settings.clone_from(&summary.inherited_settings);
             match summary.problems().into_iter().next() {
                 Some((reason, message)) => (Truth::False, reason, message),
+                None if registry.spec.has_account() => (
+                    Truth::True,
+                    Reason::InSync,
+                    summary.describe() + "; that counts the subjects that this account sees",
+                ),
                 None => (Truth::True, Reason::InSync, summary.describe()),
             }
         }

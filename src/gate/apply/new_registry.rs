@@ -9,6 +9,7 @@ use super::catch_up::{self, Position};
 use super::earlier::{Earlier, EarlierSubjects};
 use crate::api::Reason;
 use crate::gate::remote::RegistryConnection;
+use crate::reconcile::connection::CHECK_ACCESS;
 use crate::registry::archive::model::id_space;
 use crate::repository::error::CommandError;
 use crate::repository::past::revision::PlacedSchema;
@@ -47,10 +48,30 @@ pub async fn data_loss(
     earlier: &Earlier<'_>,
     remote: &RegistryConnection,
 ) -> Result<DataLoss, CommandError> {
+    Ok(match find_signs(subjects, catches_up, earlier, remote).await? {
+        DataLoss::Possible(why) if remote.session.connection.may_hide_subjects() => {
+            DataLoss::Possible(format!("{why}; {CHECK_ACCESS}"))
+        }
+        other => other,
+    })
+}
+
+async fn find_signs(
+    subjects: &Subjects<'_>,
+    catches_up: bool,
+    earlier: &Earlier<'_>,
+    remote: &RegistryConnection,
+) -> Result<DataLoss, CommandError> {
     use DataLoss::{AssumedBehind, NoSign, Possible};
     let Subjects { missing, present, .. } = subjects;
     let Some(first) = missing.first() else { return Ok(NoSign) };
     if let Some(emptiness) = describe_empty_context(missing, present, remote).await? {
+        if remote.session.connection.may_filter_lists() {
+            return Ok(Possible(format!(
+                "{emptiness}, as far as this account may see; if it is new, or this is the first run of these files here, \
+                 add --new-registry; {IF_WIPED}"
+            )));
+        }
         return Ok(Possible(format!("{emptiness}; {IF_WIPED}; if it is new, add --new-registry")));
     }
     if let Some(placed) = missing.iter().find(|placed| has_last_applied(placed)) {

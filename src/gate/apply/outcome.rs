@@ -73,7 +73,12 @@ pub fn report_outcome(
         };
         match ending {
             Ending::InSync(after) => {
-                mark_in_sync(entry, &before, after.version_and_id, level);
+                if after.is_level_denied {
+                    entry.loosenings.clear();
+                    mark_in_sync(entry, &Before { planned_level: None, ..before }, after.version_and_id, None);
+                } else {
+                    mark_in_sync(entry, &before, after.version_and_id, level);
+                }
                 let is_new_version = after.version_and_id != before.version_and_id;
                 add_later_advice(entry, after, is_new_version, || location_in_text(catalog, resource, None));
             }

@@ -21,6 +21,7 @@ use crate::gate::remote::RegistryConnection;
 use crate::gate::report::Action;
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::reconcile::Connection;
+use crate::reconcile::connection::CHECK_ACCESS;
 use crate::repository::error::CommandError;
 use crate::repository::past::revision::{PlacedSchema, Revision, is_same_version};
 
@@ -91,9 +92,10 @@ impl<'a> RefCheck<'a> {
         };
         // If the later commit has nothing below these paths, only this checkout's texts can show that it ran.
         let revision = if self.claimed_schemas(&later).is_empty() { self.head } else { &later };
-        let proof = search(&self.claimed_schemas(revision), revision, &connect().await?.session.connection).await?;
+        let connection = &connect().await?.session.connection;
+        let proof = search(&self.claimed_schemas(revision), revision, connection).await?;
         if !self.is_waived {
-            self.require_complete(&proof, commit)?;
+            self.require_complete(&proof, commit, connection.may_hide_subjects())?;
         }
         Ok(proof.missing.is_empty().then_some(commit))
     }
@@ -120,20 +122,21 @@ impl<'a> RefCheck<'a> {
             }
         }
         let mut proof = search(&to_search, &recorded, connection).await?;
-        self.require_complete(&proof, commit)?;
+        self.require_complete(&proof, commit, connection.may_hide_subjects())?;
         proof.found.extend(in_sync);
         Ok(proof)
     }
 
-    fn require_complete(&self, proof: &RefProof, commit: &str) -> Result<(), CommandError> {
+    fn require_complete(&self, proof: &RefProof, commit: &str, may_be_hidden: bool) -> Result<(), CommandError> {
         if proof.missing.is_empty() {
             return Ok(());
         }
         let name = &self.applied_ref.name;
         let subjects: Vec<_> = proof.missing.iter().map(|subject| format!("{subject:?}")).collect();
+        let access = if may_be_hidden { format!("; {CHECK_ACCESS}") } else { String::new() };
         refuse([
             format!(
-                "{name} says that commit {commit:.8} was applied here, but the registry lacks that commit's text of {}",
+                "{name} says that commit {commit:.8} was applied here, but the registry lacks that commit's text of {}{access}",
                 listed(&subjects)
             ),
             "if the registry has lost versions, restore that first, because new versions would get the ids in old messages"

@@ -30,6 +30,7 @@ use crate::gate::remote::RegistryConnection;
 use crate::gate::report::{Action, Entry};
 use crate::policy::Scope;
 use crate::reconcile::ObjectKey;
+use crate::reconcile::connection::CHECK_ACCESS;
 use crate::reconcile::env::GivenPolicies;
 use crate::registry::Stored;
 use crate::repository::error::CommandError;
@@ -286,7 +287,12 @@ impl<'a> Judge<'a> {
         notes.extend(live::review_against_registry(&set.catalog, &mut checked, base, policies, remote).await?);
 
         for (resource, entry) in &mut checked {
-            self.compare_unregistered_with_base(resource, entry, is_plan);
+            self.compare_unregistered_with_base(
+                resource,
+                entry,
+                is_plan,
+                remote.session.connection.may_hide_subjects(),
+            );
             // `apply` creates no subject for an Avro type that is only used inside other records. The operator
             // does, if a manifest was generated for it.
             if entry.action == Action::Create && resource.source.is_only_inlined && !self.has_generated_file(resource) {
@@ -336,7 +342,13 @@ impl<'a> Judge<'a> {
     ///
     /// The registry would accept any text, but the subject's name may simply be wrong. `check` rejects an incompatible
     /// change. `plan` shows what the operator would do, and only warns.
-    fn compare_unregistered_with_base(&mut self, resource: &Rc<Resource>, entry: &mut Entry, is_plan: bool) {
+    fn compare_unregistered_with_base(
+        &mut self,
+        resource: &Rc<Resource>,
+        entry: &mut Entry,
+        is_plan: bool,
+        may_be_hidden: bool,
+    ) {
         let Some(placed) = self.placed_schema(resource) else { return };
         let Some(past) = self.past_of(resource) else { return };
         if entry.action != Action::Create || past.versions().is_empty() {
@@ -345,15 +357,22 @@ impl<'a> Judge<'a> {
 
         let mut compared = preflight::empty_entry(&placed.catalog, resource);
         offline::review_schema(placed, Some(past), self.assumptions, &mut compared, &mut self.searches);
-        if !compared.is_incompatible {
+        if !compared.is_incompatible && !may_be_hidden {
             return;
         }
-        let message = format!(
-            "the registry has no subject {:?}, and the change is not {} compatible with the base; if the registry has this schema under another subject, use that one",
-            placed.subject,
-            compared.broken_level.unwrap_or(Level::Backward)
-        );
-        if !is_plan {
+        let mut message = if compared.is_incompatible {
+            format!(
+                "the registry has no subject {:?}, and the change is not {} compatible with the base; if the registry has this schema under another subject, use that one",
+                placed.subject,
+                compared.broken_level.unwrap_or(Level::Backward)
+            )
+        } else {
+            format!("the registry has no subject {:?}, although the base has this schema", placed.subject)
+        };
+        if may_be_hidden {
+            message += &format!("; {CHECK_ACCESS}");
+        }
+        if compared.is_incompatible && !is_plan {
             *entry = compared;
         }
         entry.warn(codes::SUBJECT_NOT_REGISTERED, message, resource.document.locate_field("/spec/subject"));

@@ -24,6 +24,7 @@ use crate::gate::remote::RegistryConnection;
 use crate::gate::report::{Action, Entry};
 use crate::reconcile::common::conditions::Verdict;
 use crate::reconcile::common::object::{ObjectKey, key_of};
+use crate::reconcile::connection::CHECK_ACCESS;
 use crate::reconcile::connection::registry_id::RegistryId;
 use crate::reconcile::consumer::impact_messages;
 use crate::reconcile::dry_run::one_shot::{self, Manifests, Planned, Predictions};
@@ -86,10 +87,32 @@ pub async fn review_against_registry(
         }
     }
     let has_compared = predictions.values().any(|prediction| prediction.compared.is_some());
-    if base.is_none() && !all_have_status && has_compared {
-        return Ok(vec![OWNERSHIP_ASSUMED.to_owned()]);
+    let mut notes = Vec::from_iter(note_on_denied_check(&predictions));
+    let is_absent = |prediction: &Prediction| {
+        prediction.expected == Expected::Create || prediction.verdict.reason == Reason::ReferenceNotFound
+    };
+    if remote.session.connection.may_hide_subjects() && predictions.values().any(is_absent) {
+        notes.push(CHECK_ACCESS.to_owned());
     }
-    Ok(Vec::new())
+    if base.is_none() && !all_have_status && has_compared {
+        notes.push(OWNERSHIP_ASSUMED.to_owned());
+    }
+    Ok(notes)
+}
+
+fn note_on_denied_check(predictions: &Predictions) -> Option<String> {
+    let denied =
+        predictions.values().filter_map(|prediction| prediction.denied_check.zip(prediction.compared.as_ref()));
+    let (denied, work) = denied.max_by_key(|(denied, _)| denied.assumes_level)?;
+    let level = if denied.assumes_level { ", and assumed BACKWARD where it may not read the level" } else { "" };
+    let is_estimate =
+        predictions.values().any(|prediction| prediction.denied_check.is_some() && prediction.is_unverified);
+    let rules = if is_estimate {
+        "could only estimate some verdicts by the closest known rules".to_owned()
+    } else {
+        format!("decided by the rules of {}", work.profile.name)
+    };
+    Some(format!("this account may not use the registry's compatibility check, so schema-registrar {rules}{level}"))
 }
 
 /// The registry that the resources use, if a registry resource declares it. Fails if they use several.

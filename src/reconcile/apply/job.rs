@@ -29,6 +29,8 @@ pub struct Registration {
     pub advice: Vec<AdviceStatus>,
     /// Why producers may not find the version. None if that is not known.
     pub(crate) obstacles: Option<Vec<Obstacle>>,
+    /// Whether the account may not set the declared level.
+    pub(crate) is_level_denied: bool,
 }
 
 pub enum Ending {
@@ -138,6 +140,7 @@ impl Job<Schema, SchemaState> {
             self.registration = Registration {
                 version_and_id: status.version_in_use(),
                 advice: status.advice.clone(),
+                is_level_denied: outcome.observed.settings.levels.denied.is_some(),
                 obstacles: outcome.observed.settings.findability.as_ref().map(|found| found.obstacles.clone()),
             };
             // The status now records the write, so the reconciler's state no longer has to.

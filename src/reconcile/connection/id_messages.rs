@@ -11,6 +11,7 @@ use crate::matching::{is_transient, matches_subject};
 use crate::reconcile::common::messages::shell_quote;
 use crate::reconcile::key_of;
 use crate::registry::Implementation;
+use crate::registry::products::Dialect;
 
 /// The number of Schemas, and of subjects, that a message names.
 const MAX_NAMES: usize = 2;
@@ -25,11 +26,23 @@ const MAX_RANGES: usize = 200;
 pub fn stopped(resource: &SchemaRegistry) -> String {
     let restore = default_restore(resource);
     format!(
-        "registry {:?} has lost ids, so nothing is written; to bring them back, run: {restore}; for the ids and the \
+        "registry {:?} has lost ids{}, so nothing is written; to bring them back, run: {restore}; for the ids and the \
          other ways out, see: kubectl describe {}",
         key_of(resource).name,
+        if may_hide_subjects(resource) { " or hides them from this account" } else { "" },
         kubectl_object(resource)
     )
+}
+
+fn may_hide_subjects(resource: &SchemaRegistry) -> bool {
+    let detected = resource.status.as_ref().and_then(|status| status.implementation.as_ref()?.name.parse().ok());
+    let hides = |product| Dialect::of(product, None).capabilities.not_found_may_be_forbidden;
+    resource.spec.has_account() && detected.is_some_and(hides)
+}
+
+fn access_clause(resource: &SchemaRegistry) -> Option<String> {
+    let clause = "it answers the same if this account has only lost access, so check its rights first";
+    may_hide_subjects(resource).then(|| clause.to_owned())
 }
 
 /// The message of the registry resource during a loss. With `has_unread_backups`, it suggests a restore from the
@@ -49,6 +62,7 @@ pub fn loss(resource: &SchemaRegistry, findings: &Findings, has_unread_backups: 
 
     let mut clauses =
         vec![format!("registry {name:?} has lost {}, so nothing is written", describe_with_names(ids, findings))];
+    clauses.extend(access_clause(resource));
     if !findings.reissued.is_empty() {
         clauses.push(format!(
             "it has given {} to other schemas, which only a restore into an empty registry undoes",
@@ -101,6 +115,7 @@ pub fn missing(resource: &SchemaRegistry, findings: &Findings) -> String {
         key_of(resource).name,
         describe_with_names(&ids, findings)
     )];
+    clauses.extend(access_clause(resource));
 
     let needs_backups = is_any_in_backups(&ids, findings);
     let from_backups = if needs_backups { restore_from_backups(resource, &["--missing", "restore"]) } else { None };

@@ -47,7 +47,7 @@ use self::suspension::Suspension;
 use self::version_cache::VersionCache;
 use super::levels::state::LevelsState;
 use super::{ObjectKey, RegistryFailure, Result, Timings, key_of, registry_name};
-use crate::api::{ImplementationChoice, Management, Reason, Role, SchemaRegistry};
+use crate::api::{ImplementationChoice, Limits, Management, Reason, Role, SchemaRegistry};
 use crate::registry::auth::Credentials;
 use crate::registry::network::reject_link_local;
 use crate::registry::{
@@ -59,6 +59,13 @@ use crate::sync::lock;
 
 /// Enough attempts for the request rate to fall below Confluent Cloud's limits.
 const RATE_LIMIT_RETRIES: u32 = 4;
+
+/// Confluent Cloud allows 75 reads and 25 writes a second, for all keys together.
+pub const CLOUD_RATE: u16 = 20;
+
+/// Accompanies a statement that something is absent, if [`Connection::may_hide_subjects`].
+pub const CHECK_ACCESS: &str =
+    "this registry also answers \"not found\" if the account may not read a subject, so check that right first";
 
 /// The number, id and fingerprint of each subject's latest version.
 pub type Listing = HashMap<String, (i64, i64, Fingerprint)>;
@@ -451,14 +458,21 @@ fn build_client(resource: &SchemaRegistry, allow_link_local: bool) -> Result<Cli
         }
     }
 
+    let requests_per_second = request_rate(spec.limits.requests_per_second, &base);
     let config = ClientConfig {
         base,
         timeout: Duration::from_secs(u64::from(spec.limits.timeout_seconds.unsigned_abs().max(1))),
-        requests_per_second: spec.limits.requests_per_second.unsigned_abs().max(1),
+        requests_per_second,
         max_reply_bytes: DEFAULT_MAX_REPLY_BYTES,
     };
     let options = ClientOptions { fallbacks, allow_link_local, rate_limit_retries: RATE_LIMIT_RETRIES };
     Ok(Client::with_options(config, options))
+}
+
+/// The API server fills in the default, which was 100 in earlier releases, so a resource cannot show that it has none.
+fn request_rate(declared: i32, url: &BaseUrl) -> u32 {
+    let is_default = [100, Limits::default().requests_per_second].contains(&declared);
+    if is_default && url.is_confluent_cloud() { CLOUD_RATE.into() } else { declared.unsigned_abs().max(1) }
 }
 
 fn invalid_url(resource: &SchemaRegistry, field: &str, why: impl std::fmt::Display) -> RegistryFailure {
@@ -534,5 +548,12 @@ mod tests {
         connection.close();
         let failure = waiting.now_or_never().unwrap().unwrap_err();
         assert!(failure.passes, "looked at again: {}", failure.message);
+    }
+
+    #[rstest::rstest]
+    #[case("https://psrc-1.eu.aws.confluent.cloud", [20, 20, 70])]
+    #[case("https://registry.example.com", [100, 1000, 70])]
+    fn either_default_rate_is_lowered_on_confluent_cloud(#[case] url: &str, #[case] expected: [u32; 3]) {
+        assert_eq!([100, 1000, 70].map(|declared| request_rate(declared, &BaseUrl::parse(url).unwrap())), expected);
     }
 }

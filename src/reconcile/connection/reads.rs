@@ -259,6 +259,22 @@ impl Connection {
         self.client.require(gate);
     }
 
+    /// A command cannot try again later, and has no background work.
+    pub fn pace_for_a_command(&self) {
+        self.permits.lift_background_rate();
+        self.client.wait_for_rate_limits();
+    }
+
+    /// Whether a list of subjects may lack some that this account may not read.
+    pub fn may_filter_lists(&self) -> bool {
+        self.resource.spec.has_account() && self.client.dialect().listing.may_be_filtered
+    }
+
+    /// Whether "not found" may mean that this account has no access.
+    pub fn may_hide_subjects(&self) -> bool {
+        self.resource.spec.has_account() && self.capabilities().not_found_may_be_forbidden
+    }
+
     /// The request counters by method, path and outcome.
     pub fn counts(&self) -> Vec<(&'static str, &'static str, &'static str, u64)> {
         self.client.labelled_counts()

@@ -190,6 +190,7 @@ fn claim(kind: ManagedKind, claimant: Claimant, env: &Env) -> Result<(), Duplica
 
 /// Gives a new connection its credentials, and probes the registry.
 fn probe(connection: Arc<Connection>, spec: &SchemaRegistrySpec, secrets: &Objects) -> BoxFuture<'static, ()> {
+    connection.pace_for_a_command();
     connection.set_credentials(credentials::build(spec, secrets).map_err(|error| {
         let is_transient = false;
         RegistryFailure::of_registry(

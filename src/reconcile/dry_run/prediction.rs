@@ -17,6 +17,7 @@ use crate::reconcile::schema::report::{earlier_version, external, status, verdic
 use crate::reconcile::schema::{self, Answer, Change, InSync, Plan, Step};
 use crate::reconcile::settings::LevelChange;
 use crate::reconcile::{Progress, Truth, Verdict, consumer, subject_config};
+use crate::registry::LevelSource;
 
 /// What the operator would do with a resource.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -34,6 +35,12 @@ pub enum Expected {
     Unknown,
 }
 
+#[derive(Clone, Copy)]
+pub(crate) struct DeniedCheck {
+    /// Whether the account may not read the level either, and nothing declares one.
+    pub assumes_level: bool,
+}
+
 #[derive(Clone)]
 pub struct Prediction {
     pub expected: Expected,
@@ -46,6 +53,8 @@ pub struct Prediction {
     pub advice: Option<Vec<AdviceStatus>>,
     /// Why the registry may still reject the change.
     pub caveat: Option<&'static str>,
+    /// Set if the account may not use the registry's check.
+    pub(crate) denied_check: Option<DeniedCheck>,
     /// Whether neither the registry nor the engine gave a verdict.
     pub is_unverified: bool,
     /// Whether an older version would become the latest again.
@@ -101,6 +110,7 @@ impl Prediction {
             gaps: Vec::new(),
             obstacles: None,
             caveat: None,
+            denied_check: None,
             is_unverified: false,
             is_rollback: false,
             earlier_version: None,
@@ -130,6 +140,11 @@ impl Prediction {
             is_rollback: matches!(plan, Plan::Planned(Step::Register(Change::Rollback(_)))),
             adoption_problem: external::adoption_problem(observed, plan),
             compared: outcome.compared.clone(),
+            denied_check: observed.settings.is_check_denied.then(|| DeniedCheck {
+                assumes_level: observed.reading().is_some_and(|reading| {
+                    reading.level_is_known && reading.level.source == LevelSource::RegistryDefault
+                }),
+            }),
             loosening: observed
                 .settings
                 .levels

@@ -3,6 +3,7 @@
 //! A Schema is *converged* if it is Ready at its current generation. The *listing* has the latest version of every
 //! subject. A *drift check* is the periodic full reconcile that looks for external changes.
 
+use std::collections::HashMap;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
@@ -27,6 +28,8 @@ const PAGE: usize = 256;
 const PAGE_DIVISOR: usize = 4;
 /// The listing stops after this many subjects for each Schema.
 const MAX_SUBJECTS_PER_SCHEMA: usize = 10;
+/// The pause before each page of a drift check.
+const PAGE_PAUSE: Duration = Duration::from_millis(100);
 /// For how long a listing counts as current.
 const MAX_AGE: Duration = Duration::from_secs(30);
 
@@ -86,8 +89,21 @@ pub async fn verify(schema: &Schema, env: &Env) -> Option<()> {
 /// Reads the listing that all Schemas of a connection share, and notes when it was read.
 async fn read_listing(connection: &Connection, env: &Env) -> (Instant, Listing) {
     let count = env.index().schemas.of_registry(&connection.registry).count();
-    let listing = list(count, |offset, limit| connection.latest_page(offset, limit)).await;
+    let listing = list(count, entry, |offset, limit| connection.latest_page(offset, limit)).await;
     (Instant::now(), listing)
+}
+
+/// The number and id of each subject's latest version. Empty if that costs more than the `count` requests that it saves.
+pub async fn latest_versions(connection: &Connection, count: usize) -> HashMap<String, (i64, i64)> {
+    if !connection.cached_server().is_some_and(|server| server.dialect().listing.lists_latest_versions) {
+        return HashMap::new();
+    }
+    let entry = |stored: Stored| Some((stored.subject, (stored.version.number(), stored.id.0)));
+    let paced_page = |offset, limit| async move {
+        tokio::time::sleep(PAGE_PAUSE).await;
+        connection.latest_page(offset, limit).await
+    };
+    list(count, entry, paced_page).await
 }
 
 /// The status, if it is the Schema's own, is Ready, and depends on nothing that a listing cannot show.
@@ -141,11 +157,15 @@ impl Current<'_> {
 
 /// Reads the latest version of every subject, for `count` Schemas. `page` takes an offset and a limit. After an error,
 /// the subjects that are not listed get a full reconcile.
-async fn list<F>(count: usize, mut page: impl FnMut(usize, usize) -> F) -> Listing
+async fn list<T: Send + 'static, F>(
+    count: usize,
+    entry: fn(Stored) -> Option<(String, T)>,
+    mut page: impl FnMut(usize, usize) -> F,
+) -> HashMap<String, T>
 where
     F: Future<Output = Result<Vec<Stored>, RegistryError>>,
 {
-    let mut all = Listing::new();
+    let mut all = HashMap::new();
     let mut offset = 0;
     let mut limit = PAGE;
     // Reading all of a registry that mostly has other subjects would cost more than it saves.
@@ -153,7 +173,7 @@ where
         match page(offset, limit).await {
             Ok(page) if !page.is_empty() => {
                 offset += page.len();
-                let parse = || page.into_iter().filter_map(entry).collect::<Vec<_>>();
+                let parse = move || page.into_iter().filter_map(entry).collect::<Vec<_>>();
                 // If the parser panics, the subjects of this page stay unlisted.
                 if let Ok(entries) = tokio::task::spawn_blocking(parse).await {
                     all.extend(entries);
@@ -288,7 +308,7 @@ mod tests {
                 false => Ok((offset..subjects).take(limit).map(stored).collect()),
             })
         };
-        let listed = list(schemas, page).await.len();
+        let listed = list(schemas, entry, page).await.len();
         assert_eq!((listed, requests), listed_and_requests);
     }
 }

@@ -146,7 +146,11 @@ pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<Sche
             Plan::Write(step) => step,
             Plan::Deleted => return Ok(format!("{how} subject {:?}", subject.as_str())),
             Plan::AwaitBackup => return Err(Obstacle::Unrecorded(format!("{how} subject {:?}", subject.as_str()))),
-            Plan::AlreadyDeleted => return Ok(format!("subject {:?} is already deleted", subject.as_str())),
+            Plan::AlreadyDeleted => {
+                let or_hidden =
+                    if session.connection.may_hide_subjects() { ", or hidden from this account" } else { "" };
+                return Ok(format!("subject {:?} is already deleted{or_hidden}", subject.as_str()));
+            }
             Plan::ConfirmAbsence => {
                 return Err(Obstacle::waiting("the registry does not return it; confirming that it is deleted"));
             }

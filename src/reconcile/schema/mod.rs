@@ -12,6 +12,7 @@ pub mod deletion;
 pub mod dependents;
 pub mod drive;
 pub mod evaluate;
+mod level_denial;
 pub mod observe;
 pub mod observed;
 mod override_pause;

@@ -282,6 +282,10 @@ pub struct SettingsState {
     pub(crate) restoring: Option<RegistryFailure>,
     /// Why a dry run cannot predict the registry's answer.
     pub(crate) caveat: Option<&'static str>,
+    /// Whether the engine decides, because the account may not use the registry's check.
+    pub(crate) is_check_denied: bool,
+    /// Whether "not found" may mean that the account has no access.
+    pub(crate) may_hide_subjects: bool,
     pub(crate) advice: Vec<AdviceStatus>,
 }
 
@@ -313,6 +317,8 @@ pub struct Levels {
     pub retained: Vec<RetainedSetting>,
     /// The request that writes `due`.
     pub step: Option<crate::reconcile::settings::Step>,
+    /// The level that is not written, because the account may not read or change the subject's settings.
+    pub(crate) denied: Option<Level>,
     /// Why `due` cannot be written.
     pub error: Option<RegistryFailure>,
     /// The inherited settings that are copied to the subject, because one with its own level inherits nothing.

@@ -14,6 +14,7 @@ use std::time::Duration;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use tokio::time::Instant;
 
+use super::level_denial::LevelDenial;
 use super::observed::{ConsumerVerdicts, Sameness, SubjectSnapshot, Unread};
 use super::override_pause::OverridePause;
 use super::{Applied, Change, Evaluation, Observed};
@@ -97,6 +98,8 @@ pub struct SchemaState {
     pub failures: Failures<(Fingerprint, Level)>,
     /// The requests that timed out for a text digest and generation, since its last result.
     pub(crate) timeouts: Failures<([u8; 32], i64)>,
+    /// The last write of `spec.compatibility`, if the account was not allowed to make it.
+    pub(crate) level_denial: Option<LevelDenial>,
     /// Reverts that may not be in status yet.
     pub reverts: Vec<Time>,
 }

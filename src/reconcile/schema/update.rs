@@ -10,7 +10,9 @@ use super::contract::{Difference, Entry};
 use super::observed::{ConsumerVerdicts, Findability, Levels, RecordedIds, SubjectSnapshot, Takeover, Unread};
 use super::references::Declared;
 use super::{Answer, Applied, ConfigView, Declarer, Evaluation, Observed, RegistryView};
-use crate::api::{AdviceStatus, BrokenDependent, DriftPolicy, Level, Mode, Reason, ReferenceStatus, SchemaType};
+use crate::api::{
+    AdviceStatus, BrokenDependent, DriftPolicy, Level, Management, Mode, Reason, ReferenceStatus, SchemaType,
+};
 use crate::policy::PolicyReview;
 use crate::reconcile::common::deadline::Deadline;
 use crate::reconcile::{Failed, InputError, NoSession, RegistryFailure};
@@ -53,6 +55,8 @@ pub enum Update {
     Answer(Answer),
     /// The registry's check cannot be used for this subject.
     NoCheck,
+    /// The account may not use the registry's check.
+    CheckDenied,
     /// The outcome of earlier requests with the candidate.
     Attempts {
         last_failure: Option<Failed>,
@@ -93,6 +97,8 @@ pub struct SessionFacts {
     pub consumer_count: usize,
     /// Whether there may be consumers that the operator is not allowed to list.
     pub hides_consumers: bool,
+    /// Whether "not found" may mean that the account has no access.
+    pub may_hide_subjects: bool,
 }
 
 /// The outcome of resolving references.
@@ -194,6 +200,7 @@ impl Observed {
             }
             Update::Answer(answer) => self.answer = Some(answer),
             Update::NoCheck => self.snapshot_mut()?.can_check = false,
+            Update::CheckDenied => self.merge_denied_check()?,
             Update::Attempts { last_failure, has_unread_write } => {
                 self.failed = last_failure;
                 if !has_unread_write {
@@ -245,6 +252,7 @@ impl Observed {
         self.inputs.has_unsupported_draft = facts.has_unsupported_draft;
         self.settings.override_denied = facts.override_denied;
         self.settings.is_disposable = facts.is_disposable;
+        self.settings.may_hide_subjects = facts.may_hide_subjects;
         self.consumers.count = Some(facts.consumer_count);
         self.consumers.are_hidden = facts.hides_consumers;
 
@@ -282,6 +290,23 @@ impl Observed {
         self.provenance.former.spec = read.override_fingerprints.spec;
         self.provenance.former.latest = read.override_fingerprints.latest;
         self.provenance.regressed_for = read.regressed_for;
+    }
+
+    /// The engine decides instead. Without any level it would accept everything, so it takes the registries' default.
+    fn merge_denied_check(&mut self) -> Result<(), SubjectNotRead> {
+        let has_declared_level = !self.settings.levels.required.is_empty();
+        let snapshot = self.snapshot_mut()?;
+        snapshot.can_check = false;
+        // A connection that writes gets the registry's verdict when it registers.
+        if snapshot.management == Management::Observe {
+            snapshot.engine_binds = true;
+            if !snapshot.level_is_known && !has_declared_level {
+                snapshot.level_is_known = true;
+                self.judged = None;
+            }
+            self.settings.is_check_denied = true;
+        }
+        Ok(())
     }
 
     fn merge_assumed(&mut self, assumed: Assumed) -> Result<(), SubjectNotRead> {

@@ -86,6 +86,14 @@ impl<'a> Task<'a> {
             inheritance.lost.extend(not_copied.iter().cloned());
         }
 
+        if let Some(inheritance) = changes.inheritance.as_mut().filter(|inheritance| !inheritance.lost.is_empty()) {
+            // Confluent after 8.3.1 merges a subject's config with its parent's.
+            let effective = connection.inherited(Section::Config, self.scope).await?.unwrap_or_default();
+            let is_merged =
+                |name: &str| effective.contains_key(name) && found.own.iter().all(|own| !own.contains_key(name));
+            inheritance.lost.retain(|name| !is_merged(name));
+        }
+
         let in_force = level_of(&found.effective());
         let next_level = changes.next_level(&found);
         let is_reset = of_record.resets.config.is_some();

@@ -70,7 +70,7 @@ impl Client {
     pub(crate) async fn send_write(&self, write: &Write) -> Result<Answer, RegistryError> {
         match self.answer_to(write).await {
             Err(RegistryError::Forbidden { status, message, .. }) => {
-                let reason = format!("access is denied ({status}) {message}");
+                let reason = format!("access is denied ({status}): {message}");
                 Ok(Answer::Forbidden(format!("{}; give this account that right", reason.trim_end_matches([' ', '.']))))
             }
             Err(RegistryError::SubjectRefused { why, .. }) => {

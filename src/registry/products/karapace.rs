@@ -46,6 +46,8 @@ pub(super) fn dialect(release: Option<Release>) -> Dialect {
         listing: Listing {
             method: ListMethod::Whole,
             is_cheap: true,
+            // Only the release shows how to leave out deleted versions.
+            lists_latest_versions: release.is_some(),
             inverts_deleted: !has_modes,
             lists_subjects_without_versions: true,
             ids_may_be_ambiguous: true,

@@ -105,7 +105,7 @@ async fn forbidden_import_is_listed_and_the_registry_is_unlocked() {
     fake.fail("POST /subjects/{}/versions", 1, Fault::Delay(Default::default()));
     fake.fail("POST /subjects/{}/versions", usize::MAX, denied());
 
-    workspace.expect(&restore(target.url(), "--apply"), 1, "access is denied (403) User is denied operation").await;
+    workspace.expect(&restore(target.url(), "--apply"), 1, "needs the right to write subject").await;
 
     assert_eq!(modes(&fake), []);
     fake.heal();

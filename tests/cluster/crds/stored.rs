@@ -10,7 +10,7 @@ fn default_registry() -> Value {
 }
 
 fn default_limits() -> Value {
-    json!({"requestsPerSecond": 100, "maxInFlight": 16, "timeoutSeconds": 15})
+    json!({"requestsPerSecond": 1000, "maxInFlight": 16, "timeoutSeconds": 15})
 }
 
 fn smallest_schema() -> Value {
@@ -27,7 +27,7 @@ fn smallest_schema() -> Value {
 #[case("SchemaRegistry", json!({}), "/spec/limits", default_limits())]
 #[case("SchemaRegistry", json!({"limits": {}}), "/spec/limits", default_limits())]
 #[case("SchemaRegistry", json!({"limits": null}), "/spec/limits", default_limits())]
-#[case("SchemaRegistry", json!({"limits": {"maxInFlight": 2}}), "/spec/limits", json!({"requestsPerSecond": 100, "maxInFlight": 2, "timeoutSeconds": 15}))]
+#[case("SchemaRegistry", json!({"limits": {"maxInFlight": 2}}), "/spec/limits", json!({"requestsPerSecond": 1000, "maxInFlight": 2, "timeoutSeconds": 15}))]
 #[case("Schema", json!({}), "/spec/registryRef", default_registry())]
 #[case("Schema", json!({"registryRef": {}}), "/spec/registryRef", default_registry())]
 #[case("Schema", json!({"registryRef": null}), "/spec/registryRef", default_registry())]

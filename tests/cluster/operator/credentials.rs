@@ -207,7 +207,7 @@ async fn oauth2_sends_cloud_headers_replaces_a_revoked_token_and_leaks_nothing_a
 
     fake.fail("POST /subjects/{}/versions", 100, Fault::Reply(Answer::error(403, 403, "canary-second, canary-key")));
     stage.apply(&stage.schema("orders", WITH_COUPON)).await;
-    stage.until_message("Schema", "orders", "(403): ***, ***").await;
+    stage.until_message("Schema", "orders", "(***, ***)").await;
     end_without_leaks(stage, &[]).await;
 }
 

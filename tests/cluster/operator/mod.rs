@@ -34,6 +34,7 @@ mod replicas;
 mod reported_levels;
 mod request_counts;
 mod reverts;
+mod rights;
 mod rollouts;
 mod settings;
 mod shared_registry_rules;

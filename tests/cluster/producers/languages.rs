@@ -229,6 +229,11 @@ async fn edit_of_a_referenced_type(project: &mut Project) {
     let is_misled = |client| wrong.iter().any(|line| line.starts_with(client));
     assert_eq!(["Go", "Node", "Python"].map(is_misled), [true, true, false], "{wrong:#?}");
 
+    // Apicurio would fail on the inlined text, so nothing is written.
+    topic.project.configure("avroTypes: Inline");
+    let plan = format!("plan --registry {}", topic.project.registry.url());
+    topic.project.workspace.expect(&plan, 1, "keep the references, or set NONE").await;
+
     // The remedy for a union: a deserializer that reads only one id.
     for (reader, _) in &topic.readers {
         for (number, (record, set)) in topic.records.iter().enumerate() {

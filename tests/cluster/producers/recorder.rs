@@ -73,9 +73,14 @@ impl Recorder {
     async fn spelling(&self, number: usize, sent: &Value, normalize: bool) -> Option<String> {
         let body =
             json!({"schema": sent["schema"], "schemaType": sent["schemaType"], "references": sent["references"]});
-        let path = format!("/subjects/spelling-{number}-{normalize}/versions?normalize={normalize}");
-        let answer = Plain::new(&self.proxy.url()).send(Method::POST, &path, Some(body)).await;
-        answer.body["schema"].as_str().map(str::to_owned)
+        let (registry, subject) = (Plain::new(&self.proxy.url()), format!("spelling-{number}-{normalize}"));
+        let path = format!("/subjects/{subject}/versions?normalize={normalize}");
+        let mut answer = registry.send(Method::POST, &path, Some(body)).await.body;
+        // Karapace answers only with the id.
+        if answer["id"].is_i64() && answer["schema"].is_null() && sent["schemaType"] == "PROTOBUF" {
+            answer = registry.version(&subject, "latest").await?;
+        }
+        answer["schema"].as_str().map(str::to_owned)
     }
 
     pub async fn empty_the_registry(self) {

@@ -85,7 +85,7 @@ pub struct Production {
 #[derive(Serialize, Deserialize)]
 pub enum Line {
     Production(Production),
-    /// How Confluent stores a text. The fake cannot work that out for most Protobuf.
+    /// How the registry stores a text. The fake cannot work that out for most Protobuf.
     Spelling {
         sent: String,
         stored: String,

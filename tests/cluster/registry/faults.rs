@@ -154,8 +154,8 @@ async fn write_that_was_certainly_not_applied_returns_a_specific_error() {
         let retry_after = seconds.map(Duration::from_secs);
         RegistryError::Overloaded { host: host(&fake), status, retry_after }
     };
-    let forbidden =
-        |status, message: &str| RegistryError::Forbidden { host: host(&fake), status, message: message.into() };
+    let message = r#"POST /subjects/{subject}/versions needs the right to write subject "orders""#;
+    let forbidden = |status| RegistryError::Forbidden { host: host(&fake), status, message: message.into() };
     let conflict = RegistryError::Conflict { host: host(&fake), message: "limit exceeded".into() };
     let cases = [
         (rejected(500, 50003, "m"), failing(50003)),
@@ -164,9 +164,9 @@ async fn write_that_was_certainly_not_applied_returns_a_specific_error() {
         (rejected(503, 50301, "write collision"), overloaded(503, None)),
         (Answer::empty(503).header("Retry-After", "3"), overloaded(503, Some(3))),
         (Answer::empty(401), RegistryError::Unauthorized { host: host(&fake) }),
-        (Answer::json(403, json!({"message": "Forbidden"})), forbidden(403, "")),
+        (Answer::json(403, json!({"message": "Forbidden"})), forbidden(403)),
         // Karapace's response to a read-only user.
-        (rejected(404, 40401, "Subject 'orders' not found."), forbidden(404, "Subject 'orders' not found.")),
+        (rejected(404, 40401, "Subject 'orders' not found."), forbidden(404)),
         (rejected(409, 0, "limit exceeded"), conflict.clone()),
     ];
     for (answer, expected) in cases {

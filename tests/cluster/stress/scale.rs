@@ -1,8 +1,16 @@
 //! Many resources at once.
 
+use std::time::Duration;
+
+use serde_json::json;
+use test_support::fake::{Fake, Flavour, Logged};
+use test_support::harness::workspace::record;
+use test_support::harness::{TIMEOUT, until};
+
 use crate::behaviour::commands::export_and_adopt;
 use crate::behaviour::references::node;
 use crate::fixture::stage::Stage;
+use crate::fixture::world::World;
 
 #[tokio::test]
 async fn a_graph_of_200_schemas_converges_in_random_order() {
@@ -22,6 +30,43 @@ async fn a_graph_of_200_schemas_converges_in_random_order() {
         assert_eq!(stage.registry.versions(&stage.subject(name)).await, [1]);
     }
     stage.end().await;
+}
+
+#[tokio::test]
+async fn restart_and_drift_checks_of_200_schemas_leave_karapace_to_its_applications() {
+    const SCHEMAS: usize = 200;
+    let (world, fake) = (World::start("scale-karapace").await, Fake::start(Flavour::Karapace).await);
+    let stage = Stage::bare(&world, "scale-karapace", &fake.url()).await.with_real_timings();
+    stage.connect_and_wait(json!({"driftCheckSeconds": 600})).await;
+    let schema = |at| stage.schema(&format!("s{at}"), &record(&format!("R{at}"), "id:string"));
+    stage.apply_all(&Vec::from_iter((0..SCHEMAS).map(schema))).await;
+    stage.until_all_are_ready(SCHEMAS).await;
+
+    fake.clear_log();
+    world.restart_operator_with(&[], &[]).await;
+    // It is reconciled after the others, and makes about ten requests of its own.
+    stage.register("last", &record("Last", "id:string"), 1).await;
+    assert!(fake.log().len() <= 250, "{:?}", fake.routes());
+
+    stage.connect_and_wait(json!({"driftCheckSeconds": 30})).await;
+    let listings = async |count| {
+        let is_listing = |logged: &&Logged| logged.request.flag("latestOnly");
+        let found = async || (fake.log().iter().filter(is_listing).count() >= count).then_some(()).ok_or("too few");
+        until("a listing", TIMEOUT, found).await;
+    };
+    fake.clear_log();
+    listings(2).await;
+    fake.clear_log();
+    let other = json!({"schema": record("R7", "id:string note:int=0")});
+    fake.behind("POST", &format!("/subjects/{}/versions", stage.subject("s7")), other);
+    stage.until_schema_is("s7", "False", "Drifted").await;
+    listings(1).await;
+
+    let log = fake.log();
+    let span = log[log.len() - 1].at - log[0].at;
+    assert!(log.len() < SCHEMAS, "{:?}", fake.routes());
+    assert!(span > Duration::from_secs(10), "{span:?}");
+    stage.end_without_vetting().await;
 }
 
 #[tokio::test]

@@ -116,7 +116,10 @@ fn all_versions(store: &Store, request: &Request) -> Answer {
     };
     // Release 6.2.0 inverts the flag.
     let deleted = request.flag("deleted") == has_import_mode(store);
-    Answer::ok(store.everything().filter(|(_, entry)| deleted || !entry.deleted).map(listed).collect())
+    let is_last =
+        |subject: &String, entry: &Entry| store.subjects[subject].values().all(|other| other.version <= entry.version);
+    let selected = store.everything().filter(|(subject, entry)| !request.flag("latestOnly") || is_last(subject, entry));
+    Answer::ok(selected.filter(|(_, entry)| deleted || !entry.deleted).map(listed).collect())
 }
 
 fn versions(store: &Store, request: &Request, subject: &str) -> Answered {
@@ -224,7 +227,9 @@ fn sent(store: &Store, request: &Request, unresolved: Answer) -> Answered<Sent> 
         return Err(Answer::error(422, 44302, "Schema references are not supported for 'JSON' schema type"));
     }
     let Linked { references, texts } = link(store, &body["references"]).map_err(|_| unresolved)?;
-    match text::karapace(&schema_type, &raw, &texts) {
+    let learned = store.spellings.get(&(raw.clone(), request.flag("normalize"))).filter(|_| schema_type == "PROTOBUF");
+    let learned = learned.map(|text| Ok(text::Canonical { identity: text.clone(), text: text.clone() }));
+    match learned.unwrap_or_else(|| text::karapace(&schema_type, &raw, &texts)) {
         Ok(canonical) => Ok(Sent { schema_type, raw, references, referenced: texts, canonical }),
         Err(cause) => Err(Answer::error(422, 42201, format!("Invalid {schema_type} schema. Error: {cause}"))),
     }

@@ -74,7 +74,7 @@ pub struct Store {
     /// The subjects that Karapace's ACLs hide from the client.
     pub hidden: BTreeSet<String>,
     pub deployment: Deployment,
-    /// What a real Confluent stored for a text, by that text and whether it was normalized.
+    /// What a real registry stored for a text, by that text and whether it was normalized.
     pub spellings: BTreeMap<(String, bool), String>,
 }
 

@@ -565,7 +565,7 @@ spec:
               limits:
                 default:
                   maxInFlight: 16
-                  requestsPerSecond: 100
+                  requestsPerSecond: 1000
                   timeoutSeconds: 15
                 description: The load that the operator may put on the registry.
                 properties:
@@ -577,8 +577,10 @@ spec:
                     minimum: 1
                     type: integer
                   requestsPerSecond:
-                    default: 100
-                    description: The maximum average request rate. Default 100, 1 to 100,000.
+                    default: 1000
+                    description: >-
+                      The maximum average request rate. Default 1,000, 1 to 100,000. On Confluent
+                      Cloud, 100 and 1,000 mean 20.
                     format: int32
                     maximum: 100000
                     minimum: 1

@@ -19,7 +19,7 @@ use crate::backup::restore::read::{read_listed, read_settings, read_unlisted};
 use crate::backup::restore::send::RestoreError;
 use crate::backup::restore::target::Method;
 use crate::backup::restore::topic;
-use crate::cli::connect::RegistryFlags;
+use crate::cli::connect::{RegistryFlags, warn_if_subjects_may_be_hidden};
 use crate::cli::output::{self, Format};
 use crate::reconcile::Connection;
 use crate::registry::archive::model::matches_any;
@@ -147,6 +147,9 @@ pub async fn run(arguments: &RestoreArguments) -> Result<u8, CommandError> {
         read_settings(scan, &wanted, &mut target).await.map_err(unreadable)?;
     }
     let mut first = plan(&wanted, &target, options);
+    if !first.imports.is_empty() {
+        warn_if_subjects_may_be_hidden(connection);
+    }
     first.skipped.extend(skipped.into_iter().map(|skipped| skipped.message));
     if arguments.cluster {
         first.notices.extend(about_rebuilt(&target, &first.imports));

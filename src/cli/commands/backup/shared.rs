@@ -102,8 +102,8 @@ pub fn read_error(connection: &Connection, error: ReadError) -> CommandError {
             "{host} rejects the subject name {subject} ({why}); use a URL without a gateway that rejects such paths"
         )),
         ReadError::Registry(RegistryError::Forbidden { host, status, message }) => CommandError::Usage(format!(
-            "{host} denied access ({status}) {message}; the account must be able to list subjects and contexts, and to read \
-             every version, config and mode"
+            "{host} denied access ({status}): {message}; the account must be able to list subjects and contexts, and to \
+             read every version, config and mode; --subject selects a part"
         )),
         ReadError::Registry(error) => connection.describe(&error).into(),
         error => CommandError::Usage(error.to_string()),

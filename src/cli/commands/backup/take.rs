@@ -6,7 +6,7 @@ use super::location::StoreFlags;
 use super::report::NOT_IN_BACKUP;
 use super::shared::{CONCURRENT_REQUESTS, ProgressCounter, TextReport, count_versions_and_subjects, print, read_error};
 use crate::backup::capture::{Captured, capture};
-use crate::cli::connect::RegistryFlags;
+use crate::cli::connect::{RegistryFlags, warn_if_subjects_may_be_hidden};
 use crate::cli::output::Format;
 use crate::ids::account::{Issued, account};
 use crate::ids::danger::Danger;
@@ -52,6 +52,7 @@ pub async fn run(arguments: &BackupArguments) -> Result<u8, CommandError> {
     counter.clear();
     let mut captured = captured.map_err(|error| read_error(&session.connection, error))?;
     if only.is_some() && captured.summary.versions == 0 {
+        warn_if_subjects_may_be_hidden(&session.connection);
         return Err(CommandError::Usage("no subject of the registry matches --subject".into()));
     }
     let given_up = arguments.deleted_ids.clone().unwrap_or_default();
@@ -68,6 +69,9 @@ pub async fn run(arguments: &BackupArguments) -> Result<u8, CommandError> {
         only.is_none() && earlier.knows_every_id() && findings.accounts_for_backups();
     let backup = captured.into_backup(declarations).map_err(|error| read_error(&session.connection, error))?;
     let summary = &backup.summary;
+    if summary.highest_id() == 0 {
+        warn_if_subjects_may_be_hidden(&session.connection);
+    }
     let (location, is_new) = destination.store_backup(&backup, &earlier).await?;
 
     let mut text = TextReport::default();

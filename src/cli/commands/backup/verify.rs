@@ -11,7 +11,7 @@ use crate::backup::compare::Comparison;
 use crate::backup::restore::lost::{configured_scopes, lost_settings};
 use crate::backup::restore::read::read_target;
 use crate::backup::restore::target::Method;
-use crate::cli::connect::RegistryFlags;
+use crate::cli::connect::{RegistryFlags, warn_if_subjects_may_be_hidden};
 use crate::cli::output::Format;
 use crate::ids::account::Issued;
 use crate::registry::archive::versions::Scan;
@@ -82,6 +82,9 @@ pub async fn run(arguments: &VerifyArguments) -> Result<u8, CommandError> {
             "The registry has forgotten the deleted {}, and issues such an id again. Run restore on this prefix.",
             reissuable.describe()
         ));
+    }
+    if wrong > 0 {
+        warn_if_subjects_may_be_hidden(&connection);
     }
     match wrong {
         0 if !undecided.is_empty() || !reissuable.is_empty() => {}

@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use wildmatch::WildMatch;
 
 use crate::api::{Reason, SubjectConfigSpec};
-use crate::cli::connect::RegistryFlags;
+use crate::cli::connect::{RegistryFlags, warn_if_subjects_may_be_hidden};
 use crate::cli::output::{self, files, message_line};
 use crate::gate::progress::progress_bar;
 use crate::reconcile::connection::session::Session;
@@ -105,6 +105,9 @@ async fn read_all_subjects(
     let matches =
         |patterns: &[String], name: &str| patterns.iter().any(|pattern| WildMatch::new(pattern).matches(name));
     names.retain(|name| matches(&arguments.subject, name) && !matches(&arguments.exclude, name));
+    if names.is_empty() {
+        warn_if_subjects_may_be_hidden(&session.connection);
+    }
     if names.is_empty() && total > 0 {
         let apart = if arguments.exclude.is_empty() { "" } else { ", apart from those of --exclude" };
         return Err(CommandError::Usage(format!("none of the registry's {total} subjects matches --subject{apart}")));

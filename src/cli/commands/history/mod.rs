@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use self::matrix::Matrix;
-use crate::cli::connect::RegistryFlags;
+use crate::cli::connect::{RegistryFlags, warn_if_subjects_may_be_hidden};
 use crate::cli::output::{self, Format, files};
 use crate::cli::values;
 use crate::compat::assess::Versions;
@@ -95,6 +95,9 @@ async fn from_registry(arguments: &HistoryArguments) -> Result<SubjectHistory, C
     let subject = Subject::parse(&arguments.target).map_err(|error| CommandError::Usage(error.to_string()))?;
     let session = arguments.connection.connect().await?.session;
     let all = session.connection.versions(&subject).await?;
+    if all.is_empty() {
+        warn_if_subjects_may_be_hidden(&session.connection);
+    }
     let history = history::read_listed(
         &session,
         &subject,

@@ -7,7 +7,7 @@ use super::matching::{Match, Normalization, Placement, RegisteredSubject, Schema
 use super::registered::{self, Registered};
 use super::rules::SubjectRule;
 use crate::api::{Level, SchemaType};
-use crate::cli::connect::RegistryFlags;
+use crate::cli::connect::{RegistryFlags, warn_if_subjects_may_be_hidden};
 use crate::gate::remote::block_on;
 use crate::registry::StoredReference;
 use crate::repository::error::CommandError;
@@ -34,10 +34,15 @@ pub struct Adoption {
 
 impl Adoption {
     pub fn find(source: &RegistrySource<'_>, files: Vec<SchemaFile>) -> Result<Adoption, CommandError> {
-        let registered = block_on(async {
-            registered::read(&source.flags.connect().await?.session, source.patterns, &files).await
+        let (registered, placements) = block_on(async {
+            let session = source.flags.connect().await?.session;
+            let registered = registered::read(&session, source.patterns, &files).await?;
+            let placements = place(&files, &registered.subjects, &registered.matches);
+            if placements.iter().any(|placement| matches!(placement, Placement::Unregistered)) {
+                warn_if_subjects_may_be_hidden(&session.connection);
+            }
+            Ok::<_, CommandError>((registered, placements))
         })?;
-        let placements = place(&files, &registered.subjects, &registered.matches);
         if placements.iter().all(|placement| matches!(placement, Placement::Unregistered)) {
             let of_streams = registered.of_streams.first().map_or_else(String::new, |subject| {
                 format!(

@@ -94,7 +94,11 @@ pub fn run(arguments: &InitArguments) -> Result<u8, CommandError> {
     let steps = [
         (&*format!("{check} --verbose"), "validate the files, and see which ones are read", true),
         ("schema-registrar plan --registry URL", "see what would change", layout.adoption.is_some()),
-        ("schema-registrar apply --registry URL", "register them without a cluster", !layout.roots.is_empty()),
+        (
+            "schema-registrar apply --registry URL",
+            "register them without a cluster; at first with --new-registry",
+            !layout.roots.is_empty(),
+        ),
         ("schema-registrar generate", "or write a Schema resource for each", !layout.roots.is_empty()),
         (&apply, "needs the operator, and a SchemaRegistry named default", !layout.roots.is_empty()),
         (&format!("{check} --against-git {}", default_branch(&directory)), "in each pull request", true),

@@ -18,7 +18,7 @@ pub use self::files::is_referenced;
 use super::details::location_in_text;
 use super::preflight::CheckedResources;
 use crate::api::{AdviceStatus, ImplementationChoice};
-use crate::codes::REFERENCE_BEHIND;
+use crate::codes::{LEVEL_NOT_SET, REFERENCE_BEHIND};
 use crate::compat::advice::{Code, UNION_REMEDY};
 use crate::compat::diff::listed;
 use crate::compat::model::profile::Profile;
@@ -80,7 +80,7 @@ impl ProducerAdvice {
         let change = past.and_then(|past| Change::since(past, placed, &snapshot));
         if entry.action == Action::Unchanged && change.as_ref().is_some_and(Change::is_empty) {
             // Advice that the registry differs from the files (a gap) is not caused by this change.
-            entry.findings.retain(|finding| !is_about_a_gap(&finding.code));
+            entry.findings.retain(|finding| !is_about_a_gap(&finding.code) || finding.code == LEVEL_NOT_SET);
             return;
         }
 

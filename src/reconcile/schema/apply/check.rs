@@ -33,6 +33,14 @@ impl Application<'_> {
             }
         };
 
+        if cannot_compare_without_references(observed, target) {
+            let message = "it reads the earlier version with the new one's references, so it cannot compare a text that has \
+                           none; keep the references, or set NONE for this one change and a level that is not transitive \
+                           afterwards";
+            updates.push(self.answered(Answer::Refused { message: message.to_owned() }));
+            return Ok(());
+        }
+
         // Unlike register, Confluent's check does not inherit metadata, so it would compare with the wrong
         // compatibility group and miss reserved fields.
         let settings = match target.session.connection.effective_settings(&target.subject).await {
@@ -46,7 +54,14 @@ impl Application<'_> {
             let unexplained = Check::Incompatible(Rejection { message: String::new(), violations: Vec::new() });
             if observed.engine_refuses() { unexplained } else { Check::Unavailable }
         } else {
-            send_check(observed, target, reading.level.level, &settings).await?
+            match send_check(observed, target, reading.level.level, &settings).await {
+                // The planner then asks again, and the engine answers.
+                Err(failure) if failure.is_denial() => {
+                    updates.push(Update::CheckDenied);
+                    return Ok(());
+                }
+                result => result?,
+            }
         };
 
         let answer = match check {
@@ -81,6 +96,16 @@ impl Application<'_> {
         }
         Update::Answer(answer)
     }
+}
+
+/// Whether the registry will fail on an Avro schema whose shared types are now inlined.
+fn cannot_compare_without_references(observed: &Observed, target: &Target) -> bool {
+    target.session.quirks().ignores_referenced_changes
+        && target.candidate.schema_type == SchemaType::Avro
+        && target.references.is_empty()
+        && observed.latest().is_some_and(|latest| latest.refers && !latest.has_same_text)
+        && observed.known_level().is_some_and(|level| level != Level::None)
+        && !observed.is_overridden()
 }
 
 /// Calls the compatibility endpoint, with the reserved field names that the next version would have.

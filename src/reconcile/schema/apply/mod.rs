@@ -3,10 +3,13 @@
 mod check;
 mod register;
 
+use super::level_denial::LevelDenial;
 use super::observe::{self, levels, normalize, subject};
 use super::override_pause::OverridePause;
 use super::state::Journal;
-use super::{Answer, Change, Observed, Plan, SchemaState, Step, Target, Update, consumers, evaluate, overrides};
+use super::{
+    Answer, Change, Declarer, Observed, Plan, SchemaState, Step, Target, Update, consumers, evaluate, overrides,
+};
 use crate::api::{Level, Schema, SchemaStatus};
 use crate::reconcile::{RegistryFailure, Result, Writer};
 use crate::registry::{Placement, Register};
@@ -85,7 +88,16 @@ impl Application<'_> {
     /// Sends one write of `spec.compatibility`, and reads the levels again.
     async fn set_level(&mut self, level: Level) -> Result<Update> {
         if let Some(step) = &self.observed.settings.levels.step {
-            levels::task(self.target, level, None).apply(step, self.writer, &mut self.state.settings).await?;
+            let result =
+                levels::task(self.target, level, None).apply(step, self.writer, &mut self.state.settings).await;
+            // The operator can enforce a declared level itself, but not the reset of a removed one.
+            let is_declared = self.observed.settings.levels.owner == Some(Declarer::Schema);
+            match result {
+                Err(failure) if failure.is_denial() && is_declared => {
+                    self.state.level_denial = Some(LevelDenial::now(self.schema));
+                }
+                result => _ = result?,
+            }
         }
         levels::observe(self.schema, self.before, self.observed, self.target, self.state).await
     }

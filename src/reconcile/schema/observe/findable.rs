@@ -40,7 +40,11 @@ pub async fn observe(
     };
     let is_declared =
         |subject: &str| !session.env.claimants(ManagedKind::Schema, subject, &session.registry_id()).is_empty();
-    found.obstacles.extend(producer.known_miss(observed.latest()));
+    if let Some(miss) = producer.known_miss(observed.latest()) {
+        // No spelling would be found.
+        found.obstacles.retain(|obstacle| !matches!(obstacle, Obstacle::Respelled { .. }));
+        found.obstacles.push(miss);
+    }
     found.obstacles.extend(hidden_versions::observe(observed, target, state).await?);
     found.obstacles.extend(producer.requests.messages_without_subject(is_declared));
     Ok(found)

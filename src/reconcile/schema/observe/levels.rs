@@ -89,9 +89,18 @@ pub async fn observe(
             Ok(assessment) => {
                 level = record_assessment(&mut levels, schema.spec.compatibility, &own_task, assessment, observed);
                 is_assessed = true;
+                let drift_check = target.session.connection.drift_check;
+                state.level_denial.take_if(|denial| !denial.stands(schema, drift_check));
+                if state.level_denial.is_some() && levels.step.is_some() {
+                    (levels.step, levels.change, is_assessed) = (None, None, false);
+                    levels.denied = levels.due.take();
+                }
             }
             // An account that may not read levels can still register.
-            Err(failure) if level.is_none() && failure.reason == Reason::RegistryUnauthorized => {}
+            Err(failure) if level.is_none() && failure.reason == Reason::RegistryUnauthorized => {
+                let writes = target.session.connection.management == Management::Full;
+                levels.denied = schema.spec.compatibility.filter(|_| writes);
+            }
             Err(failure) => return Err(failure),
         }
     }

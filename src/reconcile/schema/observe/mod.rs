@@ -106,6 +106,7 @@ pub async fn observe(
             .or_else(|| Some(state.override_pause.as_ref()?.failure())),
         consumer_count: env.consumers(&consumers::producer(schema, &target.subject, &target.session)).len(),
         hides_consumers: env.resources.hides_consumers(),
+        may_hide_subjects: target.session.connection.may_hide_subjects(),
     }));
 
     if let Err(failure) = read_registry(schema, before, age, &mut observed, &mut target, state).await {

@@ -11,8 +11,8 @@ use super::{consumers, policies};
 use crate::api::{Acknowledgement, AdviceStatus, Follow, Level, ReferenceStatus, SchemaStatus, SchemaType};
 use crate::codes::{self, Reporter};
 use crate::codes::{
-    BREAKS_DELETED_VERSION, LEVEL_NOT_REPLICATED, MORE_ADVICE, NORMALIZE_IGNORED, NOT_FINDABLE, NOT_NORMALIZED,
-    REFERENCE_BEHIND, REGISTRY_IGNORED_CHANGE, REMOTE_REFERENCE, UNDECLARED_LEVEL_NONE, UNKNOWN_CODE,
+    BREAKS_DELETED_VERSION, LEVEL_NOT_REPLICATED, LEVEL_NOT_SET, MORE_ADVICE, NORMALIZE_IGNORED, NOT_FINDABLE,
+    NOT_NORMALIZED, REFERENCE_BEHIND, REGISTRY_IGNORED_CHANGE, REMOTE_REFERENCE, UNDECLARED_LEVEL_NONE, UNKNOWN_CODE,
     UNSUPPORTED_DRAFT, VERDICTS_DIFFER,
 };
 use crate::compat::advice::{Code, pinned_reference};
@@ -54,6 +54,7 @@ pub fn advice(
     all.extend(lookup_advice(observed, still_valid).into_iter().filter(is_unacknowledged).take(MAX_LOOKUP_ADVICE));
     all.extend(unsupported_draft(observed).filter(is_unacknowledged));
     all.extend(retained_level(observed, before).or_else(|| undeclared_none(observed)).filter(is_unacknowledged));
+    all.extend(level_not_set(observed).filter(is_unacknowledged));
     all.extend(not_replicated(observed).filter(is_unacknowledged));
     all.extend(reference_advice(observed).filter(is_unacknowledged).take(MAX_REFERENCE_ADVICE));
 
@@ -130,7 +131,7 @@ fn lookup_advice(observed: &Observed, still_valid: Option<&SchemaStatus>) -> Vec
 
 /// Whether the advice code reports a *gap*: the registry differs from the files, although there is nothing to write.
 pub(crate) fn is_about_a_gap(code: &str) -> bool {
-    [REGISTRY_IGNORED_CHANGE, REFERENCE_BEHIND, NORMALIZE_IGNORED].contains(&code)
+    [REGISTRY_IGNORED_CHANGE, REFERENCE_BEHIND, NORMALIZE_IGNORED, LEVEL_NOT_SET].contains(&code)
 }
 
 /// Whether the advice code says that serializers may not find the latest version.
@@ -223,6 +224,28 @@ fn unsupported_draft(observed: &Observed) -> Option<AdviceStatus> {
     let message = "Apicurio compares JSON Schema only up to draft 7, so any change fails unless the level is NONE; use \
                    draft-07 in $schema";
     Some(plain(UNSUPPORTED_DRAFT, message.to_owned()))
+}
+
+/// There is no advice if the subject inherits the same level.
+fn level_not_set(observed: &Observed) -> Option<AdviceStatus> {
+    let level = observed.settings.levels.denied?;
+    let denied = |effect: String| {
+        format!(
+            "the level {level} was not set, because this account may not change the subject's settings, so {effect}; use \
+             an account that may, or have the registry's owner set that level"
+        )
+    };
+    let message = match observed.known_level() {
+        Some(in_force) if in_force == level => return None,
+        Some(in_force) if in_force.implies(level) => denied(format!("the registry keeps checking {in_force}")),
+        Some(in_force) => denied(format!("changes of this schema must pass it, but other clients only {in_force}")),
+        None => format!(
+            "the level {level} was not set or confirmed, because this account may not read the subject's settings, so \
+             changes of this schema must pass it, but other clients may not be bound; give the account the right to read \
+             and change them, or acknowledge this advice"
+        ),
+    };
+    Some(plain(LEVEL_NOT_SET, message))
 }
 
 fn not_replicated(observed: &Observed) -> Option<AdviceStatus> {

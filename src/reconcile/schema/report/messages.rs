@@ -10,6 +10,7 @@ use super::{consumers, earlier_version, external, policies};
 use crate::api::{Level, ManagedKind, Mode, Reason, SchemaType};
 use crate::reconcile::common::messages::{paused_message, subject_conflict_message};
 use crate::reconcile::common::missing_registry;
+use crate::reconcile::connection::CHECK_ACCESS;
 use crate::reconcile::consumer::fault::hidden_consumers;
 use crate::reconcile::one_line;
 use crate::reconcile::schema::{Blocked, Change, InSync, Observed, Plan, Refused, Step, Wait};
@@ -97,6 +98,9 @@ pub fn planned(observed: &Observed, step: Step) -> String {
     };
     match observed.settings.caveat {
         Some(why) => format!("{plan}; cannot predict whether it is accepted, because {why}"),
+        None if observed.settings.is_check_denied && !observed.is_unverified() => {
+            format!("{plan}; this account may not use the registry's check, so our own has decided")
+        }
         None => plan,
     }
 }
@@ -291,7 +295,12 @@ fn version_missing(observed: &Observed, Names { registry, subject, latest, .. }:
         let difference = external::difference_of_latest(observed).map(|text| format!("; {text}")).unwrap_or_default();
         format!("{IF_ACCIDENT}; if on purpose, revert this schema in git to version {latest}{difference}")
     };
-    format!("registry {registry} no longer has {what} as version {applied} of subject {subject}; {step}")
+    let access = if observed.settings.may_hide_subjects && latest.is_empty() {
+        format!("; {CHECK_ACCESS}")
+    } else {
+        String::new()
+    };
+    format!("registry {registry} no longer has {what} as version {applied} of subject {subject}{access}; {step}")
 }
 
 fn times_out(observed: &Observed, Names { registry, .. }: &Names) -> String {

@@ -126,7 +126,7 @@ async fn two_definitions_of_one_shared_type_are_not_mixed() {
     ] {
         workspace.write(&format!("schemas/{path}.avsc"), record(name, fields));
     }
-    workspace.expect("check", 1, "is defined in both").await;
+    workspace.expect("check", 2, "is defined in both").await;
 }
 
 #[tokio::test]

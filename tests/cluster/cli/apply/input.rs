@@ -152,11 +152,11 @@ async fn file_name_that_init_left_as_a_subject_is_pointed_out() {
     let setting = Setting::new().await;
     setting.workspace.write("schemas/Money.avsc", record("Money", "cents:long"));
     setting.workspace.write("schemas/Order.avsc", record("Order", "total:Money"));
-    setting.workspace.expect("init", 0, "The subjects of 2 files are only their file names").await;
+    setting.workspace.expect("init", 0, "The subject of 1 file is only its file name").await;
 
     let output =
         setting.apply("--new-registry", 0, r#"serializers do not look for the subject "Order.avsc" by default;"#).await;
-    assert!(output.contains("2 new"), "{output}");
+    assert!(output.contains("1 new"), "{output}");
 
-    assert!(!setting.apply("", 0, "2 unchanged").await.contains("serializers"));
+    assert!(!setting.apply("", 0, "1 unchanged").await.contains("serializers"));
 }

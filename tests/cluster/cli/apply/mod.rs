@@ -15,6 +15,7 @@ mod policies;
 mod predicted;
 mod requests;
 mod reverts;
+mod rights;
 mod skipped_runs;
 mod writes;
 

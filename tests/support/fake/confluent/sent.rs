@@ -34,7 +34,10 @@ pub fn sent(store: &Store, request: &Request, subject: &str) -> Answered<(Sent, 
     }
     let raw = body["schema"].as_str().unwrap_or_default().to_owned();
     let parts = |all: &serde_json::Map<String, Value>| {
-        all.clone().into_iter().filter(|(_, it)| it.as_object().is_none_or(|it| !it.is_empty())).collect()
+        let is_empty = |part: &Value| {
+            part.as_object().is_some_and(|it| it.is_empty()) || part.as_array().is_some_and(Vec::is_empty)
+        };
+        all.clone().into_iter().filter(|(_, part)| !is_empty(part)).collect()
     };
     let metadata: Option<Value> = body["metadata"].as_object().map(parts);
     let normalize = request.flag("normalize") || store.setting(subject, "normalize") == true;
