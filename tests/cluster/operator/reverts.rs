@@ -66,6 +66,9 @@ async fn revert_of_an_enum_symbol_is_ready_and_stays_so_through_an_outage() {
 
     assert_eq!(status["compatibility"]["compatible"], false);
     let writes = stage.writes().await;
+    fake.fail("POST /compatibility/subjects/{}/versions", usize::MAX, test_support::fake::Fault::Reset);
+    stage.pass_drift_checks().await;
+    fake.heal();
     fake.stop();
     stage.until_registry_is("default", "False", "RegistryUnavailable").await;
     fake.restart().await;

@@ -23,6 +23,14 @@ const AFTER_VERDICT: &[ChangeRule] = &[breaks_consumers, awaits_replacement, may
 pub fn plan(observed: &Observed, version: EarlierVersion, promotion: Plan) -> Option<Plan> {
     // Its producers run already, so a later consumer or policy must not stall it.
     let is_accepted = observed.provenance.accepted_earlier == Some(version);
+    // An outage that begins during a reconcile says nothing new about the schema.
+    if let Some(Answer::Away(failure)) = &observed.answer
+        && is_accepted
+        && observed.provenance.is_ready_at_earlier
+        && !(observed.unsettled_before || failure.affects_converged())
+    {
+        return Some(Plan::Keep);
+    }
     match promotion {
         Plan::Refused(_) | Plan::Blocked(_) => {}
         Plan::Wait(Wait::Config | Wait::Consumers | Wait::RegistryAway(_) | Wait::RegistryFailed { .. })
