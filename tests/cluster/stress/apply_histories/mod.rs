@@ -37,6 +37,17 @@ fn state(fake: &Fake) -> Value {
     json!({"versions": versions.collect::<Vec<_>>(), "configs": store.configs})
 }
 
+/// Whether each subject has or inherits the level that it has in another state.
+fn has_levels_of(state: &Value, other: &Value) -> bool {
+    let level = |state: &Value, subject: &str| {
+        let own_or_global =
+            [subject, ""].into_iter().find_map(|scope| state["configs"][scope]["compatibility"].as_str());
+        own_or_global.unwrap_or("BACKWARD").to_owned()
+    };
+    let mut subjects = other["configs"].as_object().into_iter().flat_map(|configs| configs.keys());
+    subjects.all(|subject| level(state, subject) == level(other, subject))
+}
+
 /// One commit that `apply` has accepted.
 struct Applied {
     checkout: Workspace,
@@ -84,7 +95,16 @@ impl Applied {
             Disturbance::Forbidden(route, earlier) => {
                 inject(route, earlier, Fault::Reply(Answer::error(403, 40301, "User is denied")));
                 let output = self.checkout.pipe(&line, "").await;
-                assert!(output.code == 2 || state(&fake) == self.after, "{case}: {disturbance:?}\n{}", output.stdout);
+                let now = state(&fake);
+                // A level that the account may not set stops nothing. It gets a warning, unless it is in force anyway.
+                let lacks_only_a_level = route.contains("/config/")
+                    && now["versions"] == self.after["versions"]
+                    && (output.stdout.contains("warning[LevelNotSet]") || has_levels_of(&now, &self.after));
+                assert!(
+                    output.code == 2 || now == self.after || lacks_only_a_level,
+                    "{case}: {disturbance:?}\n{}",
+                    output.stdout
+                );
             }
             Disturbance::Sigkill(route, earlier) => {
                 inject(route, earlier, Fault::DoneNeverAnswer);
