@@ -168,7 +168,7 @@ async fn commands_name_access_when_karapace_hides_a_subject() {
         ("check --against-git HEAD --fail-on SubjectNotRegistered", 1),
         ("plan", 3),
         ("history orders-value", 2),
-        ("export --dir .git/exported --subject orders-*", 0),
+        ("export --dir .git/exported --subject orders-*", 2),
         ("init schemas", 0),
     ] {
         let line = format!("{command} {} {}", flags(&setting.fake.url()), setting.login());
