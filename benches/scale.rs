@@ -39,9 +39,13 @@ async fn create_consumer(api: &Api<SchemaConsumer>, at: usize, subject: usize) {
 }
 
 async fn connect(server: &ApiServer, fake: &Fake) {
+    connect_in(server, fake, "default").await;
+}
+
+async fn connect_in(server: &ApiServer, fake: &Fake, namespace: &str) {
     let spec = json!({"urls": [fake.url()]});
     let registry = json!({"apiVersion": "schemaregistrar.dev/v1alpha1", "kind": "SchemaRegistry", "metadata": {"name": "default"}, "spec": spec});
-    server.kubectl(&["apply", "-f-"], &registry.to_string()).await.ok();
+    server.kubectl(&["apply", "--namespace", namespace, "-f-"], &registry.to_string()).await.ok();
 }
 
 async fn start(server: &ApiServer) -> Operator {
@@ -284,8 +288,60 @@ async fn measure_levels() {
     println!("| Status writes in two such checks | {} |", status_writes().await - status_writes_before);
 }
 
+/// The busiest second of one drift check at the default interval, for 1,000 Schemas of each kind.
+async fn measure_drift() {
+    const SCHEMAS: usize = 1_000;
+    const INTERVAL: Duration = Duration::from_secs(600);
+    let follows = json!([{"name": "R0", "schemaRef": {"name": "s0"}, "follow": "Always"}]);
+    let kinds = [
+        ("Confluent", Flavour::Confluent, json!({})),
+        ("Karapace", Flavour::Karapace, json!({})),
+        ("Redpanda", Flavour::Redpanda, json!({})),
+        ("Confluent, with a level", Flavour::Confluent, json!({"compatibility": "FULL"})),
+        (
+            "Karapace, with a level and a followed reference",
+            Flavour::Karapace,
+            json!({"compatibility": "FULL", "references": follows}),
+        ),
+    ];
+    let server = ApiServer::start("scale").await;
+    chart::install(&server).await;
+    let mut fakes = Vec::new();
+    for (number, (_, flavour, fields)) in kinds.iter().enumerate() {
+        let (namespace, fake) = (format!("team{number}"), Fake::start(*flavour).await);
+        fake.set_cluster_id(&namespace);
+        server.kubectl(&["create", "namespace", &namespace], "").await.ok();
+        connect_in(&server, &fake, &namespace).await;
+        let api = Api::<Schema>::namespaced(server.client().await, &namespace);
+        let create = async |at: usize| {
+            let mut spec = if at == 0 { json!({}) } else { fields.clone() };
+            spec["schema"] = text(at, 1).into();
+            let schema = Schema::new(&format!("s{at}"), serde_json::from_value(spec).expect("a spec"));
+            api.create(&Default::default(), &schema).await.expect("it is created");
+        };
+        stream::iter(0..SCHEMAS).for_each_concurrent(16, create).await;
+        fakes.push(fake);
+    }
+    let operator = start(&server).await;
+    reach(&operator, "reason=\"InSync\"", SCHEMAS * kinds.len(), 2000).await;
+    // The last status writes wake their dependents once more.
+    tokio::time::sleep(Duration::from_secs(20)).await;
+    fakes.iter().for_each(Fake::clear_log);
+    tokio::time::sleep(INTERVAL).await;
+
+    println!("\n| {SCHEMAS} Schemas | Requests in {INTERVAL:?} | In the busiest second |\n|---|---|---|");
+    for ((name, ..), fake) in kinds.iter().zip(fakes) {
+        let times: Vec<_> = fake.log().iter().map(|logged| logged.at).collect();
+        let in_next_second = |at: usize| times[at..].partition_point(|time| *time - times[at] < Duration::from_secs(1));
+        println!("| {name} | {} | {} |", times.len(), (0..times.len()).map(in_next_second).max().unwrap_or_default());
+    }
+}
+
 #[tokio::main]
 async fn main() {
+    if std::env::args().any(|argument| argument == "drift") {
+        return measure_drift().await;
+    }
     if std::env::args().any(|it| it == "levels") {
         return measure_levels().await;
     }
@@ -305,4 +361,5 @@ async fn main() {
     measure_consumers().await;
     measure_pods().await;
     measure_levels().await;
+    measure_drift().await;
 }

@@ -429,8 +429,8 @@ spec:
               driftCheckSeconds:
                 default: 600
                 description: >-
-                  Seconds between drift checks of a converged subject, with 10% jitter. Default
-                  600, 5 to 86,400.
+                  Seconds between drift checks of a subject that is in sync, or up to 10% less.
+                  Default 600, 5 to 86,400.
                 format: int32
                 maximum: 86400
                 minimum: 5
@@ -677,6 +677,8 @@ spec:
                             - KeySchemaChanged
                             - FieldsShift
                             - MessagesShift
+                            - BreaksTable
+                            - ColumnWidened
                             type: string
                           subjects:
                             description: Subject patterns, as in the policy.
@@ -736,6 +738,8 @@ spec:
                         - KeySchemaChanged
                         - FieldsShift
                         - MessagesShift
+                        - BreaksTable
+                        - ColumnWidened
                         type: string
                       maxItems: 64
                       minItems: 1

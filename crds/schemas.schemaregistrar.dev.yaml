@@ -98,7 +98,7 @@ spec:
                 - IfAdditive
                 type: string
               compatibility:
-                description: "The compatibility level for changes of this schema. Without a SubjectConfig it is set as the subject's level. With one, a change must pass both. Unset: not managed; the registry keeps its level."
+                description: "The compatibility level for changes of this schema. Without a SubjectConfig it is set as the subject's level. With one, a change must pass both. Unset: not managed. A removed level stays, unless the registry resource has resetRemovedSettings."
                 enum:
                 - NONE
                 - BACKWARD

@@ -94,7 +94,8 @@ pub struct SchemaSpec {
     pub normalize: Option<bool>,
 
     /// The compatibility level for changes of this schema. Without a SubjectConfig it is set as the subject's level. With
-    /// one, a change must pass both. Unset: not managed; the registry keeps its level.
+    /// one, a change must pass both. Unset: not managed. A removed level stays, unless the registry resource has
+    /// resetRemovedSettings.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub compatibility: Option<Level>,
 

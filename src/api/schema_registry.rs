@@ -98,7 +98,7 @@ pub struct SchemaRegistrySpec {
     #[serde(default)]
     pub limits: Limits,
 
-    /// Seconds between drift checks of a converged subject, with 10% jitter. Default 600, 5 to 86,400.
+    /// Seconds between drift checks of a subject that is in sync, or up to 10% less. Default 600, 5 to 86,400.
     #[serde(default = "default_drift_check_seconds")]
     #[schemars(range(min = 5, max = 86400))]
     pub drift_check_seconds: i32,

@@ -6,18 +6,18 @@ use std::sync::Arc;
 
 use super::contents::{AmbiguousId, Contents, Summary};
 use crate::registry::RegistryError;
-use crate::registry::archive::model::{Archived, VersionKey, id_space};
+use crate::registry::archive::model::{ArchivedVersion, VersionKey, id_space};
 use crate::registry::archive::reader::Reader;
 use crate::registry::archive::versions::Inventory;
 
 impl AmbiguousId {
     /// `holders` are the versions with the id, each with the digest of its content.
-    fn new(served: Archived, holders: &BTreeMap<VersionKey, u128>) -> AmbiguousId {
+    fn new(served: ArchivedVersion, holders: &BTreeMap<VersionKey, u128>) -> AmbiguousId {
         let content = served.content_digest();
         let (same, shadowed): (Vec<_>, Vec<_>) = holders.keys().cloned().partition(|key| holders[key] == content);
         let served = match same.into_iter().next() {
-            Some(VersionKey { subject, version }) => Archived { subject, version, ..served },
-            None => Archived { deleted: true, ..served },
+            Some(VersionKey { subject, version }) => ArchivedVersion { subject, version, ..served },
+            None => ArchivedVersion { deleted: true, ..served },
         };
         AmbiguousId { id: served.id, served, shadowed }
     }
@@ -42,7 +42,12 @@ pub async fn read(reader: &Reader, inventory: &Inventory) -> Result<Vec<Ambiguou
     for (id, holders) in &inventory.holders {
         let is_ambiguous = holders.values().collect::<BTreeSet<_>>().len() > 1;
         let Some(first) = holders.keys().next().filter(|_| is_ambiguous) else { continue };
-        let like = Archived { subject: first.subject.clone(), version: first.version, id: *id, ..Archived::default() };
+        let like = ArchivedVersion {
+            subject: first.subject.clone(),
+            version: first.version,
+            id: *id,
+            ..ArchivedVersion::default()
+        };
         ambiguous.extend(reader.by_id(&like).await?.map(|served| AmbiguousId::new(served, holders)));
     }
     Ok(ambiguous)
@@ -50,7 +55,7 @@ pub async fn read(reader: &Reader, inventory: &Inventory) -> Result<Vec<Ambiguou
 
 impl Summary {
     /// Whether the source served another schema for the id of this version.
-    pub fn is_shadowed(&self, version: &Archived) -> bool {
+    pub fn is_shadowed(&self, version: &ArchivedVersion) -> bool {
         self.ambiguous_ids.iter().any(|ambiguous| {
             ambiguous.id == version.id
                 && ambiguous.shadowed.contains(&version.key())
@@ -59,7 +64,7 @@ impl Summary {
     }
 
     /// The schemas that the source served for an ambiguous id although no version had them.
-    pub fn served_without_version(&self) -> impl Iterator<Item = Arc<Archived>> {
+    pub fn served_without_version(&self) -> impl Iterator<Item = Arc<ArchivedVersion>> {
         let served = self.ambiguous_ids.iter().map(|ambiguous| &ambiguous.served);
         served.filter(|served| served.deleted).cloned().map(Arc::new)
     }
@@ -91,8 +96,14 @@ impl Contents {
 mod tests {
     use super::*;
 
-    fn version(subject: &str, schema: &str) -> Archived {
-        Archived { subject: subject.into(), version: 1, id: 7, schema: schema.into(), ..Archived::default() }
+    fn version(subject: &str, schema: &str) -> ArchivedVersion {
+        ArchivedVersion {
+            subject: subject.into(),
+            version: 1,
+            id: 7,
+            schema: schema.into(),
+            ..ArchivedVersion::default()
+        }
     }
 
     #[rstest::rstest]

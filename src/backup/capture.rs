@@ -16,7 +16,7 @@ use crate::ids::timeline::Declarations;
 use crate::registry::RegistryError;
 use crate::registry::admin::{LEVEL, Section};
 use crate::registry::archive::model::{
-    ALL_CONTEXTS, Archived, GLOBAL, OwnSettings, READONLY_OVERRIDE, READWRITE, digest, is_subject,
+    ALL_CONTEXTS, ArchivedVersion, GLOBAL, OwnSettings, READONLY_OVERRIDE, READWRITE, digest, is_subject,
 };
 use crate::registry::archive::reader::Reader;
 use crate::registry::archive::versions::{self, Inventory, ReadError, Scan};
@@ -31,7 +31,7 @@ pub struct Backup {
 }
 
 /// A registry that has been read. It becomes a backup once its ids have been compared with the known ones.
-pub struct Captured {
+pub struct RegistryCapture {
     pub snapshot: Snapshot,
     pub summary: Summary,
     pub taken_at: Timestamp,
@@ -40,9 +40,9 @@ pub struct Captured {
     digest: u128,
 }
 
-impl Captured {
+impl RegistryCapture {
     pub fn into_backup(self, declarations: Declarations) -> Result<Backup, ReadError> {
-        let Captured { mut summary, taken_at, encoder, scopes, digest: content, .. } = self;
+        let RegistryCapture { mut summary, taken_at, encoder, scopes, digest: content, .. } = self;
         let digest = if declarations == Declarations::default() { content } else { digest(&(content, &declarations)) };
         summary.ledger = Some(declarations);
         let bytes = encoder.finish(&scopes, &summary).ok_or(ReadError::TooLarge)?;
@@ -56,8 +56,8 @@ struct Sink<'a> {
     has_encryption: bool,
 }
 
-impl Extend<Archived> for Sink<'_> {
-    fn extend<I: IntoIterator<Item = Archived>>(&mut self, versions: I) {
+impl Extend<ArchivedVersion> for Sink<'_> {
+    fn extend<I: IntoIterator<Item = ArchivedVersion>>(&mut self, versions: I) {
         self.encoder.extend(versions.into_iter().inspect(|version| {
             self.ids.add(version);
             self.has_encryption |= version.rule_set.as_ref().is_some_and(gaps::encrypts);
@@ -66,7 +66,11 @@ impl Extend<Archived> for Sink<'_> {
 }
 
 /// `release` is that of the registry.
-pub async fn capture(scan: Scan<'_>, release: Option<String>, digests: &DigestCache) -> Result<Captured, ReadError> {
+pub async fn capture(
+    scan: Scan<'_>,
+    release: Option<String>,
+    digests: &DigestCache,
+) -> Result<RegistryCapture, ReadError> {
     let (reader, taken_at) = (scan.reader, Timestamp::now());
     let sink = || Sink { encoder: Encoder::default(), ids: SnapshotBuilder::new(digests), has_encryption: false };
     let (Sink { encoder, ids, has_encryption }, mut inventory) = versions::read_into(scan, sink).await?;
@@ -120,7 +124,7 @@ pub async fn capture(scan: Scan<'_>, release: Option<String>, digests: &DigestCa
     // The names of stored backups contain this digest, so it must not change for other registries.
     let digest =
         if summary.ambiguous_ids.is_empty() { digest(&content) } else { digest(&(content, &summary.ambiguous_ids)) };
-    Ok(Captured { snapshot, summary, taken_at, encoder, scopes, digest })
+    Ok(RegistryCapture { snapshot, summary, taken_at, encoder, scopes, digest })
 }
 
 /// Removes the modes that only repeat a global READONLY_OVERRIDE. Returns whether the registry reported such modes.

@@ -6,15 +6,15 @@ use std::sync::Arc;
 
 use super::contents::Contents;
 use super::placeholder::is_placeholder;
-use crate::registry::archive::model::{Archived, ArchivedReference, GLOBAL, VersionKey, id_space};
+use crate::registry::archive::model::{ArchivedReference, ArchivedVersion, GLOBAL, VersionKey, id_space};
 use crate::schema::{CanonicalForm, Reference};
 
 /// How a registry holds a version.
 #[derive(Debug, PartialEq)]
-pub enum State {
+pub enum VersionState {
     /// It has this id and schema. The registry's copy may differ in spelling, metadata and deletion, and has
     /// another number if its own is taken.
-    Present(Arc<Archived>),
+    Present(Arc<ArchivedVersion>),
     Missing,
     Conflict(Conflict),
 }
@@ -22,9 +22,9 @@ pub enum State {
 /// A version that cannot be restored without changing what the registry has.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Conflict {
-    pub wanted: Arc<Archived>,
+    pub wanted: Arc<ArchivedVersion>,
     /// What the registry has instead.
-    pub found: Option<Arc<Archived>>,
+    pub found: Option<Arc<ArchivedVersion>>,
     pub kind: ConflictKind,
 }
 
@@ -89,16 +89,16 @@ impl fmt::Display for Conflict {
 #[derive(Clone, Default)]
 pub struct Index {
     has_contexts: bool,
-    by_key: HashMap<VersionKey, Arc<Archived>>,
-    by_id: HashMap<(String, i64), Arc<Archived>>,
-    by_subject_and_id: HashMap<(String, i64), Arc<Archived>>,
-    by_global_id: HashMap<i64, Arc<Archived>>,
+    by_key: HashMap<VersionKey, Arc<ArchivedVersion>>,
+    by_id: HashMap<(String, i64), Arc<ArchivedVersion>>,
+    by_subject_and_id: HashMap<(String, i64), Arc<ArchivedVersion>>,
+    by_global_id: HashMap<i64, Arc<ArchivedVersion>>,
 }
 
 impl Index {
     /// `unlisted` are the schemas that the registry serves for an id, although no version or not every version with that
     /// id has them.
-    pub fn new(versions: &[Arc<Archived>], unlisted: &[Arc<Archived>], has_contexts: bool) -> Index {
+    pub fn new(versions: &[Arc<ArchivedVersion>], unlisted: &[Arc<ArchivedVersion>], has_contexts: bool) -> Index {
         let mut index = Index { has_contexts, ..Index::default() };
         versions.iter().for_each(|version| index.add(version));
         for schema in unlisted {
@@ -107,7 +107,7 @@ impl Index {
         index
     }
 
-    pub fn add(&mut self, version: &Arc<Archived>) {
+    pub fn add(&mut self, version: &Arc<ArchivedVersion>) {
         self.by_key.entry(version.key()).or_insert_with(|| version.clone());
         let in_subject = self.by_subject_and_id.entry((version.subject.clone(), version.id));
         let in_subject = in_subject.or_insert_with(|| version.clone());
@@ -118,46 +118,50 @@ impl Index {
         self.by_id.entry(self.id_key(version)).or_insert_with(|| version.clone());
     }
 
-    fn id_key(&self, version: &Archived) -> (String, i64) {
+    fn id_key(&self, version: &ArchivedVersion) -> (String, i64) {
         (id_space(&version.subject, self.has_contexts).to_owned(), version.id)
     }
 
-    pub fn get(&self, key: &VersionKey) -> Option<&Arc<Archived>> {
+    pub fn get(&self, key: &VersionKey) -> Option<&Arc<ArchivedVersion>> {
         self.by_key.get(key)
     }
 
     /// The schema that has the id of `version`.
-    pub fn with_id_of(&self, version: &Archived) -> Option<&Arc<Archived>> {
+    pub fn with_id_of(&self, version: &ArchivedVersion) -> Option<&Arc<ArchivedVersion>> {
         self.by_id.get(&self.id_key(version))
     }
 
     /// The version of a subject that has this id, and a live one if there is one.
-    pub fn in_subject(&self, subject: &str, id: i64) -> Option<&Arc<Archived>> {
+    pub fn in_subject(&self, subject: &str, id: i64) -> Option<&Arc<ArchivedVersion>> {
         self.by_subject_and_id.get(&(subject.to_owned(), id))
     }
 
     /// The version that a reference means: the one with its id if it has one, and else the one with its number.
-    pub fn referenced(&self, referrer: &Archived, reference: &ArchivedReference) -> Option<&Arc<Archived>> {
+    pub fn referenced(
+        &self,
+        referrer: &ArchivedVersion,
+        reference: &ArchivedReference,
+    ) -> Option<&Arc<ArchivedVersion>> {
         let key = referrer.target_of(reference);
         let at_number = self.get(&key).filter(|found| reference.id.is_none_or(|id| id == found.id));
         at_number.or_else(|| self.in_subject(&key.subject, reference.id?))
     }
 
     /// Whether the number of `wanted` belongs to another id, here or else in its `source`.
-    pub fn is_number_taken(&self, wanted: &Archived, source: &Index) -> bool {
+    pub fn is_number_taken(&self, wanted: &ArchivedVersion, source: &Index) -> bool {
         let key = wanted.key();
         self.get(&key).or(source.get(&key)).is_some_and(|holder| holder.id != wanted.id)
     }
 
     /// Whether the id of `wanted` stands for its schema, under whichever subject and number.
-    pub fn serves(&self, wanted: &Archived, source: &Index) -> bool {
+    pub fn serves(&self, wanted: &ArchivedVersion, source: &Index) -> bool {
         self.with_id_of(wanted).is_some_and(|found| self.is_same_schema(wanted, source, found))
     }
 
     /// `source` has the versions that `wanted` references.
-    pub fn state(&self, wanted: &Arc<Archived>, source: &Index) -> State {
-        let conflict = |kind, found: &Arc<Archived>| {
-            State::Conflict(Conflict { wanted: wanted.clone(), found: Some(found.clone()), kind })
+    pub fn state(&self, wanted: &Arc<ArchivedVersion>, source: &Index) -> VersionState {
+        let conflict = |kind, found: &Arc<ArchivedVersion>| {
+            VersionState::Conflict(Conflict { wanted: wanted.clone(), found: Some(found.clone()), kind })
         };
         let at_number = self.get(&wanted.key());
         let copy = match self.is_number_taken(wanted, source) {
@@ -173,15 +177,15 @@ impl Index {
             return conflict(ConflictKind::Id, found);
         }
         match (copy, at_number) {
-            (Some(copy), _) => State::Present(copy.clone()),
+            (Some(copy), _) => VersionState::Present(copy.clone()),
             (None, Some(found)) => conflict(ConflictKind::Version, found),
-            (None, None) => State::Missing,
+            (None, None) => VersionState::Missing,
         }
     }
 
     /// Whether a version of `source` and one of this registry decode data alike. References are compared by what they
     /// lead to, because one number may stand for different schemas on the two sides.
-    pub fn is_same_schema(&self, wanted: &Archived, source: &Index, found: &Archived) -> bool {
+    pub fn is_same_schema(&self, wanted: &ArchivedVersion, source: &Index, found: &ArchivedVersion) -> bool {
         let mut pending = vec![(wanted, found)];
         let mut seen = HashSet::new();
         while let Some((wanted, found)) = pending.pop() {
@@ -209,21 +213,21 @@ impl Index {
     }
 
     /// Each product spells a stored text in its own way.
-    fn has_same_text(&self, wanted: &Archived, found: &Archived) -> bool {
+    fn has_same_text(&self, wanted: &ArchivedVersion, found: &ArchivedVersion) -> bool {
         if wanted.schema_type != found.schema_type {
             return false;
         }
         if wanted.schema == found.schema || (is_placeholder(wanted) && is_placeholder(found)) {
             return true;
         }
-        let form = |version: &Archived| CanonicalForm::read(version.schema_type, &version.schema).ok();
+        let form = |version: &ArchivedVersion| CanonicalForm::read(version.schema_type, &version.schema).ok();
         let (Some(wanted_form), Some(found_form)) = (form(wanted), form(found)) else { return false };
         let linked = |form: CanonicalForm| form.linked_with(&self.referenced_texts(found));
         wanted_form.has_same_text(&found_form) || linked(wanted_form) == linked(found_form)
     }
 
     /// The direct and indirect references of a version.
-    pub fn referenced_texts<'a>(&'a self, version: &'a Archived) -> Vec<Reference<'a>> {
+    pub fn referenced_texts<'a>(&'a self, version: &'a ArchivedVersion) -> Vec<Reference<'a>> {
         let (mut pending, mut seen, mut referenced) = (vec![version], HashSet::new(), Vec::new());
         while let Some(referrer) = pending.pop() {
             for reference in &referrer.references {
@@ -239,14 +243,14 @@ impl Index {
 }
 
 /// A version's references by their names and subjects.
-fn references_by_name(version: &Archived) -> BTreeMap<(&str, String), &ArchivedReference> {
+fn references_by_name(version: &ArchivedVersion) -> BTreeMap<(&str, String), &ArchivedReference> {
     let references = version.references.iter();
     references.map(|reference| ((reference.name.as_str(), version.target_of(reference).subject), reference)).collect()
 }
 
 /// Groups versions so that each references only those of earlier groups. A group is sorted by id. Versions in a cycle
 /// come last. `index` has the same versions.
-pub fn in_dependency_order(versions: &[Arc<Archived>], index: &Index) -> Vec<Vec<Arc<Archived>>> {
+pub fn in_dependency_order(versions: &[Arc<ArchivedVersion>], index: &Index) -> Vec<Vec<Arc<ArchivedVersion>>> {
     let positions: HashMap<_, _> =
         versions.iter().enumerate().map(|(at, version)| ((version.key(), version.id), at)).collect();
     let mut referrers = vec![Vec::new(); versions.len()];
@@ -259,7 +263,7 @@ pub fn in_dependency_order(versions: &[Arc<Archived>], index: &Index) -> Vec<Vec
         }
     }
     let mut ready: VecDeque<_> = (0..versions.len()).filter(|at| awaited[*at] == 0).map(|at| (at, 0)).collect();
-    let mut groups: Vec<Vec<Arc<Archived>>> = Vec::new();
+    let mut groups: Vec<Vec<Arc<ArchivedVersion>>> = Vec::new();
     while let Some((at, depth)) = ready.pop_front() {
         groups.resize_with(depth + 1, Vec::new);
         groups[depth].push(versions[at].clone());
@@ -283,16 +287,16 @@ impl Contents {
 
 /// How a registry differs from a backup.
 #[derive(Default)]
-pub struct Comparison {
-    pub missing: Vec<Arc<Archived>>,
+pub struct BackupComparison {
+    pub missing: Vec<Arc<ArchivedVersion>>,
     pub conflicts: Vec<Conflict>,
     /// The versions that mean the same, and differ in something else.
     pub differences: Vec<String>,
 }
 
-impl Comparison {
-    pub fn of(backup: &Contents, registry: &Index) -> Comparison {
-        let mut comparison = Comparison::default();
+impl BackupComparison {
+    pub fn of(backup: &Contents, registry: &Index) -> BackupComparison {
+        let mut comparison = BackupComparison::default();
         let source = backup.index();
         let served = backup.versions.iter().filter(|version| !backup.summary.is_shadowed(version));
         for version in served {
@@ -300,9 +304,9 @@ impl Comparison {
                 !registry.has_contexts && id_space(&version.subject, backup.summary.has_contexts) != GLOBAL;
             match registry.state(version, &source) {
                 _ if lacks_context => comparison.missing.push(version.clone()),
-                State::Missing => comparison.missing.push(version.clone()),
-                State::Conflict(conflict) => comparison.conflicts.push(conflict),
-                State::Present(found) => {
+                VersionState::Missing => comparison.missing.push(version.clone()),
+                VersionState::Conflict(conflict) => comparison.conflicts.push(conflict),
+                VersionState::Present(found) => {
                     let number = format!("number (version {} in the registry)", found.version);
                     let parts = [
                         (found.version != version.version, number.as_str()),

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use crate::ids::set::{Id, IdSet};
 use crate::ids::timeline::Declarations;
 use crate::registry::archive::model::{
-    Archived, IMPORT, OwnSettings, VersionKey, context_scope, id_space, matches_any,
+    ArchivedVersion, IMPORT, OwnSettings, VersionKey, context_scope, id_space, matches_any,
 };
 
 /// The settings of each scope that has any.
@@ -52,7 +52,7 @@ pub struct AmbiguousId {
     pub id: i64,
     /// The schema that consumers got for the id. If no version had it, it is marked as deleted, and is named like the
     /// first shadowed version.
-    pub served: Archived,
+    pub served: ArchivedVersion,
     /// The versions that have this id and another schema.
     pub shadowed: Vec<VersionKey>,
 }
@@ -67,12 +67,12 @@ impl Summary {
 pub struct Contents {
     pub summary: Summary,
     /// Of several with the same subject and number, the first has the first right to that number.
-    pub versions: Vec<Arc<Archived>>,
+    pub versions: Vec<Arc<ArchivedVersion>>,
     pub scopes: Scopes,
 }
 
 impl Contents {
-    fn id_of<'a>(&self, version: &'a Archived) -> Id<'a> {
+    fn id_of<'a>(&self, version: &'a ArchivedVersion) -> Id<'a> {
         Id { context: id_space(&version.subject, self.summary.has_contexts), number: version.id }
     }
 
@@ -88,8 +88,9 @@ impl Contents {
 
     /// Adds the wanted versions of another backup with those that they reference, except for ids that are here already.
     /// Subjects and contexts that are new here bring their settings.
-    pub fn add_from(&mut self, other: Contents, is_wanted: impl Fn(&Archived) -> bool) {
-        let scopes_of = |version: &Arc<Archived>| [version.subject.clone(), context_scope(&version.subject).to_owned()];
+    pub fn add_from(&mut self, other: Contents, is_wanted: impl Fn(&ArchivedVersion) -> bool) {
+        let scopes_of =
+            |version: &Arc<ArchivedVersion>| [version.subject.clone(), context_scope(&version.subject).to_owned()];
         let own_ids = self.ids();
         let own_scopes: HashSet<_> = self.versions.iter().flat_map(scopes_of).collect();
         let other_ids: HashMap<_, _> = other.versions.iter().map(|version| (version.key(), version.id)).collect();
@@ -122,7 +123,7 @@ impl Contents {
     }
 
     /// The named versions and all that they reference, in their order.
-    fn with_references(&self, is_named: impl Fn(&Archived) -> bool) -> Vec<Arc<Archived>> {
+    fn with_references(&self, is_named: impl Fn(&ArchivedVersion) -> bool) -> Vec<Arc<ArchivedVersion>> {
         let mut by_key = HashMap::<_, Vec<_>>::new();
         for version in &self.versions {
             by_key.entry(version.key()).or_default().push(version);

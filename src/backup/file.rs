@@ -15,7 +15,7 @@ use sha2::{Digest, Sha256};
 use super::contents::{Contents, Scopes, Summary};
 use crate::ids::meaning::DigestCache;
 use crate::ids::snapshot::{Snapshot, SnapshotBuilder};
-use crate::registry::archive::model::{Archived, OwnSettings, digest};
+use crate::registry::archive::model::{ArchivedVersion, OwnSettings, digest};
 use crate::registry::archive::reader::MAX_VERSIONS;
 
 const FORMAT: &str = "schema-registrar-backup";
@@ -31,12 +31,12 @@ const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
 
 #[derive(Serialize, Deserialize)]
 #[serde(tag = "type", rename_all = "camelCase", rename_all_fields = "camelCase")]
-enum Line<'a> {
+enum BackupLine<'a> {
     Header {
         format: Cow<'a, str>,
         format_version: u64,
     },
-    Version(Archived),
+    Version(ArchivedVersion),
     Settings {
         scope: Cow<'a, str>,
         #[serde(flatten)]
@@ -85,19 +85,19 @@ impl Default for Encoder {
     fn default() -> Self {
         let gzip = GzEncoder::new(Vec::new(), Compression::new(2));
         let mut encoder = Encoder { gzip, hash: Sha256::new(), unpacked: 0, is_readable: true };
-        encoder.write(&Line::Header { format: FORMAT.into(), format_version: FORMAT_VERSION });
+        encoder.write(&BackupLine::Header { format: FORMAT.into(), format_version: FORMAT_VERSION });
         encoder
     }
 }
 
-impl Extend<Archived> for Encoder {
-    fn extend<I: IntoIterator<Item = Archived>>(&mut self, versions: I) {
-        versions.into_iter().for_each(|version| self.write(&Line::Version(version)));
+impl Extend<ArchivedVersion> for Encoder {
+    fn extend<I: IntoIterator<Item = ArchivedVersion>>(&mut self, versions: I) {
+        versions.into_iter().for_each(|version| self.write(&BackupLine::Version(version)));
     }
 }
 
 impl Encoder {
-    fn write(&mut self, line: &Line<'_>) {
+    fn write(&mut self, line: &BackupLine<'_>) {
         let mut bytes = serde_json::to_vec(line).unwrap_or_default();
         bytes.push(b'\n');
         self.hash.update(&bytes);
@@ -112,10 +112,10 @@ impl Encoder {
     /// The file. None if it would exceed a limit of the reader.
     pub fn finish(mut self, scopes: &Scopes, summary: &Summary) -> Option<Vec<u8>> {
         for (scope, settings) in scopes {
-            self.write(&Line::Settings { scope: scope.into(), settings: Cow::Borrowed(settings) });
+            self.write(&BackupLine::Settings { scope: scope.into(), settings: Cow::Borrowed(settings) });
         }
-        self.write(&Line::Summary(Cow::Borrowed(summary)));
-        self.write(&Line::Checksum { sha256: hexadecimal(&self.hash) });
+        self.write(&BackupLine::Summary(Cow::Borrowed(summary)));
+        self.write(&BackupLine::Checksum { sha256: hexadecimal(&self.hash) });
         self.gzip.finish().ok().filter(|bytes| self.is_readable && bytes.len() <= MAX_FILE_BYTES)
     }
 }
@@ -147,8 +147,8 @@ pub fn outline(bytes: &[u8], digests: &DigestCache) -> Result<Outline, FileError
 }
 
 /// Checks a file, and passes on each version. They can be trusted only if the whole file was accepted.
-fn scan(bytes: &[u8], mut take: impl FnMut(Archived)) -> Result<(Summary, Scopes), FileError> {
-    let mut lines = Lines::new(bytes)?;
+fn scan(bytes: &[u8], mut take: impl FnMut(ArchivedVersion)) -> Result<(Summary, Scopes), FileError> {
+    let mut lines = NonBlankLines::new(bytes)?;
     let mut hash = Sha256::new();
     let header = lines.next()?.ok_or(FileError::Empty)?;
     check_header(header)?;
@@ -163,7 +163,7 @@ fn scan(bytes: &[u8], mut take: impl FnMut(Archived)) -> Result<(Summary, Scopes
             Ok(line) => line,
             Err(_) => return Err(if lines.next()?.is_none() { FileError::Truncated } else { invalid("is not valid") }),
         };
-        if let Line::Checksum { sha256 } = &line {
+        if let BackupLine::Checksum { sha256 } = &line {
             if *sha256 != hexadecimal(&hash) || lines.next()?.is_some() {
                 return Err(FileError::Edited);
             }
@@ -171,7 +171,7 @@ fn scan(bytes: &[u8], mut take: impl FnMut(Archived)) -> Result<(Summary, Scopes
         }
         hash.update(text);
         match line {
-            Line::Version(version) => {
+            BackupLine::Version(version) => {
                 let range = |lowest| lowest..=i64::from(i32::MAX);
                 if !range(1).contains(&version.version) || !range(0).contains(&version.id) {
                     return Err(invalid("has an id or version number that is out of range"));
@@ -181,9 +181,9 @@ fn scan(bytes: &[u8], mut take: impl FnMut(Archived)) -> Result<(Summary, Scopes
                 }
                 take(version);
             }
-            Line::Settings { scope, settings } => _ = scopes.insert(scope.into_owned(), settings.into_owned()),
-            Line::Summary(found) => summary = Some(found.into_owned()),
-            Line::Header { .. } | Line::Checksum { .. } => return Err(invalid("starts a second backup")),
+            BackupLine::Settings { scope, settings } => _ = scopes.insert(scope.into_owned(), settings.into_owned()),
+            BackupLine::Summary(found) => summary = Some(found.into_owned()),
+            BackupLine::Header { .. } | BackupLine::Checksum { .. } => return Err(invalid("starts a second backup")),
         }
         if keys.len().max(scopes.len()) > MAX_VERSIONS {
             return Err(FileError::TooLarge);
@@ -203,14 +203,14 @@ fn check_header(line: &[u8]) -> Result<(), FileError> {
 
 /// The lines that are not blank, each ending in one line feed. A browser may have unpacked the file, and git or an
 /// editor may have changed its line ends.
-struct Lines<'a> {
+struct NonBlankLines<'a> {
     input: Box<dyn BufRead + 'a>,
     line: Vec<u8>,
     number: usize,
     unpacked: usize,
 }
 
-impl<'a> Lines<'a> {
+impl<'a> NonBlankLines<'a> {
     fn new(bytes: &'a [u8]) -> Result<Self, FileError> {
         let input: Box<dyn BufRead> = match bytes {
             _ if bytes.len() > MAX_FILE_BYTES => return Err(FileError::TooLarge),
@@ -218,7 +218,7 @@ impl<'a> Lines<'a> {
             [0xff, 0xfe, ..] | [0xfe, 0xff, ..] => return Err(FileError::Utf16),
             _ => Box::new(bytes.strip_prefix(BYTE_ORDER_MARK).unwrap_or(bytes)),
         };
-        Ok(Lines { input, line: Vec::new(), number: 0, unpacked: 0 })
+        Ok(NonBlankLines { input, line: Vec::new(), number: 0, unpacked: 0 })
     }
 
     fn next(&mut self) -> Result<Option<&[u8]>, FileError> {

@@ -71,11 +71,14 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::registry::archive::model::Archived;
+    use crate::registry::archive::model::ArchivedVersion;
 
     #[test]
     fn older_backup_with_encrypted_fields_gets_the_gap_once() {
-        let version = Archived { rule_set: Some(json!({"domainRules": [{"type": "ENCRYPT"}]})), ..Archived::default() };
+        let version = ArchivedVersion {
+            rule_set: Some(json!({"domainRules": [{"type": "ENCRYPT"}]})),
+            ..ArchivedVersion::default()
+        };
         let contents = Contents { versions: vec![version.into()], ..Contents::default() };
         assert_eq!(contents.with_unrecorded_gaps().with_unrecorded_gaps().summary.unknown, [ENCRYPTION_KEYS]);
     }

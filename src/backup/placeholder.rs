@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::registry::archive::model::{Archived, RESERVED_IDS, context_scope};
+use crate::registry::archive::model::{ArchivedVersion, RESERVED_IDS, context_scope};
 
 /// A decoder allocates one block before it finds the message too short.
 const BLOCK_BYTES: usize = 16 << 20;
@@ -26,7 +26,7 @@ fn record_name(id: i64) -> String {
 }
 
 /// Also true for those of release 0.3.0, which have other fields.
-pub fn is_placeholder(version: &Archived) -> bool {
+pub fn is_placeholder(version: &ArchivedVersion) -> bool {
     let name = &version.subject[context_scope(&version.subject).len()..];
     let is_named = |schema: Value| schema["name"] == record_name(version.id);
     name == RESERVED_IDS && serde_json::from_str(&version.schema).is_ok_and(is_named)

@@ -18,7 +18,7 @@ use crate::reconcile::connection::{CHECK_ACCESS, CLOUD_RATE};
 use crate::reconcile::dry_run::loaded;
 use crate::reconcile::dry_run::manifests::{MemoryStore, store};
 use crate::reconcile::{Connection, Env, RunSettings, Writer};
-use crate::registry::credentials::{self, Object, Objects};
+use crate::registry::credentials::{self, CredentialData, Objects};
 use crate::registry::{BaseUrl, Implementation, Priority};
 use crate::repository::cluster::ClusterReader;
 use crate::repository::error::CommandError;
@@ -320,7 +320,7 @@ impl RegistryFlags {
 /// Stores a Secret under the name of its flags, which error messages then show. Returns a reference to it.
 fn add_secret(secrets: &mut Objects, flags: &str, data: &[(&str, &str)]) -> Value {
     let data = data.iter().map(|(key, value)| ((*key).to_owned(), value.as_bytes().to_vec())).collect();
-    secrets.insert((DataKind::Secret, flags.to_owned()), Object { is_labelled: true, data });
+    secrets.insert((DataKind::Secret, flags.to_owned()), CredentialData { is_labelled: true, data });
     json!({"name": flags})
 }
 

@@ -317,6 +317,20 @@ engine_advice! {
         example: r#"message "Order" has another position in the file than in version 3; its records from older Python, Go and Node producers with use.latest.version are read as "Line""#,
         remedy: "keep the order of the messages, and add new ones at the end of the file",
     }
+    /// A change that stops an Iceberg or Delta sink, or makes it store wrong values. It is computed only where a policy
+    /// or `--fail-on` names it; see [Protect a table](../guides/tables.md).
+    BreaksTable {
+        audience: Author, in_policies: true,
+        example: r#"column "total" is int in version 3, and now double; the Iceberg sink keeps the old type, and stores 19.99 as 19"#,
+        remedy: r#"keep it as int, and add an optional field with another name for the new values"#,
+    }
+    /// A column gets more digits, which Iceberg accepts and Delta does not. It is computed only where a policy or
+    /// `--fail-on` names it.
+    ColumnWidened {
+        audience: Author, in_policies: true,
+        example: r#"column "total" is int in version 3, and now widened to long; the Iceberg sink accepts that, but a Delta sink stops"#,
+        remedy: r#"keep it as int, and add an optional field with another name for the new values"#,
+    }
 }
 
 other_findings! {

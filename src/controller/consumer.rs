@@ -1,7 +1,7 @@
 //! Reconciles one SchemaConsumer and reports the outcome in status and events.
 //!
 //! A SchemaConsumer declares the schema with which an application reads a subject. `owner` is the Schema that manages
-//! that subject. The *rollout* is whether the application's pods run the declared schema yet.
+//! that subject.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -19,8 +19,8 @@ use crate::codes::{BLOCK_NOT_ALLOWED, FIELD_NOT_WRITTEN, PODS_NOT_SELECTED, REGI
 use crate::reconcile::common::deadline::is_waiting;
 use crate::reconcile::consumer::drive::{ConsumerState, drive};
 use crate::reconcile::consumer::fault::Fault;
-use crate::reconcile::consumer::observed::{Checked, Observed, ObservedRollout};
-use crate::reconcile::consumer::rollout::{Awaited, PodsError};
+use crate::reconcile::consumer::observed::{ConsumerCheck, Observed, ObservedRollout};
+use crate::reconcile::consumer::rollout::{PodsError, RolloutDelay};
 use crate::reconcile::consumer::status::{self};
 use crate::reconcile::{InputError, ObjectState, key_of, one_line};
 
@@ -81,11 +81,11 @@ fn next_pod_list(observed: &Observed) -> Option<Duration> {
     let slow_poll = (SLOW_POLL_FACTOR * poll).mul_f64(1.0 - fastrand::f64() / 10.0);
     let is_change_waiting = observed.owner.as_ref().is_some_and(|owner| owner.waiting_change.is_some());
     Some(match &assessment.awaited {
-        Some(Awaited::MinReady { until }) => {
+        Some(RolloutDelay::MinReady { until }) => {
             let left = Duration::try_from(until.duration_since(observed.now.0)).unwrap_or_default();
             slow_poll.min(left + MARGIN)
         }
-        Some(Awaited::Unknown(PodsError::Forbidden | PodsError::InvalidSelector)) | None => slow_poll,
+        Some(RolloutDelay::Unknown(PodsError::Forbidden | PodsError::InvalidSelector)) | None => slow_poll,
         Some(_) if is_change_waiting => poll,
         Some(_) => slow_poll,
     })
@@ -97,7 +97,7 @@ fn next_check(
     status: Option<&SchemaConsumerStatus>,
     state: &mut ObjectState<ConsumerState>,
 ) -> Option<Duration> {
-    if let Checked::Read(reading) = &observed.result {
+    if let ConsumerCheck::Read(reading) = &observed.result {
         let latest_read = Some(reading.latest.0.number());
         let is_behind = observed.owner.as_ref().is_some_and(|owner| owner.latest_version > latest_read);
         if is_behind && state.waits < LAG_RETRIES {
@@ -110,18 +110,18 @@ fn next_check(
 
     let is_reconciling = status.is_some_and(|status| is_waiting(&status.conditions));
     let delay = match &observed.result {
-        Checked::Failed(fault, _) if is_missing_in_registry(fault) || is_reconciling || fault.is_transient() => {
+        ConsumerCheck::Failed(fault, _) if is_missing_in_registry(fault) || is_reconciling || fault.is_transient() => {
             return Some(outcome::next_backoff(&mut state.waits));
         }
-        Checked::Read(_) | Checked::AsBefore if is_reconciling => status::grace_left(observed),
-        Checked::RegistryNotFound { missed_for } if *missed_for < observed.timings.missing_timeout => {
+        ConsumerCheck::Read(_) | ConsumerCheck::AsBefore if is_reconciling => status::grace_left(observed),
+        ConsumerCheck::RegistryNotFound { missed_for } if *missed_for < observed.timings.missing_timeout => {
             Some(observed.timings.until_next_report(*missed_for))
         }
-        Checked::Read(_)
-        | Checked::AsBefore
-        | Checked::RegistryNotFound { .. }
-        | Checked::Failed(..)
-        | Checked::Paused(_) => None,
+        ConsumerCheck::Read(_)
+        | ConsumerCheck::AsBefore
+        | ConsumerCheck::RegistryNotFound { .. }
+        | ConsumerCheck::Failed(..)
+        | ConsumerCheck::Paused(_) => None,
     };
     state.waits = 0;
     delay.map(|delay| delay + MARGIN)
@@ -210,7 +210,7 @@ fn rollout_transition(
 
     match &assessment.awaited {
         None if was.is_some() => Some(Transition::normal(Reason::RolledOut.as_str(), now.message.clone())),
-        Some(awaited @ Awaited::Unknown(_)) if awaited.is_stalled() => {
+        Some(awaited @ RolloutDelay::Unknown(_)) if awaited.is_stalled() => {
             Some(Transition::warning(awaited.reason(), now.message.clone()))
         }
         // While a change waits, its own event says the same.
@@ -230,7 +230,7 @@ async fn report_lost_field(
     next: &SchemaConsumerStatus,
     context: &Context,
 ) {
-    let Checked::Read(reading) = &observed.result else { return };
+    let ConsumerCheck::Read(reading) = &observed.result else { return };
     let was_checked = before.checked_versions.is_some() && is_same_check(before, next);
     if was_checked {
         return;

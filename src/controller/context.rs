@@ -1,15 +1,10 @@
 //! The state that all controllers share, and the ways to enqueue the resources that a change affects.
-//!
-//! A registry resource is a SchemaRegistry or a ClusterSchemaRegistry. A ClusterSchemaRegistry *governs* the
-//! SchemaRegistries that connect to the same registry: its rules apply to their resources too.
-//!
-//! A resource *claims* the subject that it names. A SchemaConsumer's *producer* is the Schema of its subject.
 
 use std::collections::{HashMap, HashSet};
 use std::sync::{Arc, Mutex};
 
 use super::cache::cluster::Cluster;
-use super::queue::recounts::Recounts;
+use super::queue::recounts::RecountQueue;
 use super::queue::triggers::Queue;
 use super::report::events::Events;
 use crate::api::{ManagedKind, Reason, SchemaRegistrySpec, SchemaRegistryStatus};
@@ -21,7 +16,7 @@ use crate::reconcile::installation::Installation;
 use crate::reconcile::schema::SchemaState;
 use crate::reconcile::settings::Tracker;
 use crate::reconcile::subject_config::state::ConfigState;
-use crate::reconcile::{Connection, Env, ObjectKey, Written, has_reason, is_paused, key_of};
+use crate::reconcile::{Connection, Env, ObjectKey, WrittenStatus, has_reason, is_paused, key_of};
 use crate::registry::gate::WriteGate;
 use crate::sync::lock;
 use crate::telemetry::Metrics;
@@ -65,7 +60,7 @@ pub struct Queues {
     pub schemas: Queue,
     pub consumers: Queue,
     /// The Schemas that need only their count of consumers updated.
-    pub recounts: Recounts,
+    pub recounts: RecountQueue,
 }
 
 /// The in-memory state of each object. It is lost on restart.
@@ -228,5 +223,5 @@ impl Context {
 pub struct RegistryState {
     /// Tracks the writes of `spec.global`.
     pub(crate) settings: Tracker,
-    pub(crate) written: Option<Written<SchemaRegistryStatus>>,
+    pub(crate) written: Option<WrittenStatus<SchemaRegistryStatus>>,
 }

@@ -3,8 +3,9 @@
 //! kube-lease-manager does not expose its last renewal, which the write gate needs, and its standby sleeps until the
 //! lease expires even if it was released.
 //!
-//! The *write gate* lets registry writes through until a deadline, which each renewal extends. `open_until(None)`
-//! closes it.
+//! `open_until(None)` closes it.
+//!
+//! Registry writes are allowed until a deadline, which each renewal extends. `open_until(None)` ends them.
 
 use std::time::Duration;
 

@@ -44,7 +44,7 @@ pub struct SearchBudget {
 
 /// The kind of record to search for.
 #[derive(Clone, Copy, PartialEq)]
-enum Goal {
+enum WantedRecord {
     DecodingError,
     LostValue,
 }
@@ -58,15 +58,20 @@ impl SearchBudget {
         direction: Direction,
     ) -> Option<String> {
         let (writer, reader) = if direction == Direction::Backward { (old, new) } else { (new, old) };
-        self.search_in_child_process(writer, reader, Goal::DecodingError)
+        self.search_in_child_process(writer, reader, WantedRecord::DecodingError)
     }
 
     /// Describes a record that is decoded without one of its values.
     pub fn find_lost_value(&mut self, old: &DecodingSide, new: &DecodingSide) -> Option<String> {
-        self.search_in_child_process(old, new, Goal::LostValue)
+        self.search_in_child_process(old, new, WantedRecord::LostValue)
     }
 
-    fn search_in_child_process(&mut self, writer: &DecodingSide, reader: &DecodingSide, goal: Goal) -> Option<String> {
+    fn search_in_child_process(
+        &mut self,
+        writer: &DecodingSide,
+        reader: &DecodingSide,
+        goal: WantedRecord,
+    ) -> Option<String> {
         self.searches += 1;
         if self.searches > MAX_SEARCHES {
             return None;
@@ -75,7 +80,7 @@ impl SearchBudget {
         if reader.texts.iter().any(|text| text.contains("\"aliases\"")) {
             return None;
         }
-        let wants_loss = goal == Goal::LostValue;
+        let wants_loss = goal == WantedRecord::LostValue;
         let input = serde_json::to_vec(&(writer, reader, wants_loss)).ok()?;
         if input.len() > MAX_SCHEMA_BYTES {
             return None;
@@ -98,7 +103,7 @@ pub fn run() -> String {
     let Ok((writer, reader, wants_loss)) = serde_json::from_reader(std::io::stdin().lock()) else {
         return Json::Null.to_string();
     };
-    let goal = if wants_loss { Goal::LostValue } else { Goal::DecodingError };
+    let goal = if wants_loss { WantedRecord::LostValue } else { WantedRecord::DecodingError };
 
     let (sender, receiver) = std::sync::mpsc::channel();
     std::thread::spawn(move || sender.send(find_smallest_example(&writer, &reader, goal)));
@@ -135,7 +140,7 @@ fn decoder<'a>(writer: &'a [Schema], reader: &'a [Schema]) -> Option<GenericDatu
 }
 
 /// Encodes random records, and describes the shortest one that meets the goal.
-fn find_smallest_example(writer: &DecodingSide, reader: &DecodingSide, goal: Goal) -> Option<String> {
+fn find_smallest_example(writer: &DecodingSide, reader: &DecodingSide, goal: WantedRecord) -> Option<String> {
     let writer_schemas = writer.parse()?;
     let reader_schemas = reader.parse()?;
     let root = writer_schemas.last()?;
@@ -156,8 +161,8 @@ fn find_smallest_example(writer: &DecodingSide, reader: &DecodingSide, goal: Goa
 
         let result = match (goal, reader_decoder.read_value(&mut &bytes[..])) {
             // The decoder's own message shows Rust values, and the finding already gives the reason.
-            (Goal::DecodingError, Err(_)) => format!("fails to decode with {}", reader.name),
-            (Goal::LostValue, Ok(read)) => {
+            (WantedRecord::DecodingError, Err(_)) => format!("fails to decode with {}", reader.name),
+            (WantedRecord::LostValue, Ok(read)) => {
                 let Ok(read) = Json::try_from(read) else { continue };
                 let Some(lost) = first_lost_field(&written, &read) else { continue };
                 format!("is decoded with {} as {}, without {lost}", reader.name, abbreviated_value(&read))

@@ -1,18 +1,15 @@
 //! Decides what became of each known id, given what the registry serves for it.
 //!
 //! An id that is gone counts as deleted on purpose only if something explains it. Otherwise it is missing.
-//!
-//! An id is *known* if a Schema's status or a backup records it. A context's *counter* is the highest id that it has
-//! issued.
 
 use std::collections::BTreeMap;
 
-use super::known::{Known, LastSeen};
+use super::known::{IdRecord, LastSeen};
 use super::set::Id;
 
 /// What a registry answers for a known id.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Served {
+pub enum IdAnswer {
     /// The recorded schema.
     Same,
     /// Karapace serves the schema of a permanently deleted version. It forgets the id when its topic is compacted.
@@ -28,7 +25,7 @@ pub enum Served {
 
 /// What became of a known id.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum State {
+pub enum IdState {
     /// It stands for the same schema.
     Present,
     /// It stands for another schema.
@@ -43,21 +40,21 @@ pub enum State {
     Unknown,
 }
 
-impl State {
+impl IdState {
     pub fn is_gone(self) -> bool {
-        matches!(self, State::Missing | State::Reissued)
+        matches!(self, IdState::Missing | IdState::Reissued)
     }
 
     pub fn is_accounted_for(self) -> bool {
-        matches!(self, State::Present | State::Deleted | State::Unlisted)
+        matches!(self, IdState::Present | IdState::Deleted | IdState::Unlisted)
     }
 }
 
 /// A known id and the registry's answer for it: the input of [`account`].
 #[derive(Clone, Copy, Debug)]
 pub struct Observation<'a> {
-    pub known: Known<'a>,
-    pub served: Served,
+    pub known: IdRecord<'a>,
+    pub served: IdAnswer,
     /// Whether a user or a deletion policy has declared the id deleted on purpose.
     pub is_given_up: bool,
     /// Whether `spec.transientSubjects` matches all subjects of the id.
@@ -66,16 +63,16 @@ pub struct Observation<'a> {
 
 /// A known id and its state: the output of [`account`].
 #[derive(Clone, Copy, Debug)]
-pub struct Entry<'a> {
-    pub known: Known<'a>,
-    pub state: State,
+pub struct AccountedId<'a> {
+    pub known: IdRecord<'a>,
+    pub state: IdState,
 }
 
 /// The highest id that each context is proved to have issued. A registry's next id is above it.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Issued(pub BTreeMap<String, i64>);
+pub struct HighestIssuedIds(pub BTreeMap<String, i64>);
 
-impl Issued {
+impl HighestIssuedIds {
     /// Records that this id has been issued.
     pub fn raise(&mut self, id: Id<'_>) {
         let highest = self.0.entry(id.context.to_owned()).or_default();
@@ -94,50 +91,50 @@ impl Issued {
 }
 
 /// Returns the state of each id, in the order of the observations.
-pub fn account<'a>(observations: &[Observation<'a>], issued: &Issued) -> Vec<Entry<'a>> {
+pub fn account<'a>(observations: &[Observation<'a>], issued: &HighestIssuedIds) -> Vec<AccountedId<'a>> {
     let has_live_id_gone = observations.iter().any(|observation| is_gone(observation, issued, LastSeen::Live));
     let has_missing_id = observations.iter().any(|observation| is_gone(observation, issued, LastSeen::Gone));
     let entry = |observation: &Observation<'a>| {
         // An application does not purge an ordinary id, so whatever took that one has taken the transient ones too.
         let went_with_others = has_live_id_gone || (has_missing_id && observation.known.last_seen == LastSeen::Gone);
         let observation = Observation { is_transient: observation.is_transient && !went_with_others, ..*observation };
-        Entry { known: observation.known, state: state_of(&observation, issued, has_live_id_gone) }
+        AccountedId { known: observation.known, state: state_of(&observation, issued, has_live_id_gone) }
     };
     observations.iter().map(entry).collect()
 }
 
 /// Whether an id that was `last_seen` in this state is gone or reissued, although nobody gave it up.
-fn is_gone(observation: &Observation<'_>, issued: &Issued, last_seen: LastSeen) -> bool {
-    let is_gone = matches!(observation.served, Served::Nothing | Served::OtherSchema);
+fn is_gone(observation: &Observation<'_>, issued: &HighestIssuedIds, last_seen: LastSeen) -> bool {
+    let is_gone = matches!(observation.served, IdAnswer::Nothing | IdAnswer::OtherSchema);
     let may_go = observation.is_given_up || is_cleaned_up(observation, issued);
     is_gone && !may_go && observation.known.last_seen == last_seen
 }
 
 /// Whether an application has purged a transient subject. A wipe or a rollback would have lowered the counter too.
-fn is_cleaned_up(observation: &Observation<'_>, issued: &Issued) -> bool {
+fn is_cleaned_up(observation: &Observation<'_>, issued: &HighestIssuedIds) -> bool {
     match observation.served {
-        Served::Nothing => observation.is_transient && issued.covers(observation.known.id),
-        Served::SameWithoutVersion => observation.is_transient,
+        IdAnswer::Nothing => observation.is_transient && issued.covers(observation.known.id),
+        IdAnswer::SameWithoutVersion => observation.is_transient,
         _ => false,
     }
 }
 
-fn state_of(observation: &Observation<'_>, issued: &Issued, has_live_id_gone: bool) -> State {
+fn state_of(observation: &Observation<'_>, issued: &HighestIssuedIds, has_live_id_gone: bool) -> IdState {
     match observation.served {
-        Served::Same => State::Present,
-        _ if observation.is_given_up || is_cleaned_up(observation, issued) => State::Deleted,
-        Served::SameWithoutVersion => State::Unlisted,
-        Served::Orphaned => State::Deleted,
-        Served::OtherSchema => State::Reissued,
-        Served::Nothing if is_purged(&observation.known, issued, has_live_id_gone) => State::Deleted,
-        Served::Nothing => State::Missing,
-        Served::Unreadable => State::Unknown,
+        IdAnswer::Same => IdState::Present,
+        _ if observation.is_given_up || is_cleaned_up(observation, issued) => IdState::Deleted,
+        IdAnswer::SameWithoutVersion => IdState::Unlisted,
+        IdAnswer::Orphaned => IdState::Deleted,
+        IdAnswer::OtherSchema => IdState::Reissued,
+        IdAnswer::Nothing if is_purged(&observation.known, issued, has_live_id_gone) => IdState::Deleted,
+        IdAnswer::Nothing => IdState::Missing,
+        IdAnswer::Unreadable => IdState::Unknown,
     }
 }
 
 /// Whether a permanent delete explains why an id is gone. Unlike a data loss, such a delete follows a soft delete,
 /// removes no live id, and does not lower the counter.
-fn is_purged(known: &Known<'_>, issued: &Issued, has_live_id_gone: bool) -> bool {
+fn is_purged(known: &IdRecord<'_>, issued: &HighestIssuedIds, has_live_id_gone: bool) -> bool {
     match known.last_seen {
         LastSeen::SoftDeleted => !has_live_id_gone && !issued.fell_below(known.id),
         LastSeen::Unlisted => issued.covers(known.id),

@@ -1,6 +1,6 @@
 //! The known ids, which a Schema's status or a backup records, and the annotations with which a user gives them up.
 
-use super::meaning::{Expected, Meaning};
+use super::meaning::{ExpectedSchema, SchemaDigests};
 use super::set::{Id, IdSet, IdSetError};
 use crate::api::{
     ACCEPT_IDENTITY_ANNOTATION, DELETED_IDS_ANNOTATION, MissingVersion, ReferenceStatus, Schema, SchemaConsumerStatus,
@@ -14,7 +14,7 @@ const MAX_EPOCH: usize = 128;
 
 /// One record of an id. An id may have several: one for each Schema that uses it, and one from the backups.
 #[derive(Clone, Copy, Debug)]
-pub struct Known<'a> {
+pub struct IdRecord<'a> {
     pub id: Id<'a>,
     /// The subject and number of one version that had the id.
     pub subject: &'a str,
@@ -22,16 +22,16 @@ pub struct Known<'a> {
     /// The other subjects that had the id. Only a backup knows them.
     pub other_subjects: &'a [Box<str>],
     pub schema_type: SchemaType,
-    pub recorded: Recorded<'a>,
-    pub source: Source<'a>,
+    pub recorded: RecordedSchema<'a>,
+    pub source: RecordSource<'a>,
     pub last_seen: LastSeen,
 }
 
 /// What the record says about the id's schema.
 #[derive(Clone, Copy, Debug)]
-pub enum Recorded<'a> {
+pub enum RecordedSchema<'a> {
     /// The digests of a schema in a backup.
-    Meaning(Meaning),
+    Meaning(SchemaDigests),
     /// The fingerprints in a status: of the text that was sent, and of the text that the registry stored.
     Fingerprint { sent: &'a str, stored: Option<&'a str>, references: &'a [ReferenceStatus] },
     /// Another client's version, of which a status has only the id.
@@ -40,7 +40,7 @@ pub enum Recorded<'a> {
 
 /// Where a record comes from.
 #[derive(Clone, Copy, Debug)]
-pub enum Source<'a> {
+pub enum RecordSource<'a> {
     Status(&'a Schema),
     /// The status of a Schema that uses the registry through another connection.
     OtherStatus,
@@ -63,18 +63,18 @@ pub enum LastSeen {
     Gone,
 }
 
-impl Known<'_> {
+impl IdRecord<'_> {
     /// Returns the schema that the id has to stand for, or None if the record has only the id.
-    pub fn expected(&self) -> Option<Expected> {
+    pub fn expected(&self) -> Option<ExpectedSchema> {
         match self.recorded {
-            Recorded::Meaning(meaning) => Some(Expected::InBackup(meaning)),
-            _ => self.status_record().map(Expected::InStatus),
+            RecordedSchema::Meaning(meaning) => Some(ExpectedSchema::InBackup(meaning)),
+            _ => self.status_record().map(ExpectedSchema::InStatus),
         }
     }
 
     /// Converts a record with a fingerprint to an entry of `status.missingVersions`.
     pub fn status_record(&self) -> Option<MissingVersion> {
-        let Recorded::Fingerprint { sent, stored, references } = self.recorded else { return None };
+        let RecordedSchema::Fingerprint { sent, stored, references } = self.recorded else { return None };
         Some(MissingVersion {
             id: self.id.number,
             version: self.version,
@@ -87,7 +87,7 @@ impl Known<'_> {
     /// Adjusts the record once a loss is evident: a soft-deleted id that is gone then counts as missing, not as purged.
     pub fn after_loss(self) -> Self {
         let last_seen = if self.last_seen == LastSeen::SoftDeleted { LastSeen::Gone } else { self.last_seen };
-        Known { last_seen, ..self }
+        IdRecord { last_seen, ..self }
     }
 
     pub fn subjects(&self) -> impl Iterator<Item = &str> {
@@ -95,16 +95,16 @@ impl Known<'_> {
     }
 
     pub fn has_schema(&self) -> bool {
-        !matches!(self.recorded, Recorded::Nothing)
+        !matches!(self.recorded, RecordedSchema::Nothing)
     }
 
     pub fn is_from_backup(&self) -> bool {
-        matches!(self.source, Source::Backup | Source::OutlivedBackup)
+        matches!(self.source, RecordSource::Backup | RecordSource::OutlivedBackup)
     }
 
     /// Whether losing this id is only reported, and blocks no write.
     pub fn only_warns(&self) -> bool {
-        matches!(self.source, Source::OutlivedBackup)
+        matches!(self.source, RecordSource::OutlivedBackup)
     }
 }
 
@@ -113,30 +113,31 @@ pub fn in_status<'a>(
     schema: &'a Schema,
     status: &'a SchemaStatus,
     has_contexts: bool,
-) -> impl Iterator<Item = Known<'a>> {
+) -> impl Iterator<Item = IdRecord<'a>> {
     let subject = subject_of(schema, status);
     let context = id_space(subject, has_contexts);
-    let known = |number, version, recorded, last_seen| Known {
+    let known = |number, version, recorded, last_seen| IdRecord {
         id: Id { context, number },
         subject,
         version,
         other_subjects: &[],
         schema_type: schema.spec.schema_type,
         recorded,
-        source: Source::Status(schema),
+        source: RecordSource::Status(schema),
         last_seen,
     };
 
     let mut missing = Vec::new();
     for MissingVersion { id, version, fingerprint, stored, references } in &status.missing_versions {
-        let recorded = Recorded::Fingerprint { sent: fingerprint, stored: stored.as_deref(), references };
+        let recorded = RecordedSchema::Fingerprint { sent: fingerprint, stored: stored.as_deref(), references };
         missing.push(known(*id, *version, recorded, LastSeen::Gone));
     }
 
     let applied = match &status.last_applied {
         Some(applied) if !is_listed_as_missing(status, applied.id, &applied.fingerprint) => {
             let stored = applied.stored.as_deref();
-            let recorded = Recorded::Fingerprint { sent: &applied.fingerprint, stored, references: &status.references };
+            let recorded =
+                RecordedSchema::Fingerprint { sent: &applied.fingerprint, stored, references: &status.references };
             Some(known(applied.id, applied.version, recorded, LastSeen::Live))
         }
         _ => None,
@@ -145,7 +146,7 @@ pub fn in_status<'a>(
     let applied_id = status.last_applied.as_ref().map(|applied| applied.id);
     let latest = match (status.id, status.latest_version) {
         (Some(id), Some(version)) if Some(id) != applied_id => {
-            Some(known(id, version, Recorded::Nothing, LastSeen::Live))
+            Some(known(id, version, RecordedSchema::Nothing, LastSeen::Live))
         }
         _ => None,
     };
@@ -160,22 +161,22 @@ pub fn of_consumer<'a>(
     status: &'a SchemaConsumerStatus,
     annotations: &Annotations,
     has_contexts: bool,
-) -> Option<Known<'a>> {
+) -> Option<IdRecord<'a>> {
     let epoch = status.registry_epoch.as_ref()?;
     if annotations.epoch.as_ref().is_some_and(|current| current != epoch) {
         return None;
     }
     let subject = status.alias_of.as_ref().or(status.subject.as_ref())?;
     let subject = subject.strip_prefix(":.:").unwrap_or(subject);
-    Some(Known {
+    Some(IdRecord {
         // A dry run invents ids that are negative.
         id: Id { context: id_space(subject, has_contexts), number: status.id.filter(|id| *id >= 0)? },
         subject,
         version: status.latest_version?,
         other_subjects: &[],
         schema_type: SchemaType::default(),
-        recorded: Recorded::Nothing,
-        source: Source::Consumer,
+        recorded: RecordedSchema::Nothing,
+        source: RecordSource::Consumer,
         last_seen: LastSeen::Live,
     })
 }

@@ -7,8 +7,8 @@ use std::collections::HashSet;
 
 use serde::{Deserialize, Serialize};
 
-use super::account::{Entry, Issued, State};
-use super::known::{LastSeen, Recorded, Source};
+use super::account::{AccountedId, HighestIssuedIds, IdState};
+use super::known::{LastSeen, RecordSource, RecordedSchema};
 use super::set::IdSet;
 use crate::api::recorded::{self, RecordedLoss};
 use crate::api::{LossStatus, SchemaRegistry};
@@ -62,7 +62,7 @@ impl Loss {
     }
 
     /// Adds the ids that are gone now. Those that had gone before the loss need not return.
-    pub fn with_ids_of(&self, entries: &[Entry<'_>]) -> Loss {
+    pub fn with_ids_of(&self, entries: &[AccountedId<'_>]) -> Loss {
         let gone = || entries.iter().filter(|entry| entry.state.is_gone() && !entry.known.only_warns());
         let awaited: IdSet = gone().filter(|entry| must_be_restored(entry)).map(|entry| entry.known.id).collect();
         let all: IdSet = gone().map(|entry| entry.known.id).collect();
@@ -74,8 +74,8 @@ impl Loss {
     }
 
     /// The ids that keep the loss from ending. `given_up` has those that a user has declared deleted on purpose.
-    pub fn outstanding(&self, entries: &[Entry<'_>], issued: &Issued, given_up: &IdSet) -> IdSet {
-        let is_proof = |entry: &&Entry<'_>| entry.state.is_accounted_for() && entry.known.has_schema();
+    pub fn outstanding(&self, entries: &[AccountedId<'_>], issued: &HighestIssuedIds, given_up: &IdSet) -> IdSet {
+        let is_proof = |entry: &&AccountedId<'_>| entry.state.is_accounted_for() && entry.known.has_schema();
         let accounted_for: HashSet<_> = entries.iter().filter(is_proof).map(|entry| entry.known.id).collect();
         // The ranges were parsed from a status, and could be huge, so the iteration is bounded.
         let awaited = self.awaited_ids.iter().take(MAX_VERSIONS);
@@ -85,13 +85,13 @@ impl Loss {
 }
 
 /// Whether an id that is gone has to stand for its schema again before the loss ends.
-fn must_be_restored(Entry { known, state }: &Entry<'_>) -> bool {
+fn must_be_restored(AccountedId { known, state }: &AccountedId<'_>) -> bool {
     // This id is of a Schema that uses another registry resource, which records its own loss.
-    if matches!(known.source, Source::OtherStatus) {
+    if matches!(known.source, RecordSource::OtherStatus) {
         return false;
     }
-    let was_applied = matches!(known.recorded, Recorded::Fingerprint { .. }) && known.last_seen != LastSeen::Gone;
-    *state == State::Reissued || was_applied
+    let was_applied = matches!(known.recorded, RecordedSchema::Fingerprint { .. }) && known.last_seen != LastSeen::Gone;
+    *state == IdState::Reissued || was_applied
 }
 
 #[cfg(test)]

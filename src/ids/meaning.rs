@@ -1,7 +1,7 @@
 //! Decides whether an id still stands for the same schema, without keeping any text.
 //!
-//! The *meaning* of an id is its schema, with its references and without its formatting. A restore may bring a
-//! referenced version back under its old id but another version number, so references match by either.
+//! Schemas are compared with their references and without their formatting. A restore may bring a referenced version
+//! back under its old id but another version number, so references match by either.
 
 use std::collections::HashMap;
 use std::sync::Mutex;
@@ -9,27 +9,27 @@ use std::sync::Mutex;
 use serde::Serialize;
 
 use crate::api::{MissingVersion, SchemaType};
-use crate::registry::archive::model::{Archived, context_scope, digest};
+use crate::registry::archive::model::{ArchivedVersion, context_scope, digest};
 use crate::schema::{CanonicalForm, Fingerprint, Subject};
 use crate::sync::lock;
 
 /// Digests of a schema that ignore its formatting.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Meaning {
+pub struct SchemaDigests {
     /// Covers the text and the version numbers of its references. It equals the start of the schema's fingerprint.
     by_version: u64,
     /// Covers the text and the ids of its references.
     by_id: u64,
 }
 
-impl Meaning {
+impl SchemaDigests {
     /// Digests a version. A reference without an id matches by its version number only.
-    fn of(version: &Archived) -> Meaning {
+    fn of(version: &ArchivedVersion) -> SchemaDigests {
         let references = version.references.iter().map(|reference| (reference.name.as_str(), reference.id));
         TextDigests::of(version).with_referenced_ids(references)
     }
 
-    pub fn is_same(self, other: Meaning) -> bool {
+    pub fn is_same(self, other: SchemaDigests) -> bool {
         self.by_version == other.by_version || self.by_id == other.by_id
     }
 
@@ -40,7 +40,7 @@ impl Meaning {
     }
 }
 
-/// The part of a [`Meaning`] that needs the text to be parsed.
+/// The part of a [`SchemaDigests`] that needs the text to be parsed.
 #[derive(Clone, Copy)]
 pub struct TextDigests {
     /// Covers the text and the version numbers of its references.
@@ -50,7 +50,7 @@ pub struct TextDigests {
 }
 
 impl TextDigests {
-    fn of(version: &Archived) -> TextDigests {
+    fn of(version: &ArchivedVersion) -> TextDigests {
         let Ok(form) = CanonicalForm::read(version.schema_type, &version.schema) else {
             // A text that does not parse equals only itself.
             return TextDigests { fingerprint: verbatim_digest(version), text: short_digest(&version.schema) };
@@ -62,18 +62,18 @@ impl TextDigests {
     }
 
     /// Completes the meaning with the name and the id of each reference.
-    pub fn with_referenced_ids<'a>(self, references: impl Iterator<Item = (&'a str, Option<i64>)>) -> Meaning {
+    pub fn with_referenced_ids<'a>(self, references: impl Iterator<Item = (&'a str, Option<i64>)>) -> SchemaDigests {
         let by_version = self.fingerprint;
         let mut ids = Vec::new();
         for (name, id) in references {
             // Without every id, only the version numbers can match.
-            let Some(id) = id else { return Meaning { by_version, by_id: by_version } };
+            let Some(id) = id else { return SchemaDigests { by_version, by_id: by_version } };
             ids.push((name, id));
         }
         ids.sort_unstable();
 
         let by_id = if ids.is_empty() { self.text } else { short_digest(&(self.text, ids)) };
-        Meaning { by_version, by_id }
+        SchemaDigests { by_version, by_id }
     }
 }
 
@@ -82,29 +82,29 @@ impl TextDigests {
 pub struct DigestCache(Mutex<HashMap<u64, TextDigests>>);
 
 impl DigestCache {
-    pub fn get(&self, version: &Archived) -> TextDigests {
+    pub fn get(&self, version: &ArchivedVersion) -> TextDigests {
         *lock(&self.0).entry(verbatim_digest(version)).or_insert_with(|| TextDigests::of(version))
     }
 }
 
 /// The schema that an id has to stand for.
-pub enum Expected {
-    InBackup(Meaning),
+pub enum ExpectedSchema {
+    InBackup(SchemaDigests),
     InStatus(MissingVersion),
 }
 
-impl Expected {
+impl ExpectedSchema {
     /// Whether `served` is the expected schema. Parses its text. A false result may become true once the references of
     /// `served` have their ids.
-    pub fn is_met_by(&self, served: &Archived) -> bool {
+    pub fn is_met_by(&self, served: &ArchivedVersion) -> bool {
         match self {
-            Expected::InBackup(meaning) => meaning.is_same(Meaning::of(served)),
-            Expected::InStatus(recorded) => is_recorded_schema(recorded, served),
+            ExpectedSchema::InBackup(meaning) => meaning.is_same(SchemaDigests::of(served)),
+            ExpectedSchema::InStatus(recorded) => is_recorded_schema(recorded, served),
         }
     }
 }
 
-fn is_recorded_schema(recorded: &MissingVersion, served: &Archived) -> bool {
+fn is_recorded_schema(recorded: &MissingVersion, served: &ArchivedVersion) -> bool {
     // Karapace may serve a text as another type, so try each type as which it parses.
     for schema_type in [served.schema_type, SchemaType::Avro, SchemaType::Json, SchemaType::Protobuf] {
         let Ok(form) = CanonicalForm::read(schema_type, &served.schema) else { continue };
@@ -115,7 +115,7 @@ fn is_recorded_schema(recorded: &MissingVersion, served: &Archived) -> bool {
     false
 }
 
-fn is_recorded_form(recorded: &MissingVersion, form: CanonicalForm, served: &Archived) -> bool {
+fn is_recorded_form(recorded: &MissingVersion, form: CanonicalForm, served: &ArchivedVersion) -> bool {
     if with_own_references(form.clone(), served).is_some_and(|form| has_recorded_fingerprint(recorded, &form)) {
         return true;
     }
@@ -138,13 +138,13 @@ fn has_recorded_fingerprint(recorded: &MissingVersion, form: &CanonicalForm) -> 
 }
 
 /// Adds the version's references to its canonical form. Returns None if its subject is invalid.
-fn with_own_references(form: CanonicalForm, version: &Archived) -> Option<CanonicalForm> {
+fn with_own_references(form: CanonicalForm, version: &ArchivedVersion) -> Option<CanonicalForm> {
     let references = version.references.iter().map(|own| (own.name.as_str(), own.subject.as_str(), own.version));
     Some(form.with_references(&Subject::parse(&version.subject).ok()?, references))
 }
 
 /// A digest of everything that [`TextDigests::of`] reads, as it is spelled.
-fn verbatim_digest(version: &Archived) -> u64 {
+fn verbatim_digest(version: &ArchivedVersion) -> u64 {
     short_digest(&(version.schema_type, &version.schema, &version.references, context_scope(&version.subject)))
 }
 
@@ -174,13 +174,18 @@ mod tests {
     const REFORMATTED: &str = r#"{"name": "Order", "type": "record", "fields": [{"name": "total", "type": "Money"}]}"#;
     const OTHER: &str = r#"{"type":"record","name":"Order","fields":[{"name":"price","type":"Money"}]}"#;
 
-    fn order(text: &str, money_version: i64, money_id: Option<i64>) -> Archived {
+    fn order(text: &str, money_version: i64, money_id: Option<i64>) -> ArchivedVersion {
         let money =
             ArchivedReference { name: "Money".into(), subject: "money".into(), version: money_version, id: money_id };
-        Archived { subject: "orders".into(), schema: text.into(), references: vec![money], ..Archived::default() }
+        ArchivedVersion {
+            subject: "orders".into(),
+            schema: text.into(),
+            references: vec![money],
+            ..ArchivedVersion::default()
+        }
     }
 
-    fn fingerprint(version: &Archived) -> String {
+    fn fingerprint(version: &ArchivedVersion) -> String {
         let form = CanonicalForm::read(version.schema_type, &version.schema).unwrap();
         with_own_references(form, version).unwrap().fingerprint().as_str().to_owned()
     }
@@ -194,19 +199,19 @@ mod tests {
     #[case::reference_to_another_schema(order(ORDER, 2, Some(8)), false)]
     #[case::reference_to_an_unknown_schema(order(ORDER, 2, None), false)]
     #[case::text_that_does_not_parse(order("{", 1, Some(7)), false)]
-    fn a_backup_and_a_status_recognise_the_same_schemas(#[case] served: Archived, #[case] expected: bool) {
+    fn a_backup_and_a_status_recognise_the_same_schemas(#[case] served: ArchivedVersion, #[case] expected: bool) {
         let original = order(ORDER, 1, Some(7));
         let references = vec![ReferenceStatus { name: "Money".into(), subject: "money".into(), version: 1, id: 7 }];
         let recorded =
             MissingVersion { id: 9, version: 1, fingerprint: fingerprint(&original), stored: None, references };
 
-        assert_eq!(Expected::InBackup(Meaning::of(&original)).is_met_by(&served), expected);
-        assert_eq!(Expected::InStatus(recorded).is_met_by(&served), expected);
+        assert_eq!(ExpectedSchema::InBackup(SchemaDigests::of(&original)).is_met_by(&served), expected);
+        assert_eq!(ExpectedSchema::InStatus(recorded).is_met_by(&served), expected);
     }
 
     #[test]
     fn a_meaning_confirms_the_fingerprint_of_its_schema() {
-        let meaning = Meaning::of(&order(REFORMATTED, 1, None));
+        let meaning = SchemaDigests::of(&order(REFORMATTED, 1, None));
         assert!(meaning.has_fingerprint(&fingerprint(&order(ORDER, 1, None))));
         assert!(!meaning.has_fingerprint(&fingerprint(&order(ORDER, 2, None))));
     }

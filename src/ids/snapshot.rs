@@ -2,20 +2,20 @@
 
 use std::collections::{HashMap, HashSet};
 
-use super::account::Served;
-use super::known::{Known, Recorded};
-use super::meaning::{DigestCache, Meaning, TextDigests};
+use super::account::IdAnswer;
+use super::known::{IdRecord, RecordedSchema};
+use super::meaning::{DigestCache, SchemaDigests, TextDigests};
 use super::set::{Id, IdSet};
 use crate::api::SchemaType;
-use crate::registry::archive::model::{Archived, RESERVED_IDS, VersionKey, context_scope, id_space};
+use crate::registry::archive::model::{ArchivedVersion, RESERVED_IDS, VersionKey, context_scope, id_space};
 
 /// An id, and one version that has it.
 #[derive(Clone, Debug)]
-pub struct Held {
+pub struct IdHolder {
     context: Box<str>,
     number: i64,
     /// Hashes of the schema that ignore its formatting.
-    pub meaning: Meaning,
+    pub meaning: SchemaDigests,
     pub subject: Box<str>,
     pub version: i64,
     /// The other subjects that have this id.
@@ -25,16 +25,16 @@ pub struct Held {
     pub is_live: bool,
 }
 
-impl Held {
+impl IdHolder {
     pub fn id(&self) -> Id<'_> {
         Id { context: &self.context, number: self.number }
     }
 
-    fn matches(&self, recorded: Recorded<'_>) -> bool {
+    fn matches(&self, recorded: RecordedSchema<'_>) -> bool {
         match recorded {
-            Recorded::Meaning(meaning) => self.meaning.is_same(meaning),
-            Recorded::Fingerprint { sent, stored, .. } => self.meaning.has_fingerprint(stored.unwrap_or(sent)),
-            Recorded::Nothing => true,
+            RecordedSchema::Meaning(meaning) => self.meaning.is_same(meaning),
+            RecordedSchema::Fingerprint { sent, stored, .. } => self.meaning.has_fingerprint(stored.unwrap_or(sent)),
+            RecordedSchema::Nothing => true,
         }
     }
 }
@@ -43,7 +43,7 @@ impl Held {
 #[derive(Clone, Debug, Default)]
 pub struct Snapshot {
     /// Sorted by id. Karapace can have two schemas under one id.
-    pub held: Vec<Held>,
+    pub held: Vec<IdHolder>,
     /// The high ids that restores imported, so that the registry does not issue lower ones. No message carries them.
     pub placeholders: IdSet,
     /// Whether a restore is unfinished. It soft-deletes its placeholder near its end.
@@ -51,7 +51,7 @@ pub struct Snapshot {
 }
 
 impl Snapshot {
-    fn with_id(&self, id: Id<'_>) -> &[Held] {
+    fn with_id(&self, id: Id<'_>) -> &[IdHolder] {
         let first = self.held.partition_point(|held| held.id() < id);
         let end = self.held.partition_point(|held| held.id() <= id);
         &self.held[first..end]
@@ -64,13 +64,13 @@ impl Snapshot {
 
     /// Removes the ids that have several schemas.
     pub fn without_ambiguous_ids(mut self) -> Snapshot {
-        let ambiguous: IdSet = self.held.iter().map(Held::id).filter(|id| self.is_ambiguous(*id)).collect();
+        let ambiguous: IdSet = self.held.iter().map(IdHolder::id).filter(|id| self.is_ambiguous(*id)).collect();
         self.held.retain(|held| !ambiguous.contains(held.id()));
         self
     }
 
     /// The position in `held` of this id with this meaning.
-    pub fn position(&self, id: Id<'_>, meaning: Meaning) -> Option<usize> {
+    pub fn position(&self, id: Id<'_>, meaning: SchemaDigests) -> Option<usize> {
         let first = self.held.partition_point(|held| held.id() < id);
         self.with_id(id).iter().position(|held| held.meaning.is_same(meaning)).map(|offset| first + offset)
     }
@@ -78,25 +78,25 @@ impl Snapshot {
     /// Looks up a known id, and compares its schema with the recorded one.
     ///
     /// For a record from a status, `OtherSchema` is not certain: its fingerprint may be of an earlier algorithm.
-    pub fn serves(&self, known: &Known<'_>) -> Served {
+    pub fn serves(&self, known: &IdRecord<'_>) -> IdAnswer {
         let candidates = self.with_id(known.id);
         if candidates.is_empty() {
-            Served::Nothing
+            IdAnswer::Nothing
         } else if candidates.iter().any(|held| held.matches(known.recorded)) {
-            Served::Same
+            IdAnswer::Same
         } else {
-            Served::OtherSchema
+            IdAnswer::OtherSchema
         }
     }
 
     /// The ids that `earlier` holds, and that are missing here or stand for another schema.
     pub fn lacks_of<'a>(&self, earlier: &'a Snapshot) -> impl Iterator<Item = Id<'a>> {
-        earlier.held.iter().filter(|held| self.position(held.id(), held.meaning).is_none()).map(Held::id)
+        earlier.held.iter().filter(|held| self.position(held.id(), held.meaning).is_none()).map(IdHolder::id)
     }
 
     /// The highest id of each context, including placeholders.
     pub fn highest_ids(&self) -> IdSet {
-        self.held.iter().map(Held::id).collect::<IdSet>().union(&self.placeholders).highest_of_each_context()
+        self.held.iter().map(IdHolder::id).collect::<IdSet>().union(&self.placeholders).highest_of_each_context()
     }
 
     /// Adds the ids of another snapshot.
@@ -142,9 +142,9 @@ struct VersionDigest {
 }
 
 impl VersionDigest {
-    fn to_held(&self, ids: &HashMap<&VersionKey, i64>, has_contexts: bool) -> Held {
+    fn to_held(&self, ids: &HashMap<&VersionKey, i64>, has_contexts: bool) -> IdHolder {
         let references = self.references.iter().map(|(name, key)| (name.as_str(), ids.get(key).copied()));
-        Held {
+        IdHolder {
             context: id_space(&self.key.subject, has_contexts).into(),
             number: self.number,
             meaning: self.digests.with_referenced_ids(references),
@@ -162,7 +162,7 @@ impl<'a> SnapshotBuilder<'a> {
         SnapshotBuilder { digests, versions: Vec::new() }
     }
 
-    pub fn add(&mut self, version: &Archived) {
+    pub fn add(&mut self, version: &ArchivedVersion) {
         let references =
             version.references.iter().map(|reference| (reference.name.clone(), version.target_of(reference)));
         self.versions.push(VersionDigest {
@@ -188,7 +188,7 @@ impl<'a> SnapshotBuilder<'a> {
 
         let mut snapshot = Snapshot {
             held,
-            placeholders: placeholders.iter().map(Held::id).collect(),
+            placeholders: placeholders.iter().map(IdHolder::id).collect(),
             has_live_placeholder: placeholders.iter().any(|placeholder| placeholder.is_live),
         };
         snapshot.sort_and_dedup();
@@ -196,8 +196,8 @@ impl<'a> SnapshotBuilder<'a> {
     }
 }
 
-impl Extend<Archived> for SnapshotBuilder<'_> {
-    fn extend<I: IntoIterator<Item = Archived>>(&mut self, versions: I) {
+impl Extend<ArchivedVersion> for SnapshotBuilder<'_> {
+    fn extend<I: IntoIterator<Item = ArchivedVersion>>(&mut self, versions: I) {
         for version in versions {
             self.add(&version);
         }

@@ -1,43 +1,43 @@
 //! A short notation for the ledger's tables.
 
-use super::account::{Issued, Observation, Served};
-use super::known::{Known, LastSeen, Recorded, Source};
+use super::account::{HighestIssuedIds, IdAnswer, Observation};
+use super::known::{IdRecord, LastSeen, RecordSource, RecordedSchema};
 use super::meaning::DigestCache;
 use super::set::Id;
 use crate::api::SchemaType;
-use crate::registry::archive::model::Archived;
+use crate::registry::archive::model::ArchivedVersion;
 
 /// The highest issued id of the default context. Zero means that the registry shows none.
-pub fn issued(highest: i64) -> Issued {
-    Issued((highest > 0).then(|| (String::new(), highest)).into_iter().collect())
+pub fn issued(highest: i64) -> HighestIssuedIds {
+    HighestIssuedIds((highest > 0).then(|| (String::new(), highest)).into_iter().collect())
 }
 
 /// One word for each id, counted from 1. It starts with the registry's answer: `same`, `unlisted`, `orphaned`, `other`,
 /// `nothing` or `unreadable`. The id is a live one from a backup, unless the word goes on with `,status`, `,outlived`,
 /// `,soft`, `,was-unlisted`, `,gone`, `,transient` or `,given-up`.
 pub fn observations(words: &str) -> Vec<Observation<'static>> {
-    let meaning = DigestCache::default().get(&Archived::default()).with_referenced_ids([].into_iter());
+    let meaning = DigestCache::default().get(&ArchivedVersion::default()).with_referenced_ids([].into_iter());
     let observation = |(number, word): (i64, &str)| {
         let has = |part: &str| word.split(',').any(|found| found == part);
         let served = match word.split(',').next() {
-            Some("same") => Served::Same,
-            Some("unlisted") => Served::SameWithoutVersion,
-            Some("orphaned") => Served::Orphaned,
-            Some("other") => Served::OtherSchema,
-            Some("nothing") => Served::Nothing,
-            _ => Served::Unreadable,
+            Some("same") => IdAnswer::Same,
+            Some("unlisted") => IdAnswer::SameWithoutVersion,
+            Some("orphaned") => IdAnswer::Orphaned,
+            Some("other") => IdAnswer::OtherSchema,
+            Some("nothing") => IdAnswer::Nothing,
+            _ => IdAnswer::Unreadable,
         };
-        let known = Known {
+        let known = IdRecord {
             id: Id { context: "", number },
             subject: "a",
             version: number,
             other_subjects: &[],
             schema_type: SchemaType::Avro,
             recorded: match has("status") {
-                true => Recorded::Fingerprint { sent: "", stored: None, references: &[] },
-                false => Recorded::Meaning(meaning),
+                true => RecordedSchema::Fingerprint { sent: "", stored: None, references: &[] },
+                false => RecordedSchema::Meaning(meaning),
             },
-            source: if has("outlived") { Source::OutlivedBackup } else { Source::Backup },
+            source: if has("outlived") { RecordSource::OutlivedBackup } else { RecordSource::Backup },
             last_seen: match (has("soft"), has("was-unlisted"), has("gone")) {
                 (true, _, _) => LastSeen::SoftDeleted,
                 (_, true, _) => LastSeen::Unlisted,

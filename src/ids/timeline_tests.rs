@@ -10,8 +10,8 @@ use rstest::rstest;
 use super::meaning::DigestCache;
 use super::snapshot::SnapshotBuilder;
 use super::test_data::issued;
-use super::timeline::{Declarations, Epoch, Facts, Fate, Owner, Timeline};
-use crate::registry::archive::model::{Archived, RESERVED_IDS};
+use super::timeline::{Declarations, Epoch, Facts, IdHistory, SeriesOwner, Timeline};
+use crate::registry::archive::model::{ArchivedVersion, RESERVED_IDS};
 
 fn time(position: usize) -> Timestamp {
     Timestamp::from_millisecond(position as i64).unwrap()
@@ -29,13 +29,13 @@ fn push_all(mut timeline: Timeline, series: &str) -> Timeline {
             let name = letter.to_ascii_uppercase().to_string();
             let subject = if letter.is_alphabetic() { name.clone() } else { RESERVED_IDS.to_owned() };
             let deleted = letter.is_lowercase() || letter == '#';
-            builder.add(&Archived {
+            builder.add(&ArchivedVersion {
                 subject,
                 version: id,
                 id,
                 schema: format!("{name:?}"),
                 deleted,
-                ..Archived::default()
+                ..ArchivedVersion::default()
             });
         }
         let declarations = Declarations {
@@ -58,7 +58,7 @@ fn push_all(mut timeline: Timeline, series: &str) -> Timeline {
 }
 
 fn for_operator(series: &str, has_accepted_a_loss: bool) -> Timeline {
-    push_all(Timeline::for_operator(Owner { writer: "own".into(), has_accepted_a_loss }), series)
+    push_all(Timeline::for_operator(SeriesOwner { writer: "own".into(), has_accepted_a_loss }), series)
 }
 
 fn sorted(letters: impl Iterator<Item = String>) -> String {
@@ -108,13 +108,13 @@ fn a_restore_takes_what_a_loss_took_and_asks_about_the_rest(
     #[case] asked: &str,
 ) {
     let timeline = push_all(Timeline::default(), series);
-    let with_fate = |is_wanted: fn(Fate) -> bool| {
+    let with_fate = |is_wanted: fn(IdHistory) -> bool| {
         sorted(timeline.records().filter(|record| is_wanted(record.fate)).map(|record| record.held.subject.to_string()))
     };
 
     assert_eq!((timeline.base(), timeline.contested_by()), (Some(base), None));
-    assert_eq!(with_fate(|fate| matches!(fate, Fate::Held | Fate::Lost { .. })), restored);
-    assert_eq!(with_fate(|fate| matches!(fate, Fate::Missing { .. })), asked);
+    assert_eq!(with_fate(|fate| matches!(fate, IdHistory::Held | IdHistory::Lost { .. })), restored);
+    assert_eq!(with_fate(|fate| matches!(fate, IdHistory::Missing { .. })), asked);
 }
 
 #[rstest]

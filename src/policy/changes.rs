@@ -4,8 +4,8 @@
 
 use std::collections::HashSet;
 
-use super::scope::Scope;
-use super::version::{Past, Version};
+use super::scope::PolicyScope;
+use super::version::{PriorVersions, Version};
 use super::violation::Problem;
 use crate::api::{Level, SchemaType};
 use crate::compat::advice::{self, Advice, Change, Code};
@@ -26,19 +26,23 @@ use crate::schema::{self, Reading};
 const MAX_HINTS: usize = 20;
 
 /// A candidate and the version that it follows, both parsed.
-pub struct Comparison<'a> {
+pub struct VersionComparison<'a> {
     candidate: &'a Version,
-    past: &'a Past,
+    past: &'a PriorVersions,
     new: Parsed,
     previous: Option<Parsed>,
     /// Whether the candidate may keep a difference from an older version that the previous one has too.
     excuses: bool,
 }
 
-impl<'a> Comparison<'a> {
-    pub fn new(candidate: &'a Version, past: &'a Past, excuses: bool) -> Result<Comparison<'a>, String> {
+impl<'a> VersionComparison<'a> {
+    pub fn new(
+        candidate: &'a Version,
+        past: &'a PriorVersions,
+        excuses: bool,
+    ) -> Result<VersionComparison<'a>, String> {
         let previous = past.previous.as_ref().map(parse_earlier);
-        Ok(Comparison { candidate, past, new: candidate.parse()?, previous: previous.transpose()?, excuses })
+        Ok(VersionComparison { candidate, past, new: candidate.parse()?, previous: previous.transpose()?, excuses })
     }
 
     /// The differences from the newest version against which the candidate breaks a level.
@@ -66,7 +70,7 @@ impl<'a> Comparison<'a> {
     }
 
     /// All advice on the change. `level` adds the advice about its forward direction.
-    pub fn advice(&self, level: Option<Level>, scope: &Scope) -> Result<Vec<(Code, Problem)>, String> {
+    pub fn advice(&self, level: Option<Level>, scope: &PolicyScope) -> Result<Vec<(Code, Problem)>, String> {
         let codes: HashSet<_> = scope.fail_on_codes().collect();
         let adviser = Adviser { level, is_key: scope.is_key, with_standing: codes.iter().any(|it| it.is_standing()) };
         let mut all = match (self.past.previous.as_ref().zip(self.previous.as_ref()), &self.past.gap) {

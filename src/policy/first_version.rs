@@ -13,7 +13,7 @@ pub const FIRST_VERSION_CODES: [&str; 2] = [ENUM_WITHOUT_DEFAULT, MODEL_LEFT_OPE
 
 /// A choice that a level will not let a later version repair.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Trap {
+pub struct FirstVersionAdvice {
     pub code: &'static str,
     /// The rule of a policy that reports the same.
     pub rule: Rule,
@@ -21,15 +21,15 @@ pub struct Trap {
 }
 
 /// The advice for a first version whose successors must pass `levels`. One entry stands for all places in the schema.
-pub fn trap(version: &Version, levels: &[Level]) -> Option<Trap> {
+pub fn first_version_advice(version: &Version, levels: &[Level]) -> Option<FirstVersionAdvice> {
     let checking = |direction| levels.iter().copied().find(|level| directions(*level).contains(&direction));
-    let (level, is_trap): (_, fn(&Item) -> bool) = match version.schema_type {
+    let (level, limits_later_versions): (_, fn(&Item) -> bool) = match version.schema_type {
         SchemaType::Avro => (checking(Direction::Forward)?, is_enum_without_default),
         SchemaType::Json => (checking(Direction::Backward)?, is_implicitly_open),
         SchemaType::Protobuf => return None,
     };
     let items = outline(version).ok()?.items;
-    let found: Vec<_> = items.iter().filter(|item| item.import.is_none() && is_trap(item)).collect();
+    let found: Vec<_> = items.iter().filter(|item| item.import.is_none() && limits_later_versions(item)).collect();
     let first = found.first()?;
     let name = match found.len() - 1 {
         0 => first.describe(),
@@ -64,5 +64,5 @@ pub fn trap(version: &Version, levels: &[Level]) -> Option<Trap> {
         fix: format!("before the subject is used, {fix}"),
         ..Problem::default()
     };
-    Some(Trap { code, rule: Rule::Require(requirement), problem })
+    Some(FirstVersionAdvice { code, rule: Rule::Require(requirement), problem })
 }

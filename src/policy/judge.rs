@@ -3,25 +3,26 @@
 use std::cell::OnceCell;
 use std::collections::{HashMap, HashSet};
 
-use super::changes::Comparison;
+use super::changes::VersionComparison;
 use super::excuses::without_old;
 use super::outline::{Item, outline};
-use super::rules::{Outlined, TextRule};
-use super::scope::{Binding, Scope};
-use super::version::{Past, Version};
+use super::rules::{OutlinedVersion, TextRule};
+use super::scope::{Binding, PolicyScope};
+use super::tables;
+use super::version::{PriorVersions, Version};
 use super::violation::{Problem, Rule, Violation};
-use crate::api::{Level, SchemaPolicy};
+use crate::api::{Enforcement, Level, SchemaPolicy};
 use crate::compat::advice::Code;
 
 /// The limit on the violations of one rule in one change. Bounds memory.
 const MAX_OF_A_RULE: usize = 100;
 
 /// The violations that a candidate adds to those of the previous version, blocking ones first.
-pub fn judge(scope: &Scope, candidate: &Version, past: &Past) -> Vec<Violation> {
+pub fn judge(scope: &PolicyScope, candidate: &Version, past: &PriorVersions) -> Vec<Violation> {
     let mut all = Judge::new(scope, candidate, past, true).violations();
     if !scope.rejections.is_empty() {
         let was_rejected = |violation: &Violation| scope.rejections.contains(&violation.as_status());
-        let mut remaining = audit(scope, candidate, &Past::default());
+        let mut remaining = audit(scope, candidate, &PriorVersions::default());
         remaining.retain(|violation| violation.blocks() && was_rejected(violation) && !all.contains(violation));
         all.splice(..0, remaining);
     }
@@ -29,18 +30,18 @@ pub fn judge(scope: &Scope, candidate: &Version, past: &Past) -> Vec<Violation> 
 }
 
 /// Whether a precedent could excuse some violation, and so is worth a search. Compares no versions.
-pub fn breaks_rule_on_text(scope: &Scope, candidate: &Version, past: &Past) -> bool {
+pub fn breaks_rule_on_text(scope: &PolicyScope, candidate: &Version, past: &PriorVersions) -> bool {
     let mut judge = Judge::new(scope, candidate, past, true);
     scope.bindings().any(|binding| judge.type_problem(binding).is_some() || !judge.problems_of_text(binding).is_empty())
 }
 
 /// All violations of a version, whether or not an earlier one had them.
-pub fn audit(scope: &Scope, version: &Version, past: &Past) -> Vec<Violation> {
+pub fn audit(scope: &PolicyScope, version: &Version, past: &PriorVersions) -> Vec<Violation> {
     Judge::new(scope, version, past, false).violations()
 }
 
 /// One violation of each policy, for a candidate that could not be judged at all.
-pub fn not_checked(scope: &Scope, problem: &Problem) -> Vec<Violation> {
+pub fn not_checked(scope: &PolicyScope, problem: &Problem) -> Vec<Violation> {
     scope
         .bindings()
         .filter_map(|binding| Some(violation(binding, rules_of(binding.policy).next()?, problem.clone())))
@@ -59,38 +60,40 @@ fn violation(binding: Binding<'_>, rule: Rule, problem: Problem) -> Violation {
     Violation {
         policy: binding.policy.name.clone(),
         contact: binding.policy.contact.clone(),
-        enforcement: binding.policy.enforcement,
+        enforcement: if problem.is_undo { Enforcement::Warn } else { binding.policy.enforcement },
         rule,
         problem,
         is_of_former_policy: binding.is_former,
         is_assumed: binding.is_assumed,
+        is_advice: binding.is_of_flag(),
     }
 }
 
-type Advised = Result<Vec<(Code, Problem)>, String>;
+type AdviceResult = Result<Vec<(Code, Problem)>, String>;
 
 struct Judge<'a> {
-    scope: &'a Scope,
+    scope: &'a PolicyScope,
     candidate: &'a Version,
-    past: &'a Past,
+    past: &'a PriorVersions,
     /// The version whose violations do not count.
     excusing: Option<&'a Version>,
     /// The number of violations that one rule of one policy reports.
     limit: usize,
-    outlined: OnceCell<Result<Outlined<'a>, String>>,
-    excusing_outlined: OnceCell<Option<Outlined<'a>>>,
-    comparison: OnceCell<Result<Comparison<'a>, String>>,
+    outlined: OnceCell<Result<OutlinedVersion<'a>, String>>,
+    excusing_outlined: OnceCell<Option<OutlinedVersion<'a>>>,
+    comparison: OnceCell<Result<VersionComparison<'a>, String>>,
     of_text: HashMap<TextRule<'a>, Vec<Problem>>,
     of_level: HashMap<Level, Vec<Problem>>,
-    of_advice: HashMap<Option<Level>, Advised>,
+    of_advice: HashMap<Option<Level>, AdviceResult>,
+    of_tables: OnceCell<Vec<(Code, Problem)>>,
 }
 
-fn outlined(version: &Version) -> Result<Outlined<'_>, String> {
-    Ok(Outlined { version, outline: outline(version)? })
+fn outlined(version: &Version) -> Result<OutlinedVersion<'_>, String> {
+    Ok(OutlinedVersion { version, outline: outline(version)? })
 }
 
 impl<'a> Judge<'a> {
-    fn new(scope: &'a Scope, candidate: &'a Version, past: &'a Past, excuses: bool) -> Judge<'a> {
+    fn new(scope: &'a PolicyScope, candidate: &'a Version, past: &'a PriorVersions, excuses: bool) -> Judge<'a> {
         Judge {
             scope,
             candidate,
@@ -103,6 +106,7 @@ impl<'a> Judge<'a> {
             of_text: HashMap::new(),
             of_level: HashMap::new(),
             of_advice: HashMap::new(),
+            of_tables: OnceCell::new(),
         }
     }
 
@@ -123,6 +127,10 @@ impl<'a> Judge<'a> {
                 problem.message.clone(),
             ))
         });
+        // What a policy rejects need not be repeated for `--fail-on`.
+        let rejected: HashSet<_> =
+            all.iter().filter(|one| one.blocks()).map(|one| one.problem.message.clone()).collect();
+        all.retain(|violation| !violation.is_advice || !rejected.contains(&violation.problem.message));
         all
     }
 
@@ -150,15 +158,29 @@ impl<'a> Judge<'a> {
                 self.level_problems(level).iter().take(limit).map(|problem| (Rule::MinimumLevel, problem.clone())),
             );
         }
-        let codes = policy.fail_on.iter().filter_map(|code| code.parse().ok());
+        let codes = policy.fail_on.iter().filter_map(|code| code.parse::<Code>().ok());
         for code in codes.filter(|code| !binding.is_excepted(Rule::FailOn(*code))) {
-            let problems = match self.advice(binding.level()) {
+            let advice = if code.is_about_tables() {
+                Ok(self.of_tables.get_or_init(|| self.table_problems()))
+            } else {
+                self.advice(binding.level()).as_ref()
+            };
+            let problems = match advice {
                 Ok(advice) => advice.iter().filter(|(own, _)| *own == code).map(|(_, it)| it.clone()).collect(),
                 Err(why) => vec![Problem::unchecked(why)],
             };
             all.extend(problems.into_iter().map(|problem| (Rule::FailOn(code), problem)));
         }
         all
+    }
+
+    fn table_problems(&self) -> Vec<(Code, Problem)> {
+        // The measured sinks store only the value.
+        if self.scope.is_key {
+            return Vec::new();
+        }
+        let counts_old = self.excusing.is_none();
+        tables::problems(self.candidate, self.past, counts_old)
     }
 
     fn problems_of_text(&mut self, binding: Binding<'a>) -> Vec<(Rule, Problem)> {
@@ -194,8 +216,8 @@ impl<'a> Judge<'a> {
         Some(Problem { message: format!("the format {own} is not permitted"), fix, ..Problem::default() })
     }
 
-    fn comparison(&self) -> Result<&Comparison<'a>, String> {
-        let new = || Comparison::new(self.candidate, self.past, self.excusing.is_some());
+    fn comparison(&self) -> Result<&VersionComparison<'a>, String> {
+        let new = || VersionComparison::new(self.candidate, self.past, self.excusing.is_some());
         self.comparison.get_or_init(new).as_ref().map_err(Clone::clone)
     }
 
@@ -210,7 +232,7 @@ impl<'a> Judge<'a> {
         &self.of_level[&level]
     }
 
-    fn advice(&mut self, level: Option<Level>) -> &Advised {
+    fn advice(&mut self, level: Option<Level>) -> &AdviceResult {
         if !self.of_advice.contains_key(&level) {
             let found = self.comparison().and_then(|comparison| comparison.advice(level, self.scope));
             self.of_advice.insert(level, found);
@@ -249,7 +271,7 @@ impl<'a> Judge<'a> {
             message,
             fix,
             import: item.import.map(|at| self.candidate.imports[at].subject.clone()),
-            is_unchecked: false,
+            ..Problem::default()
         }
     }
 }

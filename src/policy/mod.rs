@@ -12,16 +12,17 @@ mod precedent;
 mod review;
 mod rules;
 mod scope;
+mod tables;
 mod tags;
 #[cfg(test)]
 mod tests;
 mod version;
 mod violation;
 
-pub use first_version::{FIRST_VERSION_CODES, Trap, trap};
+pub use first_version::{FIRST_VERSION_CODES, FirstVersionAdvice, first_version_advice};
 pub use judge::{audit, breaks_rule_on_text, judge, not_checked, rules_of};
 pub use review::PolicyReview;
-pub use scope::{Origin, PolicySet, Scope};
+pub use scope::{PolicyOrigin, PolicyScope, PolicySet};
 pub use tags::{FieldTags, next_tags, tags_of};
-pub use version::{Import, Past, Precedent, Version};
+pub use version::{Import, Precedent, PriorVersions, Version};
 pub use violation::{Problem, Rule, Violation};

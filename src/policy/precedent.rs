@@ -1,7 +1,7 @@
 //! Excuses a text that is already registered, as for a revert or a retry topic. Its author cannot change it.
 
-use super::scope::{Binding, Scope};
-use super::version::{Past, Precedent, Version};
+use super::scope::{Binding, PolicyScope};
+use super::version::{Precedent, PriorVersions, Version};
 use super::violation::Rule;
 
 impl Precedent {
@@ -10,9 +10,9 @@ impl Precedent {
         &self,
         rule: Rule,
         binding: Binding<'_>,
-        scope: &Scope,
+        scope: &PolicyScope,
         candidate: &Version,
-        past: &Past,
+        past: &PriorVersions,
     ) -> bool {
         // A tag protects data, so a revert may not remove one. A copy has to keep those of its original.
         let drops_tags = rule == Rule::Tags && (self.elsewhere.is_none() || !self.are_tags_kept_by(candidate));

@@ -3,7 +3,7 @@
 use heck::{ToLowerCamelCase, ToSnakeCase};
 use wildmatch::WildMatch;
 
-use super::outline::{Item, Kind, Outline};
+use super::outline::{Item, ItemKind, Outline};
 use super::tags::patterns_with;
 use super::version::Version;
 use super::violation::Rule;
@@ -21,7 +21,7 @@ pub enum TextRule<'a> {
 }
 
 /// A version with its outline.
-pub struct Outlined<'a> {
+pub struct OutlinedVersion<'a> {
     pub version: &'a Version,
     pub outline: Outline,
 }
@@ -44,7 +44,7 @@ impl<'a> TextRule<'a> {
     }
 
     /// The items that break the rule.
-    pub fn offenders<'o>(self, Outlined { version, outline }: &'o Outlined<'_>) -> Vec<&'o Item> {
+    pub fn offenders<'o>(self, OutlinedVersion { version, outline }: &'o OutlinedVersion<'_>) -> Vec<&'o Item> {
         let all = |breaks: &dyn Fn(&Item) -> bool| outline.items.iter().filter(|item| breaks(item)).collect();
         match self {
             TextRule::Require(Requirement::Documentation) => all(&is_undocumented),
@@ -58,7 +58,7 @@ impl<'a> TextRule<'a> {
     }
 
     /// The items whose violation a later version may keep.
-    pub fn excused<'o>(self, previous: &'o Outlined<'_>) -> Vec<&'o Item> {
+    pub fn excused<'o>(self, previous: &'o OutlinedVersion<'_>) -> Vec<&'o Item> {
         match (self, previous.version.schema_type) {
             // Confluent drops comments, so only git would know that one was removed.
             (TextRule::Require(Requirement::Documentation), SchemaType::Protobuf) => {
@@ -98,7 +98,7 @@ impl<'a> TextRule<'a> {
                 ("does not state additionalProperties".to_owned(), how_to_close(item).to_owned())
             }
             TextRule::FieldNames(style) => rename(&item.name, style),
-            TextRule::Field(name) if item.kind == Kind::Schema && version.schema_type == SchemaType::Avro => (
+            TextRule::Field(name) if item.kind == ItemKind::Schema && version.schema_type == SchemaType::Avro => (
                 format!("is not a record, so it has no field {name:?}"),
                 "make it a record, or ask to have its subject in the policy's excludeSubjects".to_owned(),
             ),
@@ -130,11 +130,11 @@ impl<'a> TextRule<'a> {
 }
 
 fn is_undocumented(item: &Item) -> bool {
-    item.kind != Kind::Object && !item.is_documented
+    item.kind != ItemKind::Object && !item.is_documented
 }
 
 pub fn is_enum_without_default(item: &Item) -> bool {
-    item.kind == Kind::Enum && !item.has_default
+    item.kind == ItemKind::Enum && !item.has_default
 }
 
 fn is_nullable_without_default(item: &Item) -> bool {
@@ -142,7 +142,7 @@ fn is_nullable_without_default(item: &Item) -> bool {
 }
 
 pub fn is_implicitly_open(item: &Item) -> bool {
-    item.kind == Kind::Object && !item.states_additional_properties
+    item.kind == ItemKind::Object && !item.states_additional_properties
 }
 
 pub fn how_to_close(object: &Item) -> &'static str {

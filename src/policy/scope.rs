@@ -17,20 +17,22 @@ pub struct PolicySet {
     pub policies: Arc<[SchemaPolicy]>,
     /// The context to which subject patterns are relative.
     pub context: Option<String>,
-    pub origin: Origin,
+    pub origin: PolicyOrigin,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Origin {
+pub enum PolicyOrigin {
     /// The Schema's own registry resource or project file.
     Own,
     /// A ClusterSchemaRegistry for the same registry. If it has a context, a policy without `subjects` covers only that.
     Shared,
+    /// The flag `--fail-on`, for the codes that are computed only on request.
+    Flag,
 }
 
 /// A subject, and the policies that may apply to it.
 #[derive(Clone, Debug, Default)]
-pub struct Scope {
+pub struct PolicyScope {
     pub sets: Vec<PolicySet>,
     /// The sets before a change that edits them. They apply too, so that the change cannot lift its own check.
     pub former_sets: Vec<PolicySet>,
@@ -57,7 +59,7 @@ pub(super) struct Binding<'a> {
     pub is_assumed: bool,
 }
 
-impl Scope {
+impl PolicyScope {
     pub fn has_policies(&self) -> bool {
         self.sets.iter().chain(&self.former_sets).any(|set| !set.policies.is_empty())
     }
@@ -85,7 +87,8 @@ impl Scope {
 
     /// Whether some rule compares a candidate with all versions.
     pub fn needs_all_versions(&self) -> bool {
-        self.levels().any(Level::is_transitive) || self.fail_on_codes().any(|code| code == Code::NumberReused)
+        self.levels().any(Level::is_transitive)
+            || self.fail_on_codes().any(|code| code == Code::NumberReused || code.is_about_tables())
     }
 
     pub fn has_tags_rule(&self) -> bool {
@@ -127,6 +130,17 @@ impl Scope {
 }
 
 impl PolicySet {
+    /// The set that computes the codes about tables among `fail_on`. None if it names none.
+    pub fn of_flag(fail_on: &[String]) -> Option<PolicySet> {
+        let is_about_tables = |code: &&String| code.parse().is_ok_and(Code::is_about_tables);
+        let fail_on: Vec<_> = fail_on.iter().filter(is_about_tables).cloned().collect();
+        if fail_on.is_empty() {
+            return None;
+        }
+        let policy = SchemaPolicy { name: "--fail-on".to_owned(), fail_on, ..SchemaPolicy::default() };
+        Some(PolicySet { policies: [policy].into(), context: None, origin: PolicyOrigin::Flag })
+    }
+
     fn matches(&self, patterns: &[String], subject: &str) -> bool {
         patterns.iter().any(|pattern| matches_subject(pattern, self.context.as_deref(), subject))
     }
@@ -134,7 +148,7 @@ impl PolicySet {
     fn covers(&self, policy: &SchemaPolicy, subject: &str) -> bool {
         let is_included = match &policy.subjects {
             Some(patterns) => self.matches(patterns, subject),
-            None if self.origin == Origin::Own || self.context.is_none() => true,
+            None if self.origin == PolicyOrigin::Own || self.context.is_none() => true,
             None => relative_to(self.context.as_deref(), subject).is_some(),
         };
         is_included && !self.matches(&policy.exclude_subjects, subject)
@@ -142,6 +156,10 @@ impl PolicySet {
 }
 
 impl Binding<'_> {
+    pub fn is_of_flag(self) -> bool {
+        self.set.origin == PolicyOrigin::Flag
+    }
+
     pub fn is_excepted(self, rule: Rule) -> bool {
         self.has_exception(rule, self.subject)
     }

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use super::*;
 use crate::api::{Level, SchemaType};
 
-fn version(text: &str) -> Version {
+pub(super) fn version(text: &str) -> Version {
     let schema_type = match text {
         _ if text.starts_with("syntax") => SchemaType::Protobuf,
         _ if text.contains("$schema") => SchemaType::Json,
@@ -23,7 +23,7 @@ fn version(text: &str) -> Version {
 }
 
 /// The record `shop.Order`, without `doc`.
-fn avro(fields: Value) -> Version {
+pub(super) fn avro(fields: Value) -> Version {
     version(&json!({"type": "record", "name": "Order", "namespace": "shop", "fields": fields}).to_string())
 }
 
@@ -33,15 +33,15 @@ fn named(names: &[&str]) -> Version {
 }
 
 /// A record with one field `a` of this type.
-fn typed(field_type: Value) -> Version {
+pub(super) fn typed(field_type: Value) -> Version {
     avro(json!([{"name": "a", "type": field_type}]))
 }
 
-fn proto(body: &str) -> Version {
+pub(super) fn proto(body: &str) -> Version {
     version(&format!("syntax = \"proto3\";\npackage shop;\n{body}"))
 }
 
-fn schema(mut document: Value) -> Version {
+pub(super) fn schema(mut document: Value) -> Version {
     document["$schema"] = json!("http://json-schema.org/draft-07/schema#");
     version(&document.to_string())
 }
@@ -51,7 +51,7 @@ impl Version {
         Version { tags: [(pattern.to_owned(), vec![tag.to_owned()])].into(), ..self }
     }
 
-    fn importing(mut self, name: &str, subject: &str, text: Option<&str>) -> Version {
+    pub(super) fn importing(mut self, name: &str, subject: &str, text: Option<&str>) -> Version {
         self.imports.push(Import { name: name.into(), subject: subject.into(), text: text.map(Into::into) });
         self
     }
@@ -59,25 +59,25 @@ impl Version {
 
 fn set(mut policy: Value) -> PolicySet {
     policy["name"] = json!("p");
-    PolicySet { policies: [serde_json::from_value(policy).unwrap()].into(), context: None, origin: Origin::Own }
+    PolicySet { policies: [serde_json::from_value(policy).unwrap()].into(), context: None, origin: PolicyOrigin::Own }
 }
 
-fn scope(policy: Value) -> Scope {
-    Scope { sets: vec![set(policy)], subjects: vec!["public.orders".into()], ..Scope::default() }
+fn scope(policy: Value) -> PolicyScope {
+    PolicyScope { sets: vec![set(policy)], subjects: vec!["public.orders".into()], ..PolicyScope::default() }
 }
 
-fn after(previous: Version) -> Past {
-    Past { previous: Some(previous), ..Past::default() }
+fn after(previous: Version) -> PriorVersions {
+    PriorVersions { previous: Some(previous), ..PriorVersions::default() }
 }
 
 /// The path of each violation, or `?` for a rule that could not be checked.
-fn paths(policy: Value, candidate: &Version, past: &Past) -> Vec<String> {
+fn paths(policy: Value, candidate: &Version, past: &PriorVersions) -> Vec<String> {
     let path = |Violation { problem, .. }| if problem.is_unchecked { "?".to_owned() } else { problem.path };
     judge(&scope(policy), candidate, past).into_iter().map(path).collect()
 }
 
 fn first(policy: Value, candidate: &Version) -> Vec<String> {
-    paths(policy, candidate, &Past::default())
+    paths(policy, candidate, &PriorVersions::default())
 }
 
 fn enumeration(default: Option<&str>) -> Value {
@@ -206,7 +206,11 @@ fn tags(#[case] candidate: Version, #[case] expected: &[&str]) {
 #[case::as_before(schema(json!({})), Some(schema(json!({}))), 0)]
 #[case::changed(proto(""), Some(schema(json!({}))), 1)]
 fn schema_types(#[case] candidate: Version, #[case] previous: Option<Version>, #[case] count: usize) {
-    assert_eq!(paths(json!({"schemaTypes": ["AVRO"]}), &candidate, &Past { previous, ..Past::default() }).len(), count);
+    assert_eq!(
+        paths(json!({"schemaTypes": ["AVRO"]}), &candidate, &PriorVersions { previous, ..PriorVersions::default() })
+            .len(),
+        count
+    );
 }
 
 fn with_b(field_type: &str, default: Value) -> Version {
@@ -217,12 +221,12 @@ fn symbols(all: &[&str]) -> Version {
     typed(json!({"type": "enum", "name": "State", "symbols": all}))
 }
 
-fn history(previous: Version, older: Version) -> Past {
-    Past { older: vec![older], ..after(previous) }
+fn history(previous: Version, older: Version) -> PriorVersions {
+    PriorVersions { older: vec![older], ..after(previous) }
 }
 
 #[rstest]
-#[case::first_version("FULL", typed(json!("int")), Past::default(), 0)]
+#[case::first_version("FULL", typed(json!("int")), PriorVersions::default(), 0)]
 #[case::avro_backward("BACKWARD", named(&[]), after(typed(json!("int"))), 0)]
 #[case::avro_forward("FULL", named(&[]), after(typed(json!("int"))), 1)]
 #[case::protobuf("BACKWARD", proto("message A { string a = 1; }"), after(proto("message A { int32 a = 1; }")), 1)]
@@ -236,10 +240,10 @@ fn history(previous: Version, older: Version) -> Past {
 #[case::older_break_that_is_partly_repaired("BACKWARD_TRANSITIVE", symbols(&["A", "B"]), history(symbols(&["A"]), symbols(&["A", "B", "C"])), 0)]
 #[case::older_version_with_an_unread_import("FULL_TRANSITIVE", named(&[]), history(named(&[]), typed(json!("Card")).importing("Card", "c", None)), 1)]
 #[case::older_version_that_does_not_parse("FULL_TRANSITIVE", named(&[]), history(named(&[]), typed(json!("Card"))), 1)]
-#[case::deleted_version_that_does_not_parse("BACKWARD", named(&[]), Past { rivals: vec![typed(json!("Card"))], ..after(named(&[])) }, 1)]
-#[case::deleted_version("BACKWARD", with_b("string", json!("")), Past { rivals: vec![named(&["b"])], ..after(named(&[])) }, 1)]
-#[case::unknown_version("BACKWARD", named(&[]), Past { gap: Some("why".into()), ..Past::default() }, 1)]
-fn minimum_level(#[case] level: &str, #[case] candidate: Version, #[case] past: Past, #[case] count: usize) {
+#[case::deleted_version_that_does_not_parse("BACKWARD", named(&[]), PriorVersions { rivals: vec![typed(json!("Card"))], ..after(named(&[])) }, 1)]
+#[case::deleted_version("BACKWARD", with_b("string", json!("")), PriorVersions { rivals: vec![named(&["b"])], ..after(named(&[])) }, 1)]
+#[case::unknown_version("BACKWARD", named(&[]), PriorVersions { gap: Some("why".into()), ..PriorVersions::default() }, 1)]
+fn minimum_level(#[case] level: &str, #[case] candidate: Version, #[case] past: PriorVersions, #[case] count: usize) {
     assert_eq!(paths(json!({"minimumLevel": level}), &candidate, &past).len(), count);
 }
 
@@ -300,7 +304,7 @@ fn outline_of_long_names_is_refused() {
 
 #[test]
 fn violation_without_its_previous_version_gets_no_advice_to_rename() {
-    let past = Past { gap: Some("the version is gone".into()), ..Past::default() };
+    let past = PriorVersions { gap: Some("the version is gone".into()), ..PriorVersions::default() };
     assert_eq!(paths(json!({"fieldNames": "snake_case"}), &named(&["userId"]), &past), ["?"]);
 }
 
@@ -371,39 +375,42 @@ fn team(name: &str) -> Value {
 }
 
 #[rstest]
-#[case::all_subjects(json!({}), |_: &mut Scope| {}, true)]
-#[case::other_subjects(json!({"subjects": ["cdc.*"]}), |_: &mut Scope| {}, false)]
-#[case::excluded(json!({"excludeSubjects": ["*.orders"]}), |_: &mut Scope| {}, false)]
-#[case::alias(json!({"subjects": ["cdc.*"]}), |it: &mut Scope| it.subjects.push("cdc.a".into()), true)]
-#[case::context(json!({"subjects": ["a"]}), |it: &mut Scope| (it.subjects[0], it.sets[0].context) = (":.eu:a".into(), Some("eu".into())), true)]
-#[case::other_context(json!({}), |it: &mut Scope| it.subjects[0] = ":.eu:a".into(), true)]
-#[case::other_context_than_a_shared_registry(json!({}), |it: &mut Scope| (it.sets[0].context, it.sets[0].origin) = (Some("eu".into()), Origin::Shared), false)]
-#[case::shared_registry_without_a_context(json!({}), |it: &mut Scope| (it.subjects[0], it.sets[0].origin) = (":.eu:a".into(), Origin::Shared), true)]
-#[case::other_labels(team("bank"), |it: &mut Scope| it.namespace.labels = Some([("team".into(), "shop".into())].into()), false)]
-#[case::unknown_labels(team("bank"), |it: &mut Scope| it.namespace.name = Some("shop".into()), true)]
-#[case::other_name(json!({"namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": "bank"}}}), |it: &mut Scope| it.namespace.name = Some("shop".into()), false)]
-#[case::only_in_the_base(json!({}), |it: &mut Scope| it.former_sets = std::mem::take(&mut it.sets), true)]
-#[case::exception(exception("public.*", "EnumDefault"), |_: &mut Scope| {}, false)]
-#[case::exception_for_all_entries(exception("public.*", "require"), |_: &mut Scope| {}, false)]
-#[case::exception_for_another_rule(exception("public.*", "Documentation"), |_: &mut Scope| {}, true)]
-#[case::exception_for_another_subject(exception("cdc.*", "EnumDefault"), |_: &mut Scope| {}, true)]
-fn policy_applies(#[case] mut policy: Value, #[case] edit: fn(&mut Scope), #[case] expected: bool) {
+#[case::all_subjects(json!({}), |_: &mut PolicyScope| {}, true)]
+#[case::other_subjects(json!({"subjects": ["cdc.*"]}), |_: &mut PolicyScope| {}, false)]
+#[case::excluded(json!({"excludeSubjects": ["*.orders"]}), |_: &mut PolicyScope| {}, false)]
+#[case::alias(json!({"subjects": ["cdc.*"]}), |it: &mut PolicyScope| it.subjects.push("cdc.a".into()), true)]
+#[case::context(json!({"subjects": ["a"]}), |it: &mut PolicyScope| (it.subjects[0], it.sets[0].context) = (":.eu:a".into(), Some("eu".into())), true)]
+#[case::other_context(json!({}), |it: &mut PolicyScope| it.subjects[0] = ":.eu:a".into(), true)]
+#[case::other_context_than_a_shared_registry(json!({}), |it: &mut PolicyScope| (it.sets[0].context, it.sets[0].origin) = (Some("eu".into()), PolicyOrigin::Shared), false)]
+#[case::shared_registry_without_a_context(json!({}), |it: &mut PolicyScope| (it.subjects[0], it.sets[0].origin) = (":.eu:a".into(), PolicyOrigin::Shared), true)]
+#[case::other_labels(team("bank"), |it: &mut PolicyScope| it.namespace.labels = Some([("team".into(), "shop".into())].into()), false)]
+#[case::unknown_labels(team("bank"), |it: &mut PolicyScope| it.namespace.name = Some("shop".into()), true)]
+#[case::other_name(json!({"namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": "bank"}}}), |it: &mut PolicyScope| it.namespace.name = Some("shop".into()), false)]
+#[case::only_in_the_base(json!({}), |it: &mut PolicyScope| it.former_sets = std::mem::take(&mut it.sets), true)]
+#[case::exception(exception("public.*", "EnumDefault"), |_: &mut PolicyScope| {}, false)]
+#[case::exception_for_all_entries(exception("public.*", "require"), |_: &mut PolicyScope| {}, false)]
+#[case::exception_for_another_rule(exception("public.*", "Documentation"), |_: &mut PolicyScope| {}, true)]
+#[case::exception_for_another_subject(exception("cdc.*", "EnumDefault"), |_: &mut PolicyScope| {}, true)]
+fn policy_applies(#[case] mut policy: Value, #[case] edit: fn(&mut PolicyScope), #[case] expected: bool) {
     policy["require"] = json!(["EnumDefault"]);
     let mut scope = scope(policy);
     edit(&mut scope);
-    assert_eq!(judge(&scope, &typed(enumeration(None)), &Past::default()).len(), usize::from(expected));
+    assert_eq!(judge(&scope, &typed(enumeration(None)), &PriorVersions::default()).len(), usize::from(expected));
 }
 
 #[test]
 fn message_names_the_policy_its_contact_the_field_and_the_fix() {
-    let found =
-        judge(&scope(json!({"contact": "#x", "fieldNames": "snake_case"})), &named(&["userID"]), &Past::default());
+    let found = judge(
+        &scope(json!({"contact": "#x", "fieldNames": "snake_case"})),
+        &named(&["userID"]),
+        &PriorVersions::default(),
+    );
     let expected = r#"policy "p" (#x), rule fieldNames: field "Order.userID" is not snake_case; name it "user_id""#;
     assert_eq!(found[0].to_string(), expected);
     let found = judge(
         &scope(json!({"fieldNames": "snake_case"})),
         &schema(json!({"properties": {"$a": {}}})),
-        &Past::default(),
+        &PriorVersions::default(),
     );
     assert_eq!(found[0].problem.message, r#"property "$a" is not snake_case"#);
 }
@@ -421,11 +428,17 @@ fn first_version_gets_advice_only_under_a_level_that_will_refuse(
     #[case] level: Level,
     #[case] expected: Option<&str>,
 ) {
-    assert_eq!(trap(&candidate, &[level]).map(|trap| trap.code), expected);
+    assert_eq!(
+        first_version_advice(&candidate, &[level]).map(|first_version_advice| first_version_advice.code),
+        expected
+    );
 }
 
-fn reverted() -> Past {
-    Past { precedents: vec![Precedent { tags: FieldTags::new(), elsewhere: None }], ..after(named(&["user_id"])) }
+fn reverted() -> PriorVersions {
+    PriorVersions {
+        precedents: vec![Precedent { tags: FieldTags::new(), elsewhere: None }],
+        ..after(named(&["user_id"]))
+    }
 }
 
 #[rstest]
@@ -440,7 +453,7 @@ fn revert_is_excused_only_from_rules_on_the_text(
     #[case] candidate: Version,
     #[case] is_excused: bool,
 ) {
-    assert!(!paths(policy.clone(), &candidate, &Past { precedents: Vec::new(), ..reverted() }).is_empty());
+    assert!(!paths(policy.clone(), &candidate, &PriorVersions { precedents: Vec::new(), ..reverted() }).is_empty());
     assert_eq!(paths(policy, &candidate, &reverted()).is_empty(), is_excused);
 }
 
@@ -448,7 +461,8 @@ fn revert_is_excused_only_from_rules_on_the_text(
 fn revert_may_not_remove_a_tag() {
     let policy = json!({"tags": [{"fields": ["email"], "tag": "PII"}]});
     let candidate = named(&["email"]);
-    let past = Past { precedents: reverted().precedents, ..after(candidate.clone().tagged("**.email", "PII")) };
+    let past =
+        PriorVersions { precedents: reverted().precedents, ..after(candidate.clone().tagged("**.email", "PII")) };
     assert_eq!(paths(policy, &candidate, &past), ["shop.Order.email"]);
 }
 
@@ -457,7 +471,7 @@ fn copy_of_another_subject_may_not_drop_its_tags() {
     let policy = json!({"tags": [{"fields": ["email"], "tag": "PII"}]});
     let candidate = named(&["email"]);
     let original = Precedent { tags: FieldTags::new(), elsewhere: Some(scope(policy.clone())) };
-    let mut past = Past { precedents: vec![original], ..Past::default() };
+    let mut past = PriorVersions { precedents: vec![original], ..PriorVersions::default() };
     assert!(paths(policy.clone(), &candidate, &past).is_empty());
 
     past.precedents[0].tags = candidate.clone().tagged("**.email", "PII").tags;
@@ -465,19 +479,19 @@ fn copy_of_another_subject_may_not_drop_its_tags() {
 }
 
 #[rstest]
-#[case::same_policy(json!({}), Past::default(), true)]
+#[case::same_policy(json!({}), PriorVersions::default(), true)]
 #[case::not_a_first_version(json!({}), after(named(&[])), false)]
-#[case::unknown_past(json!({}), Past { gap: Some("why".into()), ..Past::default() }, false)]
-#[case::outside_the_policy(json!({"excludeSubjects": ["other"]}), Past::default(), false)]
-#[case::selector_is_assumed(json!({"namespaceSelector": {"matchLabels": {"a": "b"}}}), Past::default(), false)]
-#[case::exception(json!({"exceptions": [{"subjects": ["other"], "rule": "fieldNames", "reason": "old"}]}), Past::default(), false)]
+#[case::unknown_past(json!({}), PriorVersions { gap: Some("why".into()), ..PriorVersions::default() }, false)]
+#[case::outside_the_policy(json!({"excludeSubjects": ["other"]}), PriorVersions::default(), false)]
+#[case::selector_is_assumed(json!({"namespaceSelector": {"matchLabels": {"a": "b"}}}), PriorVersions::default(), false)]
+#[case::exception(json!({"exceptions": [{"subjects": ["other"], "rule": "fieldNames", "reason": "old"}]}), PriorVersions::default(), false)]
 fn copy_of_another_subject_is_excused_under_the_same_policy(
     #[case] mut policy: Value,
-    #[case] mut past: Past,
+    #[case] mut past: PriorVersions,
     #[case] is_excused: bool,
 ) {
     policy["fieldNames"] = json!("snake_case");
-    let mut other = Scope { subjects: vec!["other".into()], ..scope(policy.clone()) };
+    let mut other = PolicyScope { subjects: vec!["other".into()], ..scope(policy.clone()) };
     other.namespace.name = Some("billing".into());
     past.precedents.push(Precedent { tags: FieldTags::new(), elsewhere: Some(other) });
 

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::scope::Scope;
+use super::scope::PolicyScope;
 use super::tags::FieldTags;
 use crate::api::SchemaType;
 use crate::compat::formats::{self, Parsed};
@@ -36,7 +36,7 @@ pub struct Import {
 
 /// What came before a candidate.
 #[derive(Clone, Debug, Default)]
-pub struct Past {
+pub struct PriorVersions {
     /// The version that the candidate follows. Its violations do not count against the candidate.
     pub previous: Option<Version>,
     /// Further versions that producers may be writing, such as one that was soft-deleted after `previous`.
@@ -55,7 +55,7 @@ pub struct Precedent {
     /// The tags in its metadata.
     pub tags: FieldTags,
     /// The policies of the other Schema that has it. None for a version of the candidate's own subject.
-    pub elsewhere: Option<Scope>,
+    pub elsewhere: Option<PolicyScope>,
 }
 
 impl Version {

@@ -3,6 +3,7 @@
 use std::fmt;
 
 use crate::api::{Enforcement, Requirement, ViolatedRule};
+use crate::codes::POLICY_VIOLATION;
 use crate::compat::advice::Code;
 
 /// Keeps a status small.
@@ -34,6 +35,10 @@ impl Rule {
         !matches!(self, Rule::MinimumLevel | Rule::FailOn(_))
     }
 
+    pub fn is_about_tables(self) -> bool {
+        matches!(self, Rule::FailOn(code) if code.is_about_tables())
+    }
+
     /// The field of a policy that declares it.
     pub(super) fn field(self) -> &'static str {
         match self {
@@ -61,6 +66,8 @@ pub struct Problem {
     pub import: Option<String>,
     /// Whether the rule could not be checked. That counts as a violation.
     pub is_unchecked: bool,
+    /// Whether the change undoes an earlier one. That is often the repair, so it only warns.
+    pub is_undo: bool,
 }
 
 impl Problem {
@@ -86,6 +93,8 @@ pub struct Violation {
     pub is_of_former_policy: bool,
     /// Whether the policy's selector is only assumed to match.
     pub is_assumed: bool,
+    /// Whether no policy has the rule, and `--fail-on` asked for it. It is then reported like any other advice.
+    pub is_advice: bool,
 }
 
 impl Violation {
@@ -93,8 +102,16 @@ impl Violation {
         self.enforcement == Enforcement::Block
     }
 
+    /// The code of its warning or error. That of an undo must not be one that `--fail-on` has asked for.
+    pub fn code(&self) -> &'static str {
+        if self.is_advice && !self.problem.is_undo { self.rule.name() } else { POLICY_VIOLATION }
+    }
+
     /// The policy, its contact, the rule and what is wrong.
     pub fn message(&self) -> String {
+        if self.is_advice {
+            return self.problem.message.clone();
+        }
         let contact = self.contact.as_ref().map(|contact| format!(" ({contact})")).unwrap_or_default();
         format!("policy {:?}{contact}, rule {}: {}", self.policy, self.rule.name(), self.problem.message)
     }

@@ -11,7 +11,7 @@ use tokio::sync::Semaphore;
 use super::bindings::registries::{Bindings, RegistryResource};
 use super::connection::late_writes::LateWrites;
 use super::connection::pool::Connections;
-use super::connection::registry_id::{Address, RegistryId, Reported};
+use super::connection::registry_id::{Address, RegistryId, ReportedIdentity};
 use super::connection::subject_lock::SubjectLocks;
 use super::index::Index;
 use super::installation::Installation;
@@ -29,9 +29,9 @@ const PARSERS: usize = 8;
 /// The policies of one Schema of the command line.
 #[derive(Clone, Debug)]
 pub struct GivenPolicies {
-    pub scope: policy::Scope,
+    pub scope: policy::PolicyScope,
     /// The Schema's text in git, which stands in for the previous version if the registry has none.
-    pub stand_in: Option<policy::Version>,
+    pub previous_version_in_git: Option<policy::Version>,
     /// Equal for Schemas with the same text and references. None if no policy applies.
     pub content: Option<Fingerprint>,
 }
@@ -218,7 +218,7 @@ impl Env {
     }
 
     /// What the registry behind a resource has said about itself. None until a probe has succeeded.
-    pub(crate) fn reported_by(&self, registry: &SchemaRegistry) -> Option<Reported> {
+    pub(crate) fn reported_by(&self, registry: &SchemaRegistry) -> Option<ReportedIdentity> {
         self.connections.existing(registry)?.reported()
     }
 }

@@ -17,12 +17,12 @@ const AFTER_FAILURE: Backoff =
 /// Counts consecutive failures to write one value through one connection.
 #[derive(Debug)]
 pub struct Failures<T> {
-    last: Option<Entry<T>>,
+    last: Option<RetryEntry<T>>,
     connection: Weak<Connection>,
 }
 
 #[derive(Debug)]
-struct Entry<T> {
+struct RetryEntry<T> {
     value: T,
     times: u32,
     message: String,
@@ -32,7 +32,7 @@ struct Entry<T> {
 
 /// The last failure to write a value.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Failed {
+pub struct FailedWrite {
     pub times: u32,
     pub message: String,
     /// The time until the next retry. None if it is due.
@@ -62,14 +62,14 @@ impl<T: PartialEq> Failures<T> {
             _ => 0,
         };
         let retry_at = now + AFTER_FAILURE.delay(earlier_failures, jitter);
-        self.last = Some(Entry { value, times: earlier_failures + 1, message, failed_at: now, retry_at });
+        self.last = Some(RetryEntry { value, times: earlier_failures + 1, message, failed_at: now, retry_at });
     }
 
     /// The last failure, if it was for this value.
-    pub fn of(&self, desired: &T, now: Instant) -> Option<Failed> {
+    pub fn of(&self, desired: &T, now: Instant) -> Option<FailedWrite> {
         let entry = self.last.as_ref().filter(|entry| entry.value == *desired)?;
         let rest = if now < entry.retry_at { Some(entry.retry_at - now) } else { None };
-        Some(Failed { times: entry.times, message: entry.message.clone(), rest })
+        Some(FailedWrite { times: entry.times, message: entry.message.clone(), rest })
     }
 
     /// The time since the last failure, if this value has failed at least `times` times.

@@ -26,18 +26,18 @@ const ASSOCIATED: &str = "the subject is associated with a topic, which GET /ass
 
 /// The owner of a group of settings.
 #[derive(Clone, Copy, Debug)]
-pub enum Scope<'a> {
+pub enum SettingsScope<'a> {
     Global,
     Context(&'a str),
     Subject(&'a Subject),
 }
 
-impl std::fmt::Display for Scope<'_> {
+impl std::fmt::Display for SettingsScope<'_> {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
-            Scope::Global => f.write_str("the global scope"),
-            Scope::Context(context) => write!(f, "context {context:?}"),
-            Scope::Subject(subject) => write!(f, "subject {:?}", subject.as_str()),
+            SettingsScope::Global => f.write_str("the global scope"),
+            SettingsScope::Context(context) => write!(f, "context {context:?}"),
+            SettingsScope::Subject(subject) => write!(f, "subject {:?}", subject.as_str()),
         }
     }
 }
@@ -51,7 +51,7 @@ pub enum Section {
 
 /// The registry's decision on a write.
 #[derive(Debug, PartialEq, Eq)]
-pub enum Written {
+pub enum WriteResult {
     Done,
     /// The subject or setting does not exist.
     Absent,
@@ -76,7 +76,7 @@ impl Client {
         &self,
         method: &'static str,
         section: Section,
-        scope: Scope<'_>,
+        scope: SettingsScope<'_>,
         query: &str,
         body: Option<Value>,
     ) -> Result<Reply, RegistryError> {
@@ -85,20 +85,20 @@ impl Client {
             Section::Mode => ["/mode", "/mode/{subject}"],
         };
         let name = match scope {
-            Scope::Global => return self.request(Endpoint(method, root), root, query, body).await,
-            Scope::Context(context) => format!(":.{context}:"),
-            Scope::Subject(subject) => subject.to_string(),
+            SettingsScope::Global => return self.request(Endpoint(method, root), root, query, body).await,
+            SettingsScope::Context(context) => format!(":.{context}:"),
+            SettingsScope::Subject(subject) => subject.to_string(),
         };
         let reply =
             self.request(Endpoint(method, template), &format!("{root}/{}", segment(&name)), query, body).await?;
-        if let Scope::Subject(subject) = scope { reply.about(subject) } else { Ok(reply) }
+        if let SettingsScope::Subject(subject) = scope { reply.about(subject) } else { Ok(reply) }
     }
 
     /// A scope's own settings or, with `inherit`, its effective ones. Empty if there are none.
     pub(crate) async fn read_settings(
         &self,
         section: Section,
-        scope: Scope<'_>,
+        scope: SettingsScope<'_>,
         inherit: bool,
     ) -> Result<Settings, RegistryError> {
         let reply = self
@@ -117,7 +117,7 @@ impl Client {
     }
 
     /// Whether the route of these settings is missing, so that every scope reads as having none.
-    pub(crate) async fn lacks_route(&self, section: Section, scope: Scope<'_>) -> Result<bool, RegistryError> {
+    pub(crate) async fn lacks_route(&self, section: Section, scope: SettingsScope<'_>) -> Result<bool, RegistryError> {
         Ok(self.settings_request("GET", section, scope, "", None).await?.is_missing_route())
     }
 
@@ -125,17 +125,17 @@ impl Client {
     pub(crate) async fn put_settings(
         &self,
         section: Section,
-        scope: Scope<'_>,
+        scope: SettingsScope<'_>,
         settings: &Settings,
-    ) -> Result<Written, RegistryError> {
+    ) -> Result<WriteResult, RegistryError> {
         let settings = &self.with_effective_removals(settings.clone());
-        if let (Scope::Subject(subject), Some(level)) = (scope, level_of(settings)) {
+        if let (SettingsScope::Subject(subject), Some(level)) = (scope, level_of(settings)) {
             let others = settings.clone().into_iter().filter(|(name, _)| name != LEVEL).collect();
             return Ok(match self.set_config(subject, level, &others).await? {
-                SetLevel::Stored => Written::Done,
-                SetLevel::SubjectMissing => Written::Absent,
-                SetLevel::ReadOnly { message } => Written::ReadOnly(message),
-                SetLevel::Refused { message } => Written::Rejected(message),
+                SetLevel::Stored => WriteResult::Done,
+                SetLevel::SubjectMissing => WriteResult::Absent,
+                SetLevel::ReadOnly { message } => WriteResult::ReadOnly(message),
+                SetLevel::Refused { message } => WriteResult::Rejected(message),
             });
         }
         // Without force, IMPORT permanently deletes the scope's soft-deleted versions.
@@ -151,26 +151,34 @@ impl Client {
         settings
     }
 
-    pub(crate) async fn delete_settings(&self, section: Section, scope: Scope<'_>) -> Result<Written, RegistryError> {
+    pub(crate) async fn delete_settings(
+        &self,
+        section: Section,
+        scope: SettingsScope<'_>,
+    ) -> Result<WriteResult, RegistryError> {
         written(&self.settings_request("DELETE", section, scope, "", None).await?)
     }
 
     /// Deletes a subject. A permanent delete needs a soft delete first.
-    pub(crate) async fn delete_subject(&self, subject: &Subject, permanent: bool) -> Result<Written, RegistryError> {
+    pub(crate) async fn delete_subject(
+        &self,
+        subject: &Subject,
+        permanent: bool,
+    ) -> Result<WriteResult, RegistryError> {
         let (path, query) =
             (format!("/subjects/{}", segment(subject.as_str())), if permanent { "permanent=true" } else { "" });
         let result = written(&self.request(Endpoint("DELETE", "/subjects/{subject}"), &path, query, None).await?)?;
-        if result != Written::Referenced || permanent || !self.dialect().quirks.deleted_referrer_blocks_subject {
+        if result != WriteResult::Referenced || permanent || !self.dialect().quirks.deleted_referrer_blocks_subject {
             return Ok(result);
         }
         for version in self.versions(subject).await? {
             let endpoint = Endpoint("DELETE", "/subjects/{subject}/versions/{version}");
             let result = written(&self.request(endpoint, &format!("{path}/versions/{version}"), "", None).await?)?;
-            if result != Written::Done {
+            if result != WriteResult::Done {
                 return Ok(result);
             }
         }
-        Ok(Written::Done)
+        Ok(WriteResult::Done)
     }
 
     /// The highest version number, including soft-deleted versions.
@@ -199,15 +207,15 @@ impl Client {
     }
 }
 
-pub(super) fn written(reply: &Reply) -> Result<Written, RegistryError> {
+pub(super) fn written(reply: &Reply) -> Result<WriteResult, RegistryError> {
     match (reply.status, reply.code()) {
-        (200..300, _) => Ok(Written::Done),
-        (_, Some(40401 | 40404 | 40408 | 40409)) => Ok(Written::Absent),
-        (_, Some(42206)) => Ok(Written::Referenced),
-        (_, Some(40904 | 40905 | 40908)) => Ok(Written::Rejected(ASSOCIATED.to_owned())),
-        (_, Some(42205)) if reply.message().contains("read-only") => Ok(Written::ReadOnly(reply.short_message())),
-        (400 | 404 | 405 | 409 | 422, _) => Ok(Written::Rejected(reply.summary())),
-        _ if reply.is_candidate_failure() => Ok(Written::Failed(reply.summary())),
+        (200..300, _) => Ok(WriteResult::Done),
+        (_, Some(40401 | 40404 | 40408 | 40409)) => Ok(WriteResult::Absent),
+        (_, Some(42206)) => Ok(WriteResult::Referenced),
+        (_, Some(40904 | 40905 | 40908)) => Ok(WriteResult::Rejected(ASSOCIATED.to_owned())),
+        (_, Some(42205)) if reply.message().contains("read-only") => Ok(WriteResult::ReadOnly(reply.short_message())),
+        (400 | 404 | 405 | 409 | 422, _) => Ok(WriteResult::Rejected(reply.summary())),
+        _ if reply.is_candidate_failure() => Ok(WriteResult::Failed(reply.summary())),
         _ => Err(reply.write_error()),
     }
 }

@@ -16,10 +16,10 @@ const TRIAL: Duration = Duration::from_secs(60);
 /// Three consecutive failures open it. After a delay it allows one trial request: success closes it, and failure
 /// doubles the delay, up to ten seconds. Results of requests that were in flight when it opened are ignored.
 #[derive(Clone, Debug)]
-pub struct Breaker(State);
+pub struct Breaker(BreakerState);
 
 #[derive(Clone, Copy, Debug)]
-enum State {
+enum BreakerState {
     Closed { failures: u32 },
     Open { trials: u32, until: Instant },
     Trial { trials: u32, until: Instant },
@@ -27,7 +27,7 @@ enum State {
 
 impl Default for Breaker {
     fn default() -> Self {
-        Breaker(State::Closed { failures: 0 })
+        Breaker(BreakerState::Closed { failures: 0 })
     }
 }
 
@@ -40,8 +40,8 @@ impl Breaker {
     /// Records any response that shows the registry is up.
     pub fn on_success(&mut self) {
         match self.0 {
-            State::Closed { .. } | State::Trial { .. } => *self = Breaker::default(),
-            State::Open { .. } => {}
+            BreakerState::Closed { .. } | BreakerState::Trial { .. } => *self = Breaker::default(),
+            BreakerState::Open { .. } => {}
         }
     }
 
@@ -49,24 +49,24 @@ impl Breaker {
     /// shortens the delay by up to half.
     pub fn on_failure(&mut self, now: Instant, jitter: f64) {
         let trials = match self.0 {
-            State::Closed { failures } if failures + 1 < FAILURES => {
-                self.0 = State::Closed { failures: failures + 1 };
+            BreakerState::Closed { failures } if failures + 1 < FAILURES => {
+                self.0 = BreakerState::Closed { failures: failures + 1 };
                 return;
             }
-            State::Closed { .. } => 0,
-            State::Open { .. } => return,
-            State::Trial { trials, .. } => trials.saturating_add(1),
+            BreakerState::Closed { .. } => 0,
+            BreakerState::Open { .. } => return,
+            BreakerState::Trial { trials, .. } => trials.saturating_add(1),
         };
-        self.0 = State::Open { trials, until: now + PAUSE.delay(trials, jitter) };
+        self.0 = BreakerState::Open { trials, until: now + PAUSE.delay(trials, jitter) };
     }
 
     /// Whether a request is allowed. While open, returns true once per delay, for the trial.
     pub fn may_call(&mut self, now: Instant) -> bool {
         match self.0 {
-            State::Closed { .. } => true,
-            State::Open { until, .. } | State::Trial { until, .. } if now < until => false,
-            State::Open { trials, .. } | State::Trial { trials, .. } => {
-                self.0 = State::Trial { trials, until: now + TRIAL };
+            BreakerState::Closed { .. } => true,
+            BreakerState::Open { until, .. } | BreakerState::Trial { until, .. } if now < until => false,
+            BreakerState::Open { trials, .. } | BreakerState::Trial { trials, .. } => {
+                self.0 = BreakerState::Trial { trials, until: now + TRIAL };
                 true
             }
         }
@@ -74,14 +74,14 @@ impl Breaker {
 
     /// Whether the breaker is open or half-open.
     pub fn is_open(&self) -> bool {
-        !matches!(self.0, State::Closed { .. })
+        !matches!(self.0, BreakerState::Closed { .. })
     }
 
     /// The time of the next trial request. None while closed.
     pub fn next_trial(&self) -> Option<Instant> {
         match self.0 {
-            State::Closed { .. } => None,
-            State::Open { until, .. } | State::Trial { until, .. } => Some(until),
+            BreakerState::Closed { .. } => None,
+            BreakerState::Open { until, .. } | BreakerState::Trial { until, .. } => Some(until),
         }
     }
 }

@@ -21,14 +21,14 @@ const RESERVED_PARAMETERS: [&str; 5] = ["audience", "client_id", "client_secret"
 
 /// The content of a Secret or ConfigMap. Not `Debug`: it holds secrets.
 #[derive(Clone, PartialEq, Eq)]
-pub struct Object {
+pub struct CredentialData {
     /// Whether it has the credentials label.
     pub is_labelled: bool,
     pub data: BTreeMap<String, Vec<u8>>,
 }
 
 /// The objects that exist, by kind and name.
-pub type Objects = BTreeMap<(DataKind, String), Object>;
+pub type Objects = BTreeMap<(DataKind, String), CredentialData>;
 
 /// Why credentials cannot be built. Never contains a value from a Secret.
 #[derive(Debug, thiserror::Error)]
@@ -216,13 +216,13 @@ impl<'a> Builder<'a> {
         text(object.ok_or_else(|| CredentialsError::SecretNotFound(at.name.clone()))?, at)
     }
 
-    fn object(&self, at: &Location) -> Option<&'a Object> {
+    fn object(&self, at: &Location) -> Option<&'a CredentialData> {
         self.objects.get(&(at.kind, at.name.clone()))
     }
 }
 
 /// A value without the byte order mark and final newline that `--from-file` and `echo | base64` leave in it.
-fn text<'a>(object: &'a Object, at: &Location) -> Result<&'a str, CredentialsError> {
+fn text<'a>(object: &'a CredentialData, at: &Location) -> Result<&'a str, CredentialsError> {
     let bytes = object.data.get(&at.key).map(Vec::as_slice).unwrap_or_default();
     let text = str::from_utf8(bytes).map_err(|_| CredentialsError::NotText(at.clone()))?;
     match text.trim_start_matches('\u{feff}').trim_end_matches(['\r', '\n']) {
@@ -243,7 +243,7 @@ mod tests {
         spec["urls"] = json!([]);
         let spec = serde_json::from_value(spec).unwrap();
         let data = BTreeMap::from(["username", "password", "ca.crt", "tls.crt"].map(|key| (key.into(), value.into())));
-        let object = |name: &str| Object { is_labelled: name != "unlabelled", data: data.clone() };
+        let object = |name: &str| CredentialData { is_labelled: name != "unlabelled", data: data.clone() };
         build(&spec, &required_objects(&spec).into_iter().map(|key| (key.clone(), object(&key.1))).collect())
     }
 

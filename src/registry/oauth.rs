@@ -93,10 +93,10 @@ pub(super) struct TokenSource {
     grant: ClientCredentials,
     http: reqwest::Client,
     /// Locked during a fetch, so concurrent requests share one token.
-    cache: Mutex<Option<Cached>>,
+    cache: Mutex<Option<CachedToken>>,
 }
 
-struct Cached {
+struct CachedToken {
     result: Result<String, TokenError>,
     renew_at: Instant,
     expires_at: Instant,
@@ -122,13 +122,13 @@ impl TokenSource {
         let retry_at = Instant::now() + RETRY_DELAY;
         let next = match (fetched, cache.take()) {
             (Ok((token, lifetime)), _) => {
-                Cached { result: Ok(token), renew_at: started + lifetime / 2, expires_at: started + lifetime }
+                CachedToken { result: Ok(token), renew_at: started + lifetime / 2, expires_at: started + lifetime }
             }
             // The old token bridges a short outage of the identity provider.
             (Err(_), Some(old)) if retry_at < old.expires_at => {
-                Cached { renew_at: retry_at + (old.expires_at - retry_at) / 2, ..old }
+                CachedToken { renew_at: retry_at + (old.expires_at - retry_at) / 2, ..old }
             }
-            (Err(error), _) => Cached { result: Err(error), renew_at: retry_at, expires_at: started },
+            (Err(error), _) => CachedToken { result: Err(error), renew_at: retry_at, expires_at: started },
         };
         cache.insert(next).result.clone()
     }

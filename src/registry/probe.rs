@@ -28,11 +28,11 @@ struct VersionBody {
 /// The response of `GET /v1/metadata/id` (Confluent since 5.4).
 #[derive(Deserialize)]
 struct IdBody {
-    scope: Scope,
+    scope: ClusterScope,
 }
 
 #[derive(Deserialize)]
-struct Scope {
+struct ClusterScope {
     clusters: Clusters,
 }
 

@@ -5,13 +5,13 @@ use crate::compat::model::profile::Profile;
 
 /// The profile for a registry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Chosen {
+pub struct ChosenProfile {
     pub profile: &'static Profile,
     /// Whether the profile is known to match this release.
     pub is_known: bool,
 }
 
-impl Chosen {
+impl ChosenProfile {
     /// Whether the engine may reject a change, rather than only explain.
     pub fn binds(self, choice: VerdictChoice) -> bool {
         match choice {

@@ -66,7 +66,7 @@ impl Client {
         self.stored(Route::Latest, subject, "latest").await
     }
 
-    /// One page of the latest versions of a context's subjects. Only Confluent supports this.
+    /// One page of the latest versions of a context's subjects. Only Confluent and Karapace support this.
     pub(crate) async fn latest_page(
         &self,
         context: Option<&str>,
@@ -104,6 +104,16 @@ impl Client {
         self.stored(Route::Version, subject, &version.to_string()).await
     }
 
+    /// Fails if the account may not read a subject. Only for a registry on which an invalid version shows that.
+    pub(crate) async fn expect_read_access(&self, subject: &Subject) -> Result<(), RegistryError> {
+        let reply = self.get_of(subject, Route::Version, &versions_path(subject, Some("0")), "").await?;
+        match reply.status {
+            422 => Ok(()),
+            404 if reply.is_not_found() => Err(reply.denied()),
+            _ => Err(reply.error()),
+        }
+    }
+
     async fn stored(&self, route: Route, subject: &Subject, version: &str) -> Result<Option<Stored>, RegistryError> {
         let reply = self.get_of(subject, route, &versions_path(subject, Some(version)), "").await?;
         if reply.is_not_found() {
@@ -111,9 +121,9 @@ impl Client {
         }
         let body = self.stored_body(&reply, subject)?;
         match described(&body.subject, subject) {
-            Described::Asked => stored(&reply, body).map(Some),
-            Described::OtherContext => Ok(None),
-            Described::Another => Err(another(&reply, subject, &body.subject)),
+            AnsweredSubject::Asked => stored(&reply, body).map(Some),
+            AnsweredSubject::OtherContext => Ok(None),
+            AnsweredSubject::Another => Err(another(&reply, subject, &body.subject)),
         }
     }
 
@@ -192,9 +202,9 @@ impl Client {
             (200, _) => {
                 let body = self.stored_body(&reply, subject)?;
                 match described(&body.subject, subject) {
-                    Described::Asked => Ok(Lookup::Found(version_of(&reply, body.version)?)),
-                    Described::OtherContext => Ok(Lookup::Absent),
-                    Described::Another => Err(another(&reply, subject, &body.subject)),
+                    AnsweredSubject::Asked => Ok(Lookup::Found(version_of(&reply, body.version)?)),
+                    AnsweredSubject::OtherContext => Ok(Lookup::Absent),
+                    AnsweredSubject::Another => Err(another(&reply, subject, &body.subject)),
                 }
             }
             (404, _) if reply.is_not_found() => Ok(Lookup::Absent),
@@ -219,7 +229,7 @@ pub(super) fn successful<T: serde::de::DeserializeOwned>(reply: &Reply) -> Resul
 
 /// The subject that a response describes.
 #[derive(Debug, PartialEq, Eq)]
-enum Described {
+enum AnsweredSubject {
     /// The requested subject.
     Asked,
     /// The same name in another context, where Confluent also searches.
@@ -228,14 +238,14 @@ enum Described {
     Another,
 }
 
-fn described(answered: &str, asked: &Subject) -> Described {
+fn described(answered: &str, asked: &Subject) -> AnsweredSubject {
     let asked = asked.without_default_context();
     let in_context = |answered: &str| answered.split_once(':').is_some_and(|(_, name)| name == asked);
     match answered.strip_prefix(":.") {
-        _ if answered == asked => Described::Asked,
-        Some(rest) if rest.strip_prefix(':') == Some(asked) => Described::Asked,
-        Some(rest) if in_context(rest) => Described::OtherContext,
-        _ => Described::Another,
+        _ if answered == asked => AnsweredSubject::Asked,
+        Some(rest) if rest.strip_prefix(':') == Some(asked) => AnsweredSubject::Asked,
+        Some(rest) if in_context(rest) => AnsweredSubject::OtherContext,
+        _ => AnsweredSubject::Another,
     }
 }
 
@@ -292,19 +302,19 @@ mod tests {
     use super::*;
 
     #[rstest]
-    #[case::plain("orders", "orders", Described::Asked)]
-    #[case::default_context_in_the_response(":.:orders", "orders", Described::Asked)]
-    #[case::default_context_in_the_request("orders", ":.:orders", Described::Asked)]
-    #[case::in_a_context(":.ctx:orders", ":.ctx:orders", Described::Asked)]
-    #[case::found_in_another_context(":.ctx:orders", "orders", Described::OtherContext)]
-    #[case::name_with_a_colon(":.ctx:a:b", "a:b", Described::OtherContext)]
-    #[case::alias("orders-v2", "orders", Described::Another)]
-    #[case::alias_into_a_context(":.ctx:orders-v2", "orders", Described::Another)]
-    #[case::alias_within_a_context(":.ctx:b", ":.ctx:a", Described::Another)]
+    #[case::plain("orders", "orders", AnsweredSubject::Asked)]
+    #[case::default_context_in_the_response(":.:orders", "orders", AnsweredSubject::Asked)]
+    #[case::default_context_in_the_request("orders", ":.:orders", AnsweredSubject::Asked)]
+    #[case::in_a_context(":.ctx:orders", ":.ctx:orders", AnsweredSubject::Asked)]
+    #[case::found_in_another_context(":.ctx:orders", "orders", AnsweredSubject::OtherContext)]
+    #[case::name_with_a_colon(":.ctx:a:b", "a:b", AnsweredSubject::OtherContext)]
+    #[case::alias("orders-v2", "orders", AnsweredSubject::Another)]
+    #[case::alias_into_a_context(":.ctx:orders-v2", "orders", AnsweredSubject::Another)]
+    #[case::alias_within_a_context(":.ctx:b", ":.ctx:a", AnsweredSubject::Another)]
     fn alias_is_distinguished_from_the_same_subject_in_another_context(
         #[case] answered: &str,
         #[case] asked: &str,
-        #[case] expected: Described,
+        #[case] expected: AnsweredSubject,
     ) {
         assert_eq!(described(answered, &Subject::parse(asked).unwrap()), expected);
     }

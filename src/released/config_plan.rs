@@ -9,7 +9,7 @@ use crate::api::{HistoryStatus, Level, Management, Mode};
 use crate::reconcile::Timings;
 use crate::reconcile::failure::RegistryFailure;
 use crate::reconcile::index::ownership::Claim;
-use crate::reconcile::retries::{FAILURE_TRIES, Failed};
+use crate::reconcile::retries::{FAILURE_TRIES, FailedWrite};
 use crate::reconcile::settings::inheritance::Inheritance;
 use crate::registry::LevelInForce;
 use crate::schema::{Subject, SubjectError};
@@ -47,7 +47,7 @@ pub struct Observed {
     /// The registry's answer to the write in this reconcile.
     pub answer: Option<Answer>,
     /// The last failure to write the level.
-    pub failed: Option<Failed>,
+    pub failed: Option<FailedWrite>,
     /// The audit of existing versions, once the level is in effect.
     pub history: Option<HistoryStatus>,
     /// Whether the subject is known to have no versions.

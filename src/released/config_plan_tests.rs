@@ -74,7 +74,7 @@ fn put_back(times: usize, level: LevelInForce) -> Observed {
 
 fn failed(times: u32, rests: bool) -> Observed {
     let rest = rests.then_some(Duration::from_secs(1));
-    with(|observed| observed.failed = Some(Failed { times, message: "500".into(), rest }))
+    with(|observed| observed.failed = Some(FailedWrite { times, message: "500".into(), rest }))
 }
 
 fn failure(passes: bool) -> RegistryFailure {

@@ -1,9 +1,4 @@
 //! Finds the projects that apply to the paths on the command line.
-//!
-//! A project is a registrar.yaml with the files below it. It may lie above such a *named* path, or below it as in a
-//! monorepo. Its *sources* are the schema files below its `include`, and its *output* the manifests generated from them.
-//!
-//! The same paths are read in the working tree and in the *base*, the revision that a change is compared with.
 
 use std::collections::{BTreeMap, HashSet};
 use std::path::{Path, PathBuf};
@@ -13,7 +8,7 @@ use super::formats::source::{extension, is_standard_input, read_text};
 use super::paths;
 use super::project::{FILE_NAME, MAX_GENERATED_FILE_MIB, MAX_PROJECT_FILE_MIB, Project, is_generated};
 use super::tree::disk::is_hidden;
-use super::tree::{Listing, Tree};
+use super::tree::{Tree, TreeListing};
 use crate::repository::error::CommandError;
 
 const MISNAMED_FILE: &str = "registrar.yml";
@@ -24,7 +19,7 @@ const PROJECT_KEYS: [&str; 8] =
 
 /// What a command was asked to read. The paths are absolute, except `-` for standard input.
 #[derive(Clone, Default)]
-pub struct Scope {
+pub struct InputScope {
     pub paths: Vec<PathBuf>,
     /// `--config`, which replaces the project files at and above the paths.
     pub config: Option<Rc<Project>>,
@@ -34,8 +29,8 @@ pub struct Scope {
     pub rendered: Rc<HashSet<PathBuf>>,
 }
 
-impl Scope {
-    pub fn new(named: &[PathBuf], config: Option<&Path>) -> Result<Scope, CommandError> {
+impl InputScope {
+    pub fn new(named: &[PathBuf], config: Option<&Path>) -> Result<InputScope, CommandError> {
         let paths = named
             .iter()
             .map(|path| if is_standard_input(path) { path.clone() } else { paths::absolute(path) })
@@ -46,7 +41,7 @@ impl Scope {
             }
             None => None,
         };
-        Ok(Scope { paths, config, ..Scope::default() })
+        Ok(InputScope { paths, config, ..InputScope::default() })
     }
 
     fn reads_base(&self) -> bool {
@@ -55,7 +50,7 @@ impl Scope {
 
     /// The project of `generate`: the nearest one above the first path or the current directory.
     pub fn single_project(&self, tree: &dyn Tree) -> Result<Rc<Project>, CommandError> {
-        self.refuse_misnamed_file(tree, &Listing::new())?;
+        self.refuse_misnamed_file(tree, &TreeListing::new())?;
         if let Some(config) = &self.config {
             return Ok(config.clone());
         }
@@ -67,7 +62,7 @@ impl Scope {
     }
 
     /// Fails if a project file is named registrar.yml, whose settings would otherwise be silently ignored.
-    pub fn refuse_misnamed_file(&self, tree: &dyn Tree, listing: &Listing) -> Result<(), CommandError> {
+    pub fn refuse_misnamed_file(&self, tree: &dyn Tree, listing: &TreeListing) -> Result<(), CommandError> {
         if self.config.is_some() || self.reads_base() {
             return Ok(());
         }
@@ -92,7 +87,7 @@ impl Scope {
     }
 
     /// Lists the project files below and above the paths.
-    fn project_files(&self, tree: &dyn Tree, listing: &Listing) -> Vec<PathBuf> {
+    fn project_files(&self, tree: &dyn Tree, listing: &TreeListing) -> Vec<PathBuf> {
         let mut files = Vec::new();
         for (path, entry) in listing {
             if entry.omission.is_none() && self.is_nested_project_file(path) {
@@ -164,7 +159,7 @@ impl Scope {
     }
 
     /// Whether a project has to be read in full: a named path overlaps it, or the working tree reads it in full.
-    fn activates(&self, project: &Project, tree: &dyn Tree, listing: &Listing) -> bool {
+    fn activates(&self, project: &Project, tree: &dyn Tree, listing: &TreeListing) -> bool {
         if project.include.is_empty() && project.consumers.is_empty() {
             return false;
         }
@@ -225,7 +220,7 @@ fn load_project(tree: &dyn Tree, file: &Path) -> Result<Rc<Project>, CommandErro
 
 impl Projects {
     /// Finds the projects for a scope. `listing` has the files below the scope's paths.
-    pub fn find(tree: &dyn Tree, scope: &Scope, listing: &Listing) -> Result<Projects, CommandError> {
+    pub fn find(tree: &dyn Tree, scope: &InputScope, listing: &TreeListing) -> Result<Projects, CommandError> {
         scope.refuse_misnamed_file(tree, listing)?;
 
         let mut files = scope.project_files(tree, listing);
@@ -275,7 +270,7 @@ fn has_consumer_in(project: &Project, path: &Path) -> bool {
 }
 
 /// Whether a named path has resources that the project generated.
-fn has_output(project: &Project, path: &Path, tree: &dyn Tree, listing: &Listing) -> bool {
+fn has_output(project: &Project, path: &Path, tree: &dyn Tree, listing: &TreeListing) -> bool {
     if let Some(output) = &project.output {
         return paths::one_contains_the_other(output, path);
     }

@@ -17,6 +17,7 @@ mod operator;
 mod producers;
 mod qualify;
 mod registry;
+mod roles;
 mod serializers;
 mod setup;
 mod stress;

@@ -20,7 +20,7 @@ const PAUSE: Duration = Duration::from_secs(1);
 /// Ends a restore whose stages another client keeps undoing.
 const MAX_STAGES: usize = 15;
 
-pub enum Outcome {
+pub enum RestoreOutcome {
     /// The last plan. It has no writes left, unless it is blocked by a conflict that arose meanwhile.
     Applied(Plan),
     /// The plan that was blocked before the first import. The modes were put back.
@@ -33,16 +33,16 @@ pub async fn apply(
     wanted: &Contents,
     target: &mut Target,
     options: Options,
-) -> Result<Outcome, RestoreError> {
+) -> Result<RestoreOutcome, RestoreError> {
     let (found, mut lock) = (target.scopes.clone(), Some(Vec::new()));
     let result = send_stages(writer, scan, wanted, target, options, &mut lock).await;
     match (result, lock.map(|lock| reversal(&lock, &[], &found))) {
         (Ok(plan), Some(reversal)) if plan.is_blocked(options) => {
             unlock(writer, scan, reversal, target).await?;
-            Ok(Outcome::Undone(plan))
+            Ok(RestoreOutcome::Undone(plan))
         }
         (Err(error), Some(reversal)) => Err(unlock_after(error, writer, scan, reversal, target).await),
-        (result, _) => result.map(Outcome::Applied),
+        (result, _) => result.map(RestoreOutcome::Applied),
     }
 }
 

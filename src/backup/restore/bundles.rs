@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 use std::sync::Arc;
 
 use crate::backup::compare::Index;
-use crate::registry::archive::model::{Archived, digest};
+use crate::registry::archive::model::{ArchivedVersion, digest};
 use crate::registry::import::apicurio::Bundle;
 use crate::registry::import::canonical::canonical_text;
 
@@ -12,14 +12,14 @@ use crate::registry::import::canonical::canonical_text;
 const PREFERRED_SIZE: usize = 200;
 
 /// `stored` are the versions that the target has. Versions that share a subject or an id stay in one bundle.
-pub fn bundles(imports: &[Arc<Archived>], stored: &[Arc<Archived>]) -> Vec<Bundle> {
-    let content = |version: &Archived| digest(&(&version.schema, &version.references));
+pub fn bundles(imports: &[Arc<ArchivedVersion>], stored: &[Arc<ArchivedVersion>]) -> Vec<Bundle> {
+    let content = |version: &ArchivedVersion| digest(&(&version.schema, &version.references));
     let mut first_ids = HashMap::new();
     for version in stored.iter().chain(imports) {
         first_ids.entry(content(version)).or_insert(version.id);
     }
     let all = Index::new(&[stored, imports].concat(), &[], false);
-    let canonical = |version: &Arc<Archived>| {
+    let canonical = |version: &Arc<ArchivedVersion>| {
         Some((version.id, canonical_text(version.schema_type, &version.schema, &all.referenced_texts(version))?))
     };
     let mut bundles: Vec<Bundle> = Vec::new();
@@ -41,7 +41,7 @@ pub fn bundles(imports: &[Arc<Archived>], stored: &[Arc<Archived>]) -> Vec<Bundl
     bundles
 }
 
-fn connected(versions: &[Arc<Archived>]) -> Vec<Vec<Arc<Archived>>> {
+fn connected(versions: &[Arc<ArchivedVersion>]) -> Vec<Vec<Arc<ArchivedVersion>>> {
     let (mut by_subject, mut by_id) = (BTreeMap::<_, Vec<_>>::new(), HashMap::<_, Vec<_>>::new());
     for version in versions {
         by_subject.entry(version.subject.as_str()).or_default().push(version);

@@ -8,9 +8,9 @@ use serde_json::{Value, json};
 use super::loss::Losses;
 use super::settings;
 use super::target::Target;
-use crate::backup::compare::State;
+use crate::backup::compare::VersionState;
 use crate::backup::contents::Contents;
-use crate::registry::archive::model::{Archived, describe_scope};
+use crate::registry::archive::model::{ArchivedVersion, describe_scope};
 
 /// The scopes whose settings [`lost_settings`] needs.
 pub fn configured_scopes(wanted: &Contents, target: &Target) -> BTreeSet<String> {
@@ -34,7 +34,7 @@ pub fn lost_settings(wanted: &Contents, target: &Target) -> Vec<String> {
 }
 
 /// What the imports of a plan should have kept, and did not. A registry that hides its release may be older than assumed.
-pub fn dropped_from(imports: &[Arc<Archived>], target: &Target) -> Vec<String> {
+pub fn dropped_from(imports: &[Arc<ArchivedVersion>], target: &Target) -> Vec<String> {
     let stored = target.index();
     let mut dropped = Vec::new();
     for import in imports {
@@ -54,7 +54,7 @@ fn lost_contracts(wanted: &Contents, target: &Target) -> Vec<String> {
     let source = wanted.index();
     let mut lost = Vec::new();
     for version in wanted.versions.iter().filter(|version| version.metadata.is_some() || version.rule_set.is_some()) {
-        let State::Present(found) = stored.state(version, &source) else { continue };
+        let VersionState::Present(found) = stored.state(version, &source) else { continue };
         if target.storable_metadata(version).is_some_and(|had| !contains(found.metadata.as_ref(), &had)) {
             lost.push(format!("{} lacks metadata that it had", version.key()));
         }

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::target::Target;
 use crate::backup::contents::Scopes;
 use crate::registry::archive::model::{
-    ALL_CONTEXTS, Archived, GLOBAL, IMPORT, READWRITE, VersionKey, describe_scope, digest, is_subject,
+    ALL_CONTEXTS, ArchivedVersion, GLOBAL, IMPORT, READWRITE, VersionKey, describe_scope, digest, is_subject,
 };
 use crate::registry::import::write::Write;
 
@@ -26,7 +26,7 @@ pub fn live_note(key: &VersionKey) -> String {
 }
 
 /// The note that says that a subject's version with this id is a spare, which has yet to be soft-deleted.
-pub fn spare_note(version: &Archived) -> String {
+pub fn spare_note(version: &ArchivedVersion) -> String {
     note(&("spare", &version.subject, version.id))
 }
 
@@ -93,17 +93,17 @@ impl<'a> Modes<'a> {
     }
 
     /// Whether a restore has imported this version as a spare, and has not finished.
-    pub fn is_unfinished_spare(&self, version: &Archived) -> bool {
+    pub fn is_unfinished_spare(&self, version: &ArchivedVersion) -> bool {
         self.found(&spare_note(version)).is_some()
     }
 
     /// Has a spare's note in the registry until the restore finishes.
-    pub fn note_spare(&mut self, spare: &Archived) {
+    pub fn note_spare(&mut self, spare: &ArchivedVersion) {
         self.spare_notes.insert(spare_note(spare), true);
     }
 
     /// Removes a spare's note in the end, if there is one.
-    pub fn forget_spare(&mut self, spare: &Archived) {
+    pub fn forget_spare(&mut self, spare: &ArchivedVersion) {
         self.spare_notes.entry(spare_note(spare)).or_insert(false);
     }
 

@@ -4,12 +4,12 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::fmt;
 use std::sync::Arc;
 
-use super::spares::Spare;
+use super::spares::RenumberedVersion;
 use super::target::{Method, Target};
-use crate::backup::compare::State;
+use crate::backup::compare::VersionState;
 use crate::backup::contents::Contents;
 use crate::backup::placeholder::is_placeholder;
-use crate::registry::archive::model::{Archived, VersionKey, describe_scope, digest};
+use crate::registry::archive::model::{ArchivedVersion, VersionKey, describe_scope, digest};
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum Notice {
@@ -32,7 +32,7 @@ pub enum Notice {
     /// A GUID covers the numbers of the referenced versions.
     GuidChanges(VersionKey),
     /// An import has a higher number than a version that was registered after the loss.
-    LatestChanges { from: Arc<Archived>, to: Arc<Archived> },
+    LatestChanges { from: Arc<ArchivedVersion>, to: Arc<ArchivedVersion> },
 }
 
 impl fmt::Display for Notice {
@@ -83,11 +83,16 @@ impl fmt::Display for Notice {
     }
 }
 
-pub fn about_imports(wanted: &Contents, target: &Target, imports: &[Arc<Archived>], spares: &[Spare]) -> Vec<Notice> {
+pub fn about_imports(
+    wanted: &Contents,
+    target: &Target,
+    imports: &[Arc<ArchivedVersion>],
+    spares: &[RenumberedVersion],
+) -> Vec<Notice> {
     let source = wanted.index();
     let mut notices = Vec::new();
     notices.extend((target.dialect.import.checks_imports && !imports.is_empty()).then_some(Notice::ImportsAreChecked));
-    let is_repointed = |version: &&Arc<Archived>| {
+    let is_repointed = |version: &&Arc<ArchivedVersion>| {
         source.with_id_of(version).is_some_and(|original| original.references != version.references)
     };
     let moved = imports.iter().filter(is_repointed).filter(|version| !version.deleted);
@@ -116,14 +121,14 @@ pub fn about_imports(wanted: &Contents, target: &Target, imports: &[Arc<Archived
 }
 
 /// The notice for imports that were rebuilt from the statuses of Schemas.
-pub fn about_rebuilt(target: &Target, imports: &[Arc<Archived>]) -> Option<Notice> {
+pub fn about_rebuilt(target: &Target, imports: &[Arc<ArchivedVersion>]) -> Option<Notice> {
     // A revert repeats an earlier version after a later one, so it is at least the third.
     let count = imports.iter().filter(|version| version.version >= 3 && !is_placeholder(version)).count();
     (target.dialect.listing.has_guids && count > 0).then_some(Notice::RevertedGuidsChange(count))
 }
 
 /// The subjects whose producers may rely on the lookups of a newer release. Only such a release has GUIDs.
-fn with_lenient_lookups(wanted: &Contents, target: &Target, imports: &[Arc<Archived>]) -> BTreeSet<String> {
+fn with_lenient_lookups(wanted: &Contents, target: &Target, imports: &[Arc<ArchivedVersion>]) -> BTreeSet<String> {
     let normalizes = |subject: &str| {
         let mut configs = target.lineage(subject).into_iter().filter_map(|scope| wanted.scopes.get(scope));
         configs.any(|settings| settings.config.get("normalize").is_some_and(|normalize| normalize == true))
@@ -134,8 +139,8 @@ fn with_lenient_lookups(wanted: &Contents, target: &Target, imports: &[Arc<Archi
         .collect()
 }
 
-fn hidden_from_lookups(target: &Target, imports: &[Arc<Archived>], spares: &[Spare]) -> Vec<Notice> {
-    let content = |version: &Archived| {
+fn hidden_from_lookups(target: &Target, imports: &[Arc<ArchivedVersion>], spares: &[RenumberedVersion]) -> Vec<Notice> {
+    let content = |version: &ArchivedVersion| {
         digest(&(target.context_of(&version.subject), version.content_digest(), &version.metadata))
     };
     let mut live = HashMap::<_, Vec<_>>::new();
@@ -144,15 +149,15 @@ fn hidden_from_lookups(target: &Target, imports: &[Arc<Archived>], spares: &[Spa
     }
     // The twins of a spare are written again, so they are found.
     let has_twins =
-        |import: &&Arc<Archived>| spares.iter().any(|spare| spare.placed == **import && !spare.twins.is_empty());
-    let notice = |import: &Arc<Archived>| {
+        |import: &&Arc<ArchivedVersion>| spares.iter().any(|spare| spare.placed == **import && !spare.twins.is_empty());
+    let notice = |import: &Arc<ArchivedVersion>| {
         let other = live.get(&content(import))?.iter().find(|other| other.id != import.id)?;
         Some(Notice::LookupMayFail { imported: import.key(), live: other.key() })
     };
     imports.iter().filter(|import| !has_twins(import)).filter_map(notice).collect()
 }
 
-fn latest_versions(versions: &[Arc<Archived>]) -> impl Iterator<Item = (&str, &Arc<Archived>)> {
+fn latest_versions(versions: &[Arc<ArchivedVersion>]) -> impl Iterator<Item = (&str, &Arc<ArchivedVersion>)> {
     let mut live: Vec<_> = versions.iter().filter(|version| !version.deleted).collect();
     live.sort_by_key(|version| version.version);
     live.into_iter().map(|version| (version.subject.as_str(), version)).collect::<BTreeMap<_, _>>().into_iter()
@@ -175,9 +180,9 @@ impl fmt::Display for ChangedGuid {
 pub fn changed_guids(wanted: &Contents, target: &Target) -> Vec<ChangedGuid> {
     let stored = target.index();
     let source = wanted.index();
-    let changed = |version: &Arc<Archived>| {
+    let changed = |version: &Arc<ArchivedVersion>| {
         let before = version.guid.clone()?;
-        let State::Present(found) = stored.state(version, &source) else { return None };
+        let VersionState::Present(found) = stored.state(version, &source) else { return None };
         let after = found.guid.clone().filter(|after| *after != before)?;
         Some(ChangedGuid { version: version.key(), id: version.id, before, after })
     };

@@ -9,13 +9,13 @@ use super::bundles::bundles;
 use super::loss::Losses;
 use super::modes::{ModeWrites, Modes, live_note, mode_note, spare_note};
 use super::notices::{self, Notice};
-use super::spares::Spare;
+use super::spares::RenumberedVersion;
 use super::target::{Method, Target};
-use super::triage::{Imports, Triage, Undeleted, triage};
+use super::triage::{ImportPlan, Imports, VersionToUndelete, triage};
 use super::{reserve, settings};
-use crate::backup::compare::{Conflict, Index, State};
+use crate::backup::compare::{Conflict, Index, VersionState};
 use crate::backup::contents::Contents;
-use crate::registry::archive::model::{Archived, GLOBAL, READWRITE, VersionKey, context_scope, is_subject};
+use crate::registry::archive::model::{ArchivedVersion, GLOBAL, READWRITE, VersionKey, context_scope, is_subject};
 use crate::registry::import::write::Write;
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -43,16 +43,16 @@ pub struct Plan {
     /// Leaves IMPORT mode.
     pub finish: Vec<Batch>,
     pub present: usize,
-    pub imports: Vec<Arc<Archived>>,
+    pub imports: Vec<Arc<ArchivedVersion>>,
     /// Those of the imports whose own number is taken.
-    pub spares: Vec<Spare>,
+    pub spares: Vec<RenumberedVersion>,
     /// The placeholders that are imported to reserve ids.
-    pub reservations: Vec<Arc<Archived>>,
+    pub reservations: Vec<Arc<ArchivedVersion>>,
     /// The writes that leave a scope in another mode than the default.
     pub final_modes: Vec<Write>,
     pub conflicts: Vec<Conflict>,
     /// One version for each id that a conflict keeps from standing for its schema.
-    pub unrestored: Vec<Arc<Archived>>,
+    pub unrestored: Vec<Arc<ArchivedVersion>>,
     pub losses: Losses,
     /// The versions that no option restores, each with the reason.
     pub skipped: Vec<String>,
@@ -74,8 +74,17 @@ impl Plan {
 pub fn plan(wanted: &Contents, target: &Target, options: Options) -> Plan {
     let needs_margin = options.has_unknown_ids || lacks_versions(wanted, target);
     let placeholders = reserve::placeholders(wanted, target, options.id_margin, needs_margin);
-    let Triage { mut imports, renumbered, undeleted, present, conflicts, unrestored, mut losses, skipped, mut kept } =
-        triage(wanted, &placeholders, target);
+    let ImportPlan {
+        mut imports,
+        renumbered,
+        undeleted,
+        present,
+        conflicts,
+        unrestored,
+        mut losses,
+        skipped,
+        mut kept,
+    } = triage(wanted, &placeholders, target);
     let reserving = imports.remove(0);
     let reservations: Vec<_> = reserving.versions().collect();
     let all_imports: Vec<_> = imports.iter().flat_map(Imports::versions).collect();
@@ -88,7 +97,7 @@ pub fn plan(wanted: &Contents, target: &Target, options: Options) -> Plan {
     let mut modes = Modes::new(&scopes, target, wanted.summary.only.is_none());
     let (mut deletes, mut placeholder_deletes) = (Vec::new(), Vec::new());
     // Referrers are deleted first.
-    for Undeleted { key, is_imported } in undeleted.into_iter().rev() {
+    for VersionToUndelete { key, is_imported } in undeleted.into_iter().rev() {
         // This delete comes before any import, and so shows whether the account may make the others.
         if has_modes && placeholders.iter().any(|placeholder| placeholder.key() == key) {
             placeholder_deletes.push(vec![Write::SoftDelete(key)]);
@@ -147,9 +156,9 @@ pub fn plan(wanted: &Contents, target: &Target, options: Options) -> Plan {
 
 /// The soft deletes and twins of the spares that an interrupted run left. A referrer would prevent a delete, so they come
 /// first.
-fn finish_spares(renumbered: &[Spare], target: &Target, modes: &mut Modes<'_>) -> Vec<Batch> {
+fn finish_spares(renumbered: &[RenumberedVersion], target: &Target, modes: &mut Modes<'_>) -> Vec<Batch> {
     let mut batches = Vec::new();
-    for Spare { placed, twins, .. } in renumbered {
+    for RenumberedVersion { placed, twins, .. } in renumbered {
         let delete = (!placed.deleted).then(|| Write::SoftDelete(placed.key()));
         let unwritten = twins.iter().filter(|twin| !target.imported.contains(&twin.key()));
         for write in delete.into_iter().chain(unwritten.cloned().map(Write::Import)) {
@@ -171,7 +180,7 @@ fn import_batches(groups: &[Imports], target: &Target) -> Vec<Batch> {
         let versions: Vec<_> = groups.iter().flat_map(Imports::versions).collect();
         return bundles(&versions, &target.versions).into_iter().map(|bundle| vec![Write::Bundle(bundle)]).collect();
     }
-    let import_all = |versions: &[Arc<Archived>]| versions.iter().cloned().map(Write::Import).collect::<Batch>();
+    let import_all = |versions: &[Arc<ArchivedVersion>]| versions.iter().cloned().map(Write::Import).collect::<Batch>();
     let mut batches = Vec::new();
     for group in groups {
         batches.push(import_all(&group.at_own_number));
@@ -191,7 +200,7 @@ fn lacks_versions(wanted: &Contents, target: &Target) -> bool {
     let index = target.index();
     let source = wanted.index();
     let mut held = wanted.versions.iter().filter(|version| has_scope(wanted, target, &version.subject));
-    held.any(|version| !matches!(index.state(version, &source), State::Present(_)))
+    held.any(|version| !matches!(index.state(version, &source), VersionState::Present(_)))
 }
 
 fn has_scope(wanted: &Contents, target: &Target, scope: &str) -> bool {

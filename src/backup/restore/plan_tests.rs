@@ -13,14 +13,14 @@ use super::plan::{Options, Plan, plan};
 use super::target::{Method, Target};
 use crate::backup::contents::{Contents, Scopes, Summary};
 use crate::registry::Implementation;
-use crate::registry::archive::model::{Archived, ArchivedReference, VersionKey};
+use crate::registry::archive::model::{ArchivedReference, ArchivedVersion, VersionKey};
 use crate::registry::features::Contracts;
 use crate::registry::import::write::Write;
 use crate::registry::products::Dialect;
 
 const RESERVED: &str = "schema-registrar.reserved-ids";
 
-fn version(word: &str) -> Arc<Archived> {
+fn version(word: &str) -> Arc<ArchivedVersion> {
     let (word, referenced) = word.split_once('>').map_or((word, None), |(word, to)| (word, Some(to)));
     let (subject, rest) = word.split_once('/').unwrap();
     let parts: Vec<_> = rest.trim_end_matches('!').split(['=', ':']).collect();
@@ -36,14 +36,14 @@ fn version(word: &str) -> Arc<Archived> {
         ),
         _ => (subject, json!({"type": "record", "name": parts[2], "fields": []}).to_string()),
     };
-    Arc::new(Archived {
+    Arc::new(ArchivedVersion {
         subject: subject.into(),
         version: parts[0].parse().unwrap(),
         id: parts[1].parse().unwrap(),
         schema,
         references: referenced.map(reference).into_iter().collect(),
         deleted: word.ends_with('!'),
-        ..Archived::default()
+        ..ArchivedVersion::default()
     })
 }
 

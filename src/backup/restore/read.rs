@@ -11,7 +11,7 @@ use crate::backup::ambiguous;
 use crate::backup::capture::{raise_highest_ids, read_scopes};
 use crate::backup::contents::Contents;
 use crate::reconcile::Connection;
-use crate::registry::archive::model::Archived;
+use crate::registry::archive::model::ArchivedVersion;
 use crate::registry::archive::versions::{self, Inventory, ReadError, Scan};
 use crate::registry::products::IdWithoutVersion;
 
@@ -58,8 +58,8 @@ pub async fn read_unlisted(scan: Scan<'_>, wanted: &Contents, target: &mut Targe
         let index = target.index();
         let unknown = wanted.versions.iter().filter(|version| index.with_id_of(version).is_none());
         let unknown: BTreeMap<_, _> = unknown.map(|version| (version.id, version)).collect();
-        let probe = async |version: &Arc<Archived>| match reader.dialect().has_native_api() {
-            true => reader.content(Archived::clone(version)).await,
+        let probe = async |version: &Arc<ArchivedVersion>| match reader.dialect().has_native_api() {
+            true => reader.content(ArchivedVersion::clone(version)).await,
             false => reader.by_id(version).await,
         };
         let found: Vec<_> = stream::iter(unknown.into_values()).map(probe).buffered(scan.lanes).try_collect().await?;
@@ -70,7 +70,7 @@ pub async fn read_unlisted(scan: Scan<'_>, wanted: &Contents, target: &mut Targe
 
 pub(super) async fn read_versions(scan: Scan<'_>, target: &mut Target) -> Result<Inventory, ReadError> {
     target.versions.clear();
-    let (versions, mut inventory) = versions::read::<Vec<Archived>>(scan).await?;
+    let (versions, mut inventory) = versions::read::<Vec<ArchivedVersion>>(scan).await?;
     raise_highest_ids(scan.reader, &mut inventory).await?;
     target.is_known_to_store_rules |= versions.iter().any(|version| version.rule_set.is_some());
     target.versions = versions.into_iter().map(Arc::new).collect();

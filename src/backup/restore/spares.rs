@@ -7,22 +7,22 @@ use std::collections::HashMap;
 use std::fmt;
 use std::sync::Arc;
 
-use crate::registry::archive::model::{Archived, VersionKey};
+use crate::registry::archive::model::{ArchivedVersion, VersionKey};
 
 /// The registry's next version needs a number too.
 const HIGHEST_NUMBER: i64 = i32::MAX as i64 - 1;
 
 #[derive(Clone, Debug, PartialEq)]
-pub struct Spare {
+pub struct RenumberedVersion {
     /// The number that the version had.
     pub original: VersionKey,
     /// The version as it is imported.
-    pub placed: Arc<Archived>,
+    pub placed: Arc<ArchivedVersion>,
     /// The live versions of the subject that have the same schema, if they have to be written again afterwards.
-    pub twins: Vec<Arc<Archived>>,
+    pub twins: Vec<Arc<ArchivedVersion>>,
 }
 
-impl fmt::Display for Spare {
+impl fmt::Display for RenumberedVersion {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "id {}: {} becomes the soft-deleted version {}", self.placed.id, self.original, self.placed.version)
     }
@@ -33,7 +33,7 @@ pub struct SpareNumbers(HashMap<String, i64>);
 
 impl SpareNumbers {
     /// A number that is only referenced counts too: a spare there would change the referrer's meaning.
-    pub fn above<'a>(versions: impl Iterator<Item = &'a Arc<Archived>>) -> Self {
+    pub fn above<'a>(versions: impl Iterator<Item = &'a Arc<ArchivedVersion>>) -> Self {
         let mut numbers = SpareNumbers(HashMap::new());
         versions.flat_map(|version| version.referenced().chain([version.key()])).for_each(|key| numbers.take(key));
         numbers

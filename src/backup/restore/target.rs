@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use crate::backup::compare::Index;
 use crate::backup::contents::Scopes;
 use crate::backup::placeholder::is_placeholder;
-use crate::registry::archive::model::{ALL_CONTEXTS, Archived, GLOBAL, VersionKey, id_space};
+use crate::registry::archive::model::{ALL_CONTEXTS, ArchivedVersion, GLOBAL, VersionKey, id_space};
 use crate::registry::features::Contracts;
 use crate::registry::import::write::Write;
 use crate::registry::products::Dialect;
@@ -31,9 +31,9 @@ pub struct Target {
     pub contracts: Contracts,
     /// Confluent's community edition accepts rules and drops them.
     pub is_known_to_store_rules: bool,
-    pub versions: Vec<Arc<Archived>>,
+    pub versions: Vec<Arc<ArchivedVersion>>,
     /// The schemas that it serves for an id, although no version or not every version with that id has them.
-    pub unlisted: Vec<Arc<Archived>>,
+    pub unlisted: Vec<Arc<ArchivedVersion>>,
     pub highest_ids: BTreeMap<String, i64>,
     /// The settings of the scopes that the restore concerns.
     pub scopes: Scopes,
@@ -61,7 +61,7 @@ impl Target {
     }
 
     /// The part of a version's metadata that the product can hold.
-    pub fn storable_metadata(&self, version: &Archived) -> Option<Value> {
+    pub fn storable_metadata(&self, version: &ArchivedVersion) -> Option<Value> {
         let metadata = version.metadata.as_ref()?;
         match self.contracts {
             Contracts::All => Some(metadata.clone()),
@@ -71,7 +71,7 @@ impl Target {
     }
 
     /// A version's rules, if some edition of the product can hold them.
-    pub fn storable_rules(&self, version: &Archived) -> Option<Value> {
+    pub fn storable_rules(&self, version: &ArchivedVersion) -> Option<Value> {
         version.rule_set.clone().filter(|_| self.contracts == Contracts::All)
     }
 

@@ -7,28 +7,28 @@ use serde_json::Value;
 
 use super::loss::{Loss, Losses};
 use super::reserve::with_current_text;
-use super::spares::{Spare, SpareNumbers};
+use super::spares::{RenumberedVersion, SpareNumbers};
 use super::target::{Method, Target};
 use crate::api::SchemaType;
-use crate::backup::compare::{Conflict, ConflictKind, Index, State, in_dependency_order};
+use crate::backup::compare::{Conflict, ConflictKind, Index, VersionState, in_dependency_order};
 use crate::backup::contents::Contents;
-use crate::registry::archive::model::{Archived, ArchivedReference, GLOBAL, VersionKey, context_scope};
+use crate::registry::archive::model::{ArchivedReference, ArchivedVersion, GLOBAL, VersionKey, context_scope};
 use crate::registry::import::write::Write;
 use crate::registry::products::{BlockingReferrers, IdWithoutVersion};
 use crate::schema::Subject;
 
 #[derive(Default)]
-pub struct Triage {
+pub struct ImportPlan {
     /// The versions to import, as the target can hold them. Each references only those of earlier groups.
     pub imports: Vec<Imports>,
     /// The target's versions that have a wanted id under another number. A live one may be an unfinished spare.
-    pub renumbered: Vec<Spare>,
+    pub renumbered: Vec<RenumberedVersion>,
     /// The versions that are to be soft-deleted and are live, or will be after their import. Referenced ones first.
-    pub undeleted: Vec<Undeleted>,
+    pub undeleted: Vec<VersionToUndelete>,
     pub present: usize,
     pub conflicts: Vec<Conflict>,
     /// One version for each id that a conflict keeps from standing for its schema.
-    pub unrestored: Vec<Arc<Archived>>,
+    pub unrestored: Vec<Arc<ArchivedVersion>>,
     pub losses: Losses,
     /// The versions that can be restored by no option, each with the reason.
     pub skipped: Vec<String>,
@@ -38,39 +38,39 @@ pub struct Triage {
 
 #[derive(Default)]
 pub struct Imports {
-    pub at_own_number: Vec<Arc<Archived>>,
-    pub spares: Vec<Spare>,
+    pub at_own_number: Vec<Arc<ArchivedVersion>>,
+    pub spares: Vec<RenumberedVersion>,
 }
 
 impl Imports {
-    pub fn versions(&self) -> impl Iterator<Item = Arc<Archived>> {
+    pub fn versions(&self) -> impl Iterator<Item = Arc<ArchivedVersion>> {
         self.at_own_number.iter().chain(self.spares.iter().map(|spare| &spare.placed)).cloned()
     }
 }
 
-pub struct Undeleted {
+pub struct VersionToUndelete {
     pub key: VersionKey,
     pub is_imported: bool,
 }
 
-enum Placement {
+enum VersionPlacement {
     /// The target's copy.
-    Present(Arc<Archived>),
+    Present(Arc<ArchivedVersion>),
     /// The version with the number and the references that it gets in the target.
-    Import(Arc<Archived>),
+    Import(Arc<ArchivedVersion>),
 }
 
 /// Why a version is not imported.
 #[derive(Clone)]
-enum Obstacle {
+enum SkipReason {
     Lost(Loss),
     Conflict(Conflict),
     Skipped(String),
 }
 
-pub fn triage(wanted: &Contents, placeholders: &[Arc<Archived>], target: &Target) -> Triage {
+pub fn triage(wanted: &Contents, placeholders: &[Arc<ArchivedVersion>], target: &Target) -> ImportPlan {
     let mut rules = Rules::new(wanted, target);
-    let mut triage = Triage::default();
+    let mut triage = ImportPlan::default();
     let mut versions: Vec<_> = wanted.versions.iter().map(with_current_text).collect();
     versions
         .extend(wanted.summary.served_without_version().filter(|served| !rules.has_shadowed_version_at(&served.key())));
@@ -82,11 +82,11 @@ pub fn triage(wanted: &Contents, placeholders: &[Arc<Archived>], target: &Target
         group.sort_by_cached_key(|version| rules.stored.is_number_taken(version, &rules.source));
         for version in group {
             match rules.examine(&version) {
-                Ok(Placement::Present(found)) => {
+                Ok(VersionPlacement::Present(found)) => {
                     triage.present += usize::from(!is_placeholder);
                     triage.add_present(&rules, &version, found);
                 }
-                Ok(Placement::Import(placed)) => {
+                Ok(VersionPlacement::Import(placed)) => {
                     let is_spare = placed.version != version.version;
                     let is_deleted = is_spare || rules.ends_deleted(&version);
                     let (fitted, losses) = rules.fit(&placed, is_deleted);
@@ -97,11 +97,11 @@ pub fn triage(wanted: &Contents, placeholders: &[Arc<Archived>], target: &Target
                     rules.spare_numbers.take(fitted.key());
                     if is_spare {
                         let twins = rules.twins(&version);
-                        imports.spares.push(Spare { original: version.key(), placed: fitted, twins });
+                        imports.spares.push(RenumberedVersion { original: version.key(), placed: fitted, twins });
                     } else {
                         triage
                             .undeleted
-                            .extend(is_deleted.then(|| Undeleted { key: version.key(), is_imported: true }));
+                            .extend(is_deleted.then(|| VersionToUndelete { key: version.key(), is_imported: true }));
                         imports.at_own_number.push(fitted);
                     }
                 }
@@ -117,26 +117,29 @@ pub fn triage(wanted: &Contents, placeholders: &[Arc<Archived>], target: &Target
     triage
 }
 
-impl Triage {
-    fn add_present(&mut self, rules: &Rules<'_>, version: &Archived, found: Arc<Archived>) {
+impl ImportPlan {
+    fn add_present(&mut self, rules: &Rules<'_>, version: &ArchivedVersion, found: Arc<ArchivedVersion>) {
         let key = version.key();
         if found.version != version.version {
-            let spare =
-                |placed: &Arc<Archived>| Spare { original: key, placed: placed.clone(), twins: rules.twins(version) };
+            let spare = |placed: &Arc<ArchivedVersion>| RenumberedVersion {
+                original: key,
+                placed: placed.clone(),
+                twins: rules.twins(version),
+            };
             self.renumbered.extend(rules.stored.get(&found.key()).map(spare));
         } else if found.deleted && !version.deleted {
             self.kept.push(format!("{key} is soft-deleted in the registry, and is not revived"));
         } else if rules.ends_deleted(version) && !found.deleted {
-            self.undeleted.push(Undeleted { key, is_imported: false });
+            self.undeleted.push(VersionToUndelete { key, is_imported: false });
         }
     }
 
-    fn add_obstacle(&mut self, version: &Archived, obstacle: Obstacle) {
+    fn add_obstacle(&mut self, version: &ArchivedVersion, obstacle: SkipReason) {
         let key = version.key();
         match obstacle {
-            Obstacle::Lost(loss) => self.losses.entry(loss).or_default().push(key.to_string()),
-            Obstacle::Conflict(conflict) => self.conflicts.push(conflict),
-            Obstacle::Skipped(why) => self.skipped.push(format!("{key} (id {}) {why}", version.id)),
+            SkipReason::Lost(loss) => self.losses.entry(loss).or_default().push(key.to_string()),
+            SkipReason::Conflict(conflict) => self.conflicts.push(conflict),
+            SkipReason::Skipped(why) => self.skipped.push(format!("{key} (id {}) {why}", version.id)),
         }
     }
 }
@@ -152,9 +155,9 @@ struct Rules<'a> {
     planned: Index,
     spare_numbers: SpareNumbers,
     /// By the number and id of a wanted version.
-    obstacles: HashMap<(VersionKey, i64), Obstacle>,
+    obstacles: HashMap<(VersionKey, i64), SkipReason>,
     /// The latest version of each subject in the target, and else in the backup.
-    latest: HashMap<&'a str, &'a Archived>,
+    latest: HashMap<&'a str, &'a ArchivedVersion>,
     /// The subject and id of each soft-deleted version in the target.
     deleted_ids: HashSet<(&'a str, i64)>,
     /// The versions whose referrers prevent a soft delete.
@@ -163,12 +166,12 @@ struct Rules<'a> {
 
 impl<'a> Rules<'a> {
     fn new(wanted: &'a Contents, target: &'a Target) -> Self {
-        let latest_of = |versions: &'a [Arc<Archived>]| {
-            let mut sorted: Vec<&Archived> = versions.iter().map(Arc::as_ref).collect();
+        let latest_of = |versions: &'a [Arc<ArchivedVersion>]| {
+            let mut sorted: Vec<&ArchivedVersion> = versions.iter().map(Arc::as_ref).collect();
             sorted.sort_by_key(|version| (!version.deleted, version.version));
             sorted.into_iter().map(|version| (version.subject.as_str(), version))
         };
-        let pins = |referrer: &&Arc<Archived>| match target.dialect.import.blocking_referrers {
+        let pins = |referrer: &&Arc<ArchivedVersion>| match target.dialect.import.blocking_referrers {
             BlockingReferrers::None => false,
             BlockingReferrers::Live => !referrer.deleted,
             BlockingReferrers::All => true,
@@ -195,7 +198,7 @@ impl<'a> Rules<'a> {
         }
     }
 
-    fn ends_deleted(&self, version: &Archived) -> bool {
+    fn ends_deleted(&self, version: &ArchivedVersion) -> bool {
         version.deleted && !self.pinned.contains(&(version.key(), version.id))
     }
 
@@ -203,23 +206,23 @@ impl<'a> Rules<'a> {
         self.stored.get(key).is_some_and(|found| self.wanted.summary.is_shadowed(found))
     }
 
-    fn examine(&self, version: &Arc<Archived>) -> Result<Placement, Obstacle> {
+    fn examine(&self, version: &Arc<ArchivedVersion>) -> Result<VersionPlacement, SkipReason> {
         let is_in_context = self.wanted.summary.has_contexts && context_scope(&version.subject) != GLOBAL;
         if is_in_context && !self.target.has_contexts {
-            return Err(Obstacle::Lost(Loss::Context));
+            return Err(SkipReason::Lost(Loss::Context));
         }
         if self.wanted.summary.is_shadowed(version) {
             let same =
                 self.stored.get(&version.key()).filter(|found| found.content_digest() == version.content_digest());
             let conflict = Conflict { wanted: version.clone(), found: None, kind: ConflictKind::Shadowed };
-            return same.cloned().map(Placement::Present).ok_or(Obstacle::Conflict(conflict));
+            return same.cloned().map(VersionPlacement::Present).ok_or(SkipReason::Conflict(conflict));
         }
         let mut holder = None;
         match self.planned.state(version, &self.source) {
-            State::Present(found) => return Ok(Placement::Present(found)),
-            State::Conflict(Conflict { kind: ConflictKind::Version, found, .. }) => holder = found,
-            State::Conflict(conflict) => return Err(Obstacle::Conflict(conflict)),
-            State::Missing => {}
+            VersionState::Present(found) => return Ok(VersionPlacement::Present(found)),
+            VersionState::Conflict(Conflict { kind: ConflictKind::Version, found, .. }) => holder = found,
+            VersionState::Conflict(conflict) => return Err(SkipReason::Conflict(conflict)),
+            VersionState::Missing => {}
         }
         self.unsupported(version).map_or(Ok(()), Err)?;
         let references = version.references.iter().map(|reference| self.resolve(version, reference));
@@ -227,50 +230,55 @@ impl<'a> Rules<'a> {
         self.unsafe_import(version).map_or(Ok(()), Err)?;
         let placed = if self.planned.is_number_taken(version, &self.source) {
             let conflict = Conflict { wanted: version.clone(), found: holder, kind: ConflictKind::Version };
-            let number = self.spare_numbers.next(&version.subject).ok_or(Obstacle::Conflict(conflict))?;
-            Arc::new(Archived { version: number, deleted: true, references, ..Archived::clone(version) })
+            let number = self.spare_numbers.next(&version.subject).ok_or(SkipReason::Conflict(conflict))?;
+            Arc::new(ArchivedVersion { version: number, deleted: true, references, ..ArchivedVersion::clone(version) })
         } else if references != version.references {
-            Arc::new(Archived { references, ..Archived::clone(version) })
+            Arc::new(ArchivedVersion { references, ..ArchivedVersion::clone(version) })
         } else {
             version.clone()
         };
-        self.rejected(&placed).map_or(Ok(Placement::Import(placed)), Err)
+        self.rejected(&placed).map_or(Ok(VersionPlacement::Import(placed)), Err)
     }
 
-    fn unsupported(&self, version: &Arc<Archived>) -> Option<Obstacle> {
+    fn unsupported(&self, version: &Arc<ArchivedVersion>) -> Option<SkipReason> {
         let has_other_type =
             self.latest.get(version.subject.as_str()).is_some_and(|latest| latest.schema_type != version.schema_type);
         let dialect = &self.target.dialect;
         let has_json_references = version.schema_type == SchemaType::Json && !version.references.is_empty();
         if has_json_references && !dialect.import.has_json_references {
-            return Some(Obstacle::Lost(Loss::JsonReferences));
+            return Some(SkipReason::Lost(Loss::JsonReferences));
         }
-        (has_other_type && dialect.capabilities.one_type_a_subject).then_some(Obstacle::Lost(Loss::OtherType))
+        (has_other_type && dialect.capabilities.one_type_a_subject).then_some(SkipReason::Lost(Loss::OtherType))
     }
 
     /// A reference with the number that the referenced id has in the target. With another schema in that place, the
     /// referrer's id would change its meaning.
-    fn resolve(&self, referrer: &Arc<Archived>, reference: &ArchivedReference) -> Result<ArchivedReference, Obstacle> {
+    fn resolve(
+        &self,
+        referrer: &Arc<ArchivedVersion>,
+        reference: &ArchivedReference,
+    ) -> Result<ArchivedReference, SkipReason> {
         if reference.version <= 0 {
             return Ok(reference.clone());
         }
         let key = referrer.target_of(reference);
-        let conflict = |kind| Obstacle::Conflict(Conflict { wanted: referrer.clone(), found: None, kind });
+        let conflict = |kind| SkipReason::Conflict(Conflict { wanted: referrer.clone(), found: None, kind });
         let meant = self.source.referenced(referrer, reference);
         match meant.and_then(|meant| self.obstacles.get(&(meant.key(), meant.id))) {
-            Some(Obstacle::Lost(_)) => return Err(Obstacle::Lost(Loss::Reference)),
-            Some(Obstacle::Conflict(_)) => return Err(conflict(ConflictKind::Reference(key))),
-            Some(Obstacle::Skipped(_)) | None => {}
+            Some(SkipReason::Lost(_)) => return Err(SkipReason::Lost(Loss::Reference)),
+            Some(SkipReason::Conflict(_)) => return Err(conflict(ConflictKind::Reference(key))),
+            Some(SkipReason::Skipped(_)) | None => {}
         }
         let by_id = ArchivedReference { id: reference.id.or(meant.map(|meant| meant.id)), ..reference.clone() };
         let at_number = self.planned.get(&key);
         let Some(found) = self.planned.referenced(referrer, &by_id) else {
-            let skipped = Obstacle::Skipped(format!("references {key}, which cannot be restored"));
+            let skipped = SkipReason::Skipped(format!("references {key}, which cannot be restored"));
             return Err(if at_number.is_some() { conflict(ConflictKind::Reference(key)) } else { skipped });
         };
         // A live version with the same schema is better than a spare: producers and the GUID refer to its number.
-        let is_substitute =
-            |holder: &Arc<Archived>| !holder.deleted && self.planned.is_same_schema(found, &self.planned, holder);
+        let is_substitute = |holder: &Arc<ArchivedVersion>| {
+            !holder.deleted && self.planned.is_same_schema(found, &self.planned, holder)
+        };
         if found.version == reference.version || (found.deleted && at_number.is_some_and(is_substitute)) {
             return Ok(reference.clone());
         }
@@ -282,7 +290,7 @@ impl<'a> Rules<'a> {
 
     /// The live versions with a spare's schema, if the registry would forget them. Their producers would then register
     /// the schema as a new version, unless they are written again.
-    fn twins(&self, spare: &Archived) -> Vec<Arc<Archived>> {
+    fn twins(&self, spare: &ArchivedVersion) -> Vec<Arc<ArchivedVersion>> {
         if !self.target.dialect.import.forgets_live_twins {
             return Vec::new();
         }
@@ -296,8 +304,8 @@ impl<'a> Rules<'a> {
         served.filter(|found| self.planned.is_same_schema(spare, &self.source, found)).cloned().collect()
     }
 
-    fn unrestored(&self, conflicts: &[Conflict]) -> Vec<Arc<Archived>> {
-        let is_hidden = |version: &Archived| {
+    fn unrestored(&self, conflicts: &[Conflict]) -> Vec<Arc<ArchivedVersion>> {
+        let is_hidden = |version: &ArchivedVersion| {
             self.target.dialect.listing.id_without_version == IdWithoutVersion::Orphaned
                 && self.target.unlisted.iter().any(|content| content.id == version.id)
         };
@@ -315,7 +323,7 @@ impl<'a> Rules<'a> {
     }
 
     /// The imports that a registry accepts, and then carries out wrongly.
-    fn unsafe_import(&self, version: &Arc<Archived>) -> Option<Obstacle> {
+    fn unsafe_import(&self, version: &Arc<ArchivedVersion>) -> Option<SkipReason> {
         let alias = self.target.scopes.get(&version.subject).and_then(|settings| settings.config.get("alias"));
         let has_deleted_twin = self.deleted_ids.contains(&(version.subject.as_str(), version.id));
         let kind = if alias.is_some_and(|alias| alias != "") {
@@ -327,19 +335,19 @@ impl<'a> Rules<'a> {
         } else {
             return None;
         };
-        Some(Obstacle::Conflict(Conflict { wanted: version.clone(), found: None, kind }))
+        Some(SkipReason::Conflict(Conflict { wanted: version.clone(), found: None, kind }))
     }
 
-    fn rejected(&self, version: &Arc<Archived>) -> Option<Obstacle> {
+    fn rejected(&self, version: &Arc<ArchivedVersion>) -> Option<SkipReason> {
         if self.target.method == Method::ImportMode && Subject::parse(&version.subject).is_err() {
-            return Some(Obstacle::Skipped("has a subject name that cannot be put in a URL".to_owned()));
+            return Some(SkipReason::Skipped("has a subject name that cannot be put in a URL".to_owned()));
         }
         let is_rejected = self.target.has_rejected(&Write::Import(version.clone()));
-        is_rejected.then(|| Obstacle::Skipped("was rejected by the registry".to_owned()))
+        is_rejected.then(|| SkipReason::Skipped("was rejected by the registry".to_owned()))
     }
 
     /// A version as the target can hold it, and what that loses.
-    fn fit(&self, version: &Arc<Archived>, is_deleted: bool) -> (Arc<Archived>, Vec<Loss>) {
+    fn fit(&self, version: &Arc<ArchivedVersion>, is_deleted: bool) -> (Arc<ArchivedVersion>, Vec<Loss>) {
         let (target, source) = (self.target, &self.wanted.summary.product);
         let metadata = target.storable_metadata(version);
         let rule_set = target.storable_rules(version);
@@ -367,7 +375,9 @@ impl<'a> Rules<'a> {
             metadata == version.metadata && rule_set == version.rule_set && version.deleted == is_deleted;
         let fitted = match is_unchanged {
             true => version.clone(),
-            false => Arc::new(Archived { metadata, rule_set, deleted: is_deleted, ..Archived::clone(version) }),
+            false => {
+                Arc::new(ArchivedVersion { metadata, rule_set, deleted: is_deleted, ..ArchivedVersion::clone(version) })
+            }
         };
         (fitted, losses.into_iter().filter(|(applies, _)| *applies).map(|(_, loss)| loss).collect())
     }

@@ -3,15 +3,15 @@
 use std::collections::BTreeMap;
 
 use super::error::StoreError;
-use super::followed::Followed;
+use super::followed::SeriesSoFar;
 use super::series::Series;
 use crate::backup::contents::Contents;
 use crate::backup::file::FileError;
 use crate::ids::set::{Id, IdSet};
-use crate::ids::timeline::{Fate, Record};
+use crate::ids::timeline::{IdHistory, Record};
 use crate::registry::archive::model::id_space;
 
-pub struct Assembled {
+pub struct MergedBackup {
     /// The backup to return to.
     pub location: String,
     pub contents: Contents,
@@ -23,10 +23,10 @@ pub struct Assembled {
 /// only an older, archived backup may hold.
 pub async fn assemble(
     series: &Series,
-    followed: &Followed,
+    followed: &SeriesSoFar,
     is_asked_for: impl Fn(&Record) -> bool,
     skips_unknown_ids: bool,
-) -> Result<Assembled, StoreError> {
+) -> Result<MergedBackup, StoreError> {
     let timeline = &followed.timeline;
     let location = |position: usize| series.location(&followed.names[position]);
     let is_damaged =
@@ -44,7 +44,8 @@ pub async fn assemble(
     if let Some(rival) = timeline.contested_by() {
         return Err(StoreError::Ambiguous { one: location(base), other: location(rival) });
     }
-    let is_wanted = |record: &&Record| matches!(record.fate, Fate::Held | Fate::Lost { .. }) || is_asked_for(record);
+    let is_wanted =
+        |record: &&Record| matches!(record.fate, IdHistory::Held | IdHistory::Lost { .. }) || is_asked_for(record);
     let wanted: IdSet = timeline.records().filter(is_wanted).map(|record| record.held.id()).collect();
     let unwanted: IdSet =
         timeline.records().map(|record| record.held.id()).filter(|id| !wanted.contains(*id)).collect();
@@ -75,10 +76,10 @@ pub async fn assemble(
         });
     }
     contents.summary.highest_ids = timeline.issued().0;
-    Ok(Assembled { location: location(base), contents, notes })
+    Ok(MergedBackup { location: location(base), contents, notes })
 }
 
-fn notes(series: &Series, followed: &Followed, base: usize) -> Vec<String> {
+fn notes(series: &Series, followed: &SeriesSoFar, base: usize) -> Vec<String> {
     let mut notes: Vec<_> = followed
         .passed_over
         .iter()

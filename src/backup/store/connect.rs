@@ -11,7 +11,7 @@ use object_store::path::Path;
 use object_store::{ObjectStore, RetryConfig};
 use url::Url;
 
-use super::http::Guarded;
+use super::http::GuardedClient;
 use super::keys::{self, Identity, KeyError};
 use crate::registry::network::{LinkLocalError, reject_link_local};
 use crate::registry::tls::TlsSettings;
@@ -41,7 +41,7 @@ pub struct Address<'a> {
     pub region: Option<&'a str>,
 }
 
-pub struct Opened {
+pub struct OpenedStore {
     pub store: Arc<dyn ObjectStore>,
     /// The URL of the bucket, without a slash at the end.
     pub root: String,
@@ -52,13 +52,17 @@ pub struct Opened {
     pub advice: Option<&'static str>,
 }
 
-impl Opened {
-    pub fn new(store: Arc<dyn ObjectStore>, root: String, path: Path) -> Opened {
-        Opened { store, root, path, with_checksums: None, advice: None }
+impl OpenedStore {
+    pub fn new(store: Arc<dyn ObjectStore>, root: String, path: Path) -> OpenedStore {
+        OpenedStore { store, root, path, with_checksums: None, advice: None }
     }
 }
 
-pub fn connect(address: &Address<'_>, identity: &Identity, allows_link_local: bool) -> Result<Opened, ConnectError> {
+pub fn connect(
+    address: &Address<'_>,
+    identity: &Identity,
+    allows_link_local: bool,
+) -> Result<OpenedStore, ConnectError> {
     let url = plain_url(address.url).ok_or(ConnectError::Url)?;
     let bucket = url.host_str().filter(|name| is_name(name)).ok_or(ConnectError::Url)?;
     let path = Path::from_url_path(url.path()).map_err(|_| ConnectError::Url)?;
@@ -76,7 +80,7 @@ pub fn connect(address: &Address<'_>, identity: &Identity, allows_link_local: bo
     let tls = TlsSettings { ca: identity.certificates(url.scheme())?, ..TlsSettings::default() };
     // The metadata service of a cloud is at a link-local address.
     let http =
-        Guarded::new(&tls, allows_link_local || identity.is_own()).map_err(|error| invalid(error.to_string()))?;
+        GuardedClient::new(&tls, allows_link_local || identity.is_own()).map_err(|error| invalid(error.to_string()))?;
     let retry = RetryConfig { max_retries: 2, retry_timeout: Duration::from_secs(30), ..RetryConfig::default() };
     let bucket = Bucket {
         name: bucket,
@@ -100,7 +104,7 @@ pub fn connect(address: &Address<'_>, identity: &Identity, allows_link_local: bo
     };
     let store = store.map_err(|error| invalid(error.to_string()))?;
     let root = format!("{}://{}", url.scheme(), bucket.name);
-    Ok(Opened { store, root, path, with_checksums, advice: identity.advice(&names) })
+    Ok(OpenedStore { store, root, path, with_checksums, advice: identity.advice(&names) })
 }
 
 /// What the builder of each kind of store needs.
@@ -109,7 +113,7 @@ struct Bucket<'a> {
     endpoint: Option<String>,
     options: Vec<(String, String)>,
     reads_environment: bool,
-    http: Guarded,
+    http: GuardedClient,
     retry: RetryConfig,
 }
 
@@ -194,7 +198,7 @@ mod tests {
     /// The library would otherwise ask the metadata service, although the Secret has keys.
     #[test]
     fn the_library_knows_every_key() {
-        fn knows<Key: FromStr>(names: keys::Names) -> bool {
+        fn knows<Key: FromStr>(names: keys::CredentialKeys) -> bool {
             names.required.iter().chain(names.optional).all(|name| name.to_ascii_lowercase().parse::<Key>().is_ok())
         }
         assert!(knows::<AmazonS3ConfigKey>(keys::S3) && knows::<AzureConfigKey>(keys::AZURE));

@@ -6,18 +6,18 @@ use std::sync::Arc;
 use super::error::StoreError;
 use super::series::{Name, Series};
 use crate::backup::contents::{Scopes, Summary};
-use crate::ids::account::Issued;
+use crate::ids::account::HighestIssuedIds;
 use crate::ids::meaning::DigestCache;
-use crate::ids::timeline::{Facts, Owner, Timeline};
+use crate::ids::timeline::{Facts, SeriesOwner, Timeline};
 use crate::registry::archive::model::{IMPORT, is_subject};
 
 /// How often a prefix is listed while backups vanish from it.
 const MAX_LISTINGS: usize = 3;
 
 /// A series, as far as it has been read.
-pub struct Followed {
+pub struct SeriesSoFar {
     /// None for the command line.
-    owner: Option<Owner>,
+    owner: Option<SeriesOwner>,
     pub timeline: Arc<Timeline>,
     /// The name of each backup in the timeline, by its position.
     pub names: Vec<Name>,
@@ -28,10 +28,10 @@ pub struct Followed {
     pub digests: Arc<DigestCache>,
 }
 
-impl Followed {
-    pub fn new(owner: Option<Owner>, digests: Arc<DigestCache>) -> Followed {
+impl SeriesSoFar {
+    pub fn new(owner: Option<SeriesOwner>, digests: Arc<DigestCache>) -> SeriesSoFar {
         let timeline = owner.clone().map_or_else(Timeline::default, Timeline::for_operator);
-        Followed {
+        SeriesSoFar {
             owner,
             timeline: Arc::new(timeline),
             names: Vec::new(),
@@ -42,8 +42,8 @@ impl Followed {
     }
 
     /// Reads the whole series for a command.
-    pub async fn read(series: &Series) -> Result<Followed, StoreError> {
-        let mut followed = Followed::new(None, Arc::default());
+    pub async fn read(series: &Series) -> Result<SeriesSoFar, StoreError> {
+        let mut followed = SeriesSoFar::new(None, Arc::default());
         followed.update(series).await?;
         Ok(followed)
     }
@@ -65,7 +65,7 @@ impl Followed {
         let holders: HashSet<_> = self.timeline.records().map(|record| record.seen_in).collect();
         let has_all_holders = holders.into_iter().all(|position| listed.binary_search(&self.names[position]).is_ok());
         if !has_all_holders || !self.append(series, &listed).await? {
-            *self = Followed::new(self.owner.clone(), self.digests.clone());
+            *self = SeriesSoFar::new(self.owner.clone(), self.digests.clone());
             self.append(series, &listed).await?;
         }
         Ok(())
@@ -127,7 +127,7 @@ fn facts(name: &Name, summary: Summary, scopes: &Scopes) -> Facts {
         writer: name.resource().map(str::to_owned),
         is_partial: summary.only.is_some(),
         is_importing: contexts.any(|(_, settings)| settings.mode.as_deref() == Some(IMPORT)),
-        issued: Issued(summary.highest_ids),
+        issued: HighestIssuedIds(summary.highest_ids),
         declarations: summary.ledger,
     }
 }
@@ -142,7 +142,7 @@ mod tests {
 
     use super::*;
     use crate::backup::file::Encoder;
-    use crate::backup::store::connect::Opened;
+    use crate::backup::store::connect::OpenedStore;
 
     const OLDER: &str = "20260101T000000.000Z-1-manual.jsonl.gz";
     const NEWER: &str = "20260101T000001.000Z-2-manual.jsonl.gz";
@@ -153,14 +153,14 @@ mod tests {
         let store = Arc::new(ThrottledStore::new(InMemory::new(), slow_reads));
         let bytes = Encoder::default().finish(&Scopes::new(), &Summary::default()).unwrap();
         store.put(&OLDER.into(), bytes.clone().into()).await.unwrap();
-        let series = Series(Opened::new(store.clone(), String::new(), Default::default()));
+        let series = Series(OpenedStore::new(store.clone(), String::new(), Default::default()));
         let prune = async {
             tokio::time::sleep(Duration::from_secs(1)).await;
             store.put(&NEWER.into(), bytes.into()).await.unwrap();
             store.delete(&OLDER.into()).await.unwrap();
         };
 
-        let followed = tokio::join!(Followed::read(&series), prune).0.unwrap();
+        let followed = tokio::join!(SeriesSoFar::read(&series), prune).0.unwrap();
 
         assert!(followed.passed_over.is_empty());
         assert_eq!(followed.names, series.names().await.unwrap());

@@ -18,7 +18,7 @@ const TIMEOUT: Duration = Duration::from_secs(120);
 const MAX_REASON: Limit = Limit::Characters(300);
 
 #[derive(Clone, Debug)]
-pub struct Guarded {
+pub struct GuardedClient {
     client: reqwest::Client,
     allows_link_local: bool,
 }
@@ -27,20 +27,20 @@ pub struct Guarded {
 #[error("the response is larger than {} MiB", MAX_FILE_BYTES >> 20)]
 struct TooLarge;
 
-impl Guarded {
-    pub fn new(tls: &TlsSettings, allows_link_local: bool) -> Result<Guarded, Box<dyn std::error::Error>> {
-        Ok(Guarded { client: http_client(tls.for_other_host()?, TIMEOUT, allows_link_local)?, allows_link_local })
+impl GuardedClient {
+    pub fn new(tls: &TlsSettings, allows_link_local: bool) -> Result<GuardedClient, Box<dyn std::error::Error>> {
+        Ok(GuardedClient { client: http_client(tls.for_other_host()?, TIMEOUT, allows_link_local)?, allows_link_local })
     }
 }
 
-impl HttpConnector for Guarded {
+impl HttpConnector for GuardedClient {
     fn connect(&self, _: &ClientOptions) -> object_store::Result<HttpClient> {
         Ok(HttpClient::new(self.clone()))
     }
 }
 
 #[async_trait::async_trait]
-impl HttpService for Guarded {
+impl HttpService for GuardedClient {
     async fn call(&self, request: HttpRequest) -> Result<HttpResponse, HttpError> {
         let (head, body) = request.into_parts();
         let request = http::Request::from_parts(head, body.collect().await?.to_bytes());

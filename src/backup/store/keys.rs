@@ -33,14 +33,14 @@ pub enum Identity {
 }
 
 /// The keys of one kind of store. A Secret's other keys are ignored, because some would name a file or a server.
-pub(super) struct Names {
+pub(super) struct CredentialKeys {
     pub required: &'static [&'static str],
     pub optional: &'static [&'static str],
     /// What to do if a request fails, and the environment lacks the required keys.
     pub advice: &'static str,
 }
 
-pub(super) const S3: Names = Names {
+pub(super) const S3: CredentialKeys = CredentialKeys {
     required: &["AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"],
     optional: &[
         "AWS_SESSION_TOKEN",
@@ -53,14 +53,14 @@ pub(super) const S3: Names = Names {
         profile or SSO, run: eval \"$(aws configure export-credentials --format env)\"",
 };
 
-pub(super) const GOOGLE: Names = Names {
+pub(super) const GOOGLE: CredentialKeys = CredentialKeys {
     required: &["GOOGLE_SERVICE_ACCOUNT_KEY"],
     optional: &[],
     advice: "GOOGLE_SERVICE_ACCOUNT_KEY is not set, so the default credentials or the cloud's own identity were tried; to \
         use your account, run: gcloud auth application-default login",
 };
 
-pub(super) const AZURE: Names = Names {
+pub(super) const AZURE: CredentialKeys = CredentialKeys {
     required: &["AZURE_STORAGE_ACCOUNT_NAME", "AZURE_STORAGE_ACCOUNT_KEY"],
     optional: &[],
     advice: "AZURE_STORAGE_ACCOUNT_KEY is not set, so another identity was tried; to use az login, set \
@@ -85,7 +85,7 @@ impl Identity {
     }
 
     /// The keys that are set, by the names of the library's options.
-    pub(super) fn options(&self, names: &Names) -> Result<Vec<(String, String)>, KeyError> {
+    pub(super) fn options(&self, names: &CredentialKeys) -> Result<Vec<(String, String)>, KeyError> {
         let mut options = Vec::new();
         for name in names.required.iter().chain(names.optional) {
             match self.get(name) {
@@ -100,7 +100,7 @@ impl Identity {
         Ok(options)
     }
 
-    pub(super) fn advice(&self, names: &Names) -> Option<&'static str> {
+    pub(super) fn advice(&self, names: &CredentialKeys) -> Option<&'static str> {
         names.required.iter().any(|name| self.get(name).is_none()).then_some(names.advice)
     }
 

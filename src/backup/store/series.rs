@@ -9,7 +9,7 @@ use k8s_openapi::jiff::{SignedDuration, Timestamp};
 use object_store::path::Path;
 use object_store::{ObjectStoreExt, PutResult};
 
-use super::connect::Opened;
+use super::connect::OpenedStore;
 use super::error::{MAX_OBJECTS, StoreError, is_about_checksums, is_bad_request};
 use crate::backup::capture::Backup;
 use crate::backup::contents::Contents;
@@ -54,7 +54,7 @@ impl Name {
     }
 }
 
-pub struct Series(pub Opened);
+pub struct Series(pub OpenedStore);
 
 impl Series {
     fn path(&self, name: &Name) -> Path {

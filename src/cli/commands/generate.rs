@@ -7,7 +7,7 @@ use std::rc::Rc;
 use crate::api::Level;
 use crate::cli::output::{self, files, message_line};
 use crate::compat::model::profile::CONFLUENT_8_3;
-use crate::gate::report::{Action, Entry, Severity};
+use crate::gate::report::{Action, ReportEntry, Severity};
 use crate::gate::verdict::invalid::{self, SchemaErrorCause};
 use crate::gate::verdict::judge::Judge;
 use crate::gate::verdict::offline::Assumptions;
@@ -21,7 +21,7 @@ use crate::repository::past::revision::Revision;
 use crate::repository::paths;
 use crate::repository::project::{GENERATED_FILE_HEADER, Project, is_generated};
 use crate::repository::resources::resource::{Resource, Role};
-use crate::repository::scope::Scope;
+use crate::repository::scope::InputScope;
 use crate::repository::tree::disk::Disk;
 
 #[derive(clap::Args, Debug)]
@@ -41,7 +41,7 @@ pub struct GenerateArguments {
 }
 
 pub fn run(arguments: &GenerateArguments) -> Result<u8, CommandError> {
-    let mut scope = Scope::new(&arguments.paths, arguments.config.as_deref())?;
+    let mut scope = InputScope::new(&arguments.paths, arguments.config.as_deref())?;
     let mut project = scope.single_project(&Disk::default())?;
     if let Some(directory) = &arguments.dir {
         Rc::make_mut(&mut project).output = Some(paths::absolute(directory));
@@ -61,7 +61,7 @@ pub fn run(arguments: &GenerateArguments) -> Result<u8, CommandError> {
 
 /// The YAML of each resource, by the name of its file. Fails with every file that the operator would reject.
 fn generate_manifests(
-    scope: &Scope,
+    scope: &InputScope,
     project: &Rc<Project>,
     is_whole: bool,
 ) -> Result<BTreeMap<String, String>, CommandError> {
@@ -122,7 +122,7 @@ fn skip_own_file_references(checked: &mut CheckedResources, revision: &Revision,
     if causes.is_empty() {
         return;
     }
-    let affected = |(resource, entry): &(Rc<Resource>, Entry)| {
+    let affected = |(resource, entry): &(Rc<Resource>, ReportEntry)| {
         let inputs = catalogs[&resource.id].dependency_closure(resource);
         let cause = inputs.iter().find_map(|input| causes.get(&input.id));
         cause.map(|cause| (resource.id, entry.name.clone(), format!("{}: skipped: {cause}", entry.file)))

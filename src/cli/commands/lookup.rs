@@ -12,7 +12,7 @@ use crate::cli::output::columns::align_columns;
 use crate::cli::output::files::write_atomically;
 use crate::cli::output::{self, Format, escape_controls_in_json, message_line};
 use crate::gate::lookup::input::{self, Input, LocalSchema};
-use crate::gate::lookup::outcome::{Found, Outcome};
+use crate::gate::lookup::outcome::{FoundVersion, LookupOutcome};
 use crate::gate::lookup::wait::look_up_all;
 use crate::repository::error::CommandError;
 use crate::repository::formats::source::is_standard_input;
@@ -102,7 +102,7 @@ async fn look_up(arguments: &LookupArguments) -> Result<u8, CommandError> {
     Ok(u8::from(!is_complete))
 }
 
-fn table(found: &[(&LocalSchema, &Found)]) -> String {
+fn table(found: &[(&LocalSchema, &FoundVersion)]) -> String {
     if found.is_empty() {
         return String::new();
     }
@@ -126,7 +126,7 @@ fn table(found: &[(&LocalSchema, &Found)]) -> String {
     align_columns(&rows)
 }
 
-fn json_entry(schema: &LocalSchema, outcome: &Outcome) -> Value {
+fn json_entry(schema: &LocalSchema, outcome: &LookupOutcome) -> Value {
     let mut entry = json!({"file": schema.file, "subject": schema.subject.as_str(), "found": outcome.is_ok()});
     match outcome {
         Ok(found) => {
@@ -140,7 +140,7 @@ fn json_entry(schema: &LocalSchema, outcome: &Outcome) -> Value {
     entry
 }
 
-fn write_ids(directory: &Path, found: &[(&LocalSchema, &Found)]) -> Result<(), CommandError> {
+fn write_ids(directory: &Path, found: &[(&LocalSchema, &FoundVersion)]) -> Result<(), CommandError> {
     let mut files = BTreeMap::new();
     for (schema, found) in found {
         if let Some((other, id)) = files.insert(id_file_name(&schema.subject)?, (&schema.file, found.id))

@@ -6,14 +6,14 @@ use crate::api::Reason;
 use crate::codes::{self, Audience};
 use crate::compat::advice::Code;
 use crate::compat::diff::listed;
-use crate::gate::report::{Action, Diagnostic, Entry, Report, Severity};
+use crate::gate::report::{Action, Diagnostic, Report, ReportEntry, Severity};
 
 /// A finding to print, with the other findings that it stands for.
 pub struct Cause<'a> {
     /// None for a finding about a whole file.
-    pub entry: Option<&'a Entry>,
+    pub entry: Option<&'a ReportEntry>,
     pub finding: &'a Diagnostic,
-    others: Vec<(Option<&'a Entry>, &'a Diagnostic)>,
+    others: Vec<(Option<&'a ReportEntry>, &'a Diagnostic)>,
 }
 
 pub struct Causes<'a> {
@@ -63,7 +63,7 @@ impl<'a> Causes<'a> {
 
 fn audience(
     report: &Report,
-    entry: Option<&Entry>,
+    entry: Option<&ReportEntry>,
     finding: &Diagnostic,
     places_of_errors: &HashSet<String>,
 ) -> Audience {
@@ -146,7 +146,7 @@ fn grouped<'a>(separate: Vec<Cause<'a>>, report: &Report) -> Vec<Cause<'a>> {
     causes.into_iter().map(|(_, cause)| cause).collect()
 }
 
-fn is_edited(entry: &Entry) -> bool {
+fn is_edited(entry: &ReportEntry) -> bool {
     entry.action != Action::Unchanged && !entry.has_same_text
 }
 
@@ -218,6 +218,6 @@ impl Cause<'_> {
     }
 }
 
-fn name_of(entry: Option<&Entry>, finding: &Diagnostic) -> String {
-    entry.map_or_else(|| finding.location.file.clone(), Entry::name_with_environments)
+fn name_of(entry: Option<&ReportEntry>, finding: &Diagnostic) -> String {
+    entry.map_or_else(|| finding.location.file.clone(), ReportEntry::name_with_environments)
 }

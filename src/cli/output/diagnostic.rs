@@ -10,7 +10,7 @@ use crate::repository::formats::pinpoint::Location;
 /// The columns that the line numbers and `= help: ` take.
 const HELP_INDENT: usize = 13;
 
-pub struct Shown<'a> {
+pub struct DisplayedDiagnostic<'a> {
     pub level: Level<'a>,
     pub code: &'a str,
     pub message: &'a str,
@@ -23,9 +23,18 @@ pub struct Shown<'a> {
     pub fix: &'a [String],
 }
 
-impl<'a> Shown<'a> {
-    pub fn new(level: Level<'a>, code: &'a str, message: &'a str) -> Shown<'a> {
-        Shown { level, code, message, location: None, excerpts: Vec::new(), notes: Vec::new(), hint: None, fix: &[] }
+impl<'a> DisplayedDiagnostic<'a> {
+    pub fn new(level: Level<'a>, code: &'a str, message: &'a str) -> DisplayedDiagnostic<'a> {
+        DisplayedDiagnostic {
+            level,
+            code,
+            message,
+            location: None,
+            excerpts: Vec::new(),
+            notes: Vec::new(),
+            hint: None,
+            fix: &[],
+        }
     }
 
     pub fn render(&self, terminal: Terminal) -> String {

@@ -5,7 +5,7 @@ use std::ops::Range;
 use annotate_snippets::{Annotation, AnnotationKind, Snippet};
 
 use super::{message_line, replace_control_characters};
-use crate::repository::formats::position::{Lines, Position};
+use crate::repository::formats::position::{LineIndex, Position};
 
 /// The maximum length of an underline.
 const MAX_UNDERLINED: usize = 80;
@@ -37,7 +37,7 @@ impl SourceFile {
 
     /// Marks the element that starts at a position.
     pub fn excerpt_at(&self, position: Position, width: usize) -> Option<Excerpt<'_>> {
-        let start = Lines::of(&self.text).offset_of(position)?;
+        let start = LineIndex::of(&self.text).offset_of(position)?;
         let rest = self.text.get(start..)?.lines().next()?;
         // The start of a YAML block stands for a place that the text no longer has.
         let value = rest.split_once(": ").map_or(rest, |(_, value)| value);

@@ -9,13 +9,13 @@ use annotate_snippets::Level;
 use annotate_snippets::renderer::Style;
 
 use super::causes::{Cause, Causes};
-use super::diagnostic::{Shown, diff_line};
+use super::diagnostic::{DisplayedDiagnostic, diff_line};
 use super::excerpt::SourceFile;
 use super::sections::{Block, Sections};
 use super::summary::{file_lines, notes, summary_line};
 use super::{Terminal, message_line};
 use crate::api::Reason;
-use crate::gate::report::{Action, Diagnostic, Entry, OverrideOffer, Report, Severity};
+use crate::gate::report::{Action, Diagnostic, OverrideOffer, Report, ReportEntry, Severity};
 use crate::repository::formats::pinpoint::Location;
 use crate::repository::formats::source::read_text;
 
@@ -81,7 +81,7 @@ impl Page<'_> {
     }
 
     /// Adds what changed, and last the override.
-    fn add_details(&mut self, entry: &Entry, follows_findings: bool) {
+    fn add_details(&mut self, entry: &ReportEntry, follows_findings: bool) {
         if !entry.changes.is_empty() && follows_findings {
             self.add_text("what changed:", "  ");
         }
@@ -106,13 +106,13 @@ impl Page<'_> {
         let source = entry.and_then(|entry| self.source_of(finding, entry));
         let excerpt = source.as_ref().and_then(|source| source.excerpt_at(location.position, self.terminal.width));
         let level = if *severity == Severity::Error { Level::ERROR } else { Level::WARNING };
-        let shown = Shown {
+        let shown = DisplayedDiagnostic {
             location: Some(location),
             excerpts: Vec::from_iter(excerpt),
             notes: Vec::from_iter(cause.note_on_others()),
             hint: finding.hint.as_deref(),
             fix: &finding.fix,
-            ..Shown::new(level, code, &message)
+            ..DisplayedDiagnostic::new(level, code, &message)
         };
 
         if self.terminal.is_interactive {
@@ -129,7 +129,7 @@ impl Page<'_> {
         self.lines.extend(details.map(|line| format!("{indent}{line}")));
     }
 
-    fn source_of(&mut self, finding: &Diagnostic, entry: &Entry) -> Option<SourceFile> {
+    fn source_of(&mut self, finding: &Diagnostic, entry: &ReportEntry) -> Option<SourceFile> {
         let location = &finding.location;
         // A URL or a header may have one, and an invalid resource may be a misspelt registry resource.
         let may_have_password = entry.kind.ends_with("Registry") || finding.code == Reason::InvalidResource.as_str();
@@ -168,7 +168,7 @@ mod tests {
         let words = "a few words ".repeat(20);
         let finding =
             Diagnostic { hint: Some(words.clone()), ..Diagnostic::error("Code", &words, Location::start_of("a")) };
-        let entry = Entry { summary: words.clone(), findings: vec![finding], ..Entry::default() };
+        let entry = ReportEntry { summary: words.clone(), findings: vec![finding], ..ReportEntry::default() };
         let report = Report { entries: vec![entry], notes: vec![words], ..Report::default() };
 
         let text = lines(&report, Terminal { is_interactive: true, is_coloured: false, width: 100 }).join("\n");

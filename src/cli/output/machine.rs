@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use super::root::RepositoryRoot;
 use super::{escape_controls_in_json, message_line};
 use crate::cli::commands::explain::Explanation;
-use crate::gate::report::{Action, Diagnostic, Entry, FileEntry, Report, Severity, finding_with_resource_name};
+use crate::gate::report::{Action, Diagnostic, FileEntry, Report, ReportEntry, Severity, finding_with_resource_name};
 
 const TOOL: &str = "schema-registrar";
 const SARIF_SCHEMA: &str = "https://schemastore.azurewebsites.net/schemas/json/sarif-2.1.0.json";
@@ -67,7 +67,7 @@ fn sarif_message(text: &str) -> Value {
     json!({"text": message_line(text).replace('[', "\\[").replace(']', "\\]")})
 }
 
-fn sarif_result(entry: Option<&Entry>, finding: &Diagnostic, root: &RepositoryRoot) -> Value {
+fn sarif_result(entry: Option<&ReportEntry>, finding: &Diagnostic, root: &RepositoryRoot) -> Value {
     let location = &finding.location;
     let physical_location = json!({
         "artifactLocation": artifact_location(&location.file, root),
@@ -102,8 +102,9 @@ pub fn render_junit(report: &Report) -> std::io::Result<String> {
         case.set_classname(message_line(file)).set_system_out(details);
         case
     };
-    let kind =
-        |entry: &Entry| if entry.action == Action::Unknown { NonSuccessKind::Error } else { NonSuccessKind::Failure };
+    let kind = |entry: &ReportEntry| {
+        if entry.action == Action::Unknown { NonSuccessKind::Error } else { NonSuccessKind::Failure }
+    };
     let mut suite = TestSuite::new(TOOL);
     suite.add_test_cases(
         report.all_entries().map(|entry| case(&entry.title(), &entry.file, &entry.findings, kind(entry))),

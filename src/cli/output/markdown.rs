@@ -4,7 +4,7 @@ use super::causes::{Cause, Causes};
 use super::message_line;
 use super::sections::{Block, Sections};
 use super::summary::{file_lines, notes, summary_line};
-use crate::gate::report::{Diagnostic, Entry, OverrideOffer, Report};
+use crate::gate::report::{Diagnostic, OverrideOffer, Report, ReportEntry};
 
 /// The summary is the title, so the errors come first.
 pub fn lines(report: &Report) -> Vec<String> {
@@ -50,14 +50,14 @@ fn block(block: &Block<'_>) -> Vec<String> {
     paragraphs
 }
 
-fn override_of(entry: &Entry) -> impl Iterator<Item = String> {
+fn override_of(entry: &ReportEntry) -> impl Iterator<Item = String> {
     // An indented block is shown and copied as it is, and no text in it can end it.
     entry.offer.iter().flat_map(OverrideOffer::edits).map(|edit| {
         format!("{}: {}\n\n    {}", text(&entry.title()), text(&edit.instruction), message_line(&edit.block))
     })
 }
 
-fn changes_of(entry: &Entry) -> Option<String> {
+fn changes_of(entry: &ReportEntry) -> Option<String> {
     diff(&entry.changes, "").map(|lines| format!("{}:\n\n{lines}", text(&entry.title())))
 }
 

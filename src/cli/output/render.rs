@@ -4,7 +4,7 @@ use super::causes::Causes;
 use super::root::RepositoryRoot;
 use super::summary::{file_lines, notes, totals_line};
 use super::{Terminal, human, machine, markdown, message_line};
-use crate::gate::report::{Entry, OverrideOffer, Report, Severity, finding_with_resource_name};
+use crate::gate::report::{OverrideOffer, Report, ReportEntry, Severity, finding_with_resource_name};
 
 #[derive(Clone, Copy, Debug, Default, clap::ValueEnum)]
 pub enum Format {
@@ -63,8 +63,8 @@ fn github_annotations(report: &Report, root: &RepositoryRoot) -> Vec<String> {
             .flat_map(OverrideOffer::edits)
             .map(|offer| format!("{}: {} {}", entry.title(), offer.instruction, offer.block))
     });
-    let is_listed = |entry: &&Entry| entry.applied.is_some_and(|applied| applied.written || report.is_verbose);
-    let applied = report.entries.iter().filter(is_listed).map(Entry::heading);
+    let is_listed = |entry: &&ReportEntry| entry.applied.is_some_and(|applied| applied.written || report.is_verbose);
+    let applied = report.entries.iter().filter(is_listed).map(ReportEntry::heading);
     // A log line that starts with `::` or contains `##[` would be a command.
     let log = applied
         .chain(offers)

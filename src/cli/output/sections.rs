@@ -2,14 +2,14 @@
 
 use super::causes::{Cause, Causes};
 use crate::compat::diff::listed;
-use crate::gate::report::{Action, Entry, Report, Severity};
+use crate::gate::report::{Action, Report, ReportEntry, Severity};
 
 /// A resource or a file, with the findings that are printed below it.
 pub struct Block<'a> {
     /// The resource's line. None if the findings stand alone.
     pub heading: Option<String>,
     /// The resource whose examples and changes follow the findings.
-    pub entry: Option<&'a Entry>,
+    pub entry: Option<&'a ReportEntry>,
     pub causes: Vec<&'a Cause<'a>>,
 }
 
@@ -59,7 +59,7 @@ impl<'a> Sections<'a> {
     }
 
     /// Gives the Schemas that change only through a reference one line for each verdict.
-    fn add_followers(&mut self, mut followers: Vec<&'a Entry>) {
+    fn add_followers(&mut self, mut followers: Vec<&'a ReportEntry>) {
         followers.sort_by_key(|entry| &entry.summary);
         for group in followers.chunk_by(|one, other| one.summary == other.summary) {
             if let [only] = group {
@@ -83,7 +83,7 @@ fn is_error(cause: &&Cause<'_>) -> bool {
 }
 
 impl<'a> Block<'a> {
-    fn of(entry: &'a Entry, causes: Vec<&'a Cause<'a>>) -> Block<'a> {
+    fn of(entry: &'a ReportEntry, causes: Vec<&'a Cause<'a>>) -> Block<'a> {
         Block { heading: Some(entry.heading()), entry: Some(entry), causes }
     }
 

@@ -17,6 +17,11 @@ impl Code {
         self.finding().audience == Audience::Informational
     }
 
+    /// Whether the advice is computed only where a policy or `--fail-on` names it.
+    pub(crate) fn is_about_tables(self) -> bool {
+        matches!(self, Code::BreaksTable | Code::ColumnWidened)
+    }
+
     /// A group number from 1 to 24, which related codes share. It is kept only because it is released API.
     pub fn row(self) -> Option<u8> {
         Some(match self {

@@ -157,15 +157,21 @@ fn example(code: Code) -> Vec<Advice> {
             Case::of(SchemaType::Protobuf, &text(""), &text("message Line {}")).collected()
         }
         Code::LatestClients => avro(A_B, A).collected(),
+        Code::BreaksTable | Code::ColumnWidened => Vec::new(),
         Code::SubjectFrozen => {
             frozen(Level::FullTransitive, &history(&[A, TEXT]), &CONFLUENT_8_3, Policy::Strict).into_iter().collect()
         }
     }
 }
 
+/// The policies find the advice about tables.
+fn engine_codes() -> impl Iterator<Item = Code> {
+    Code::ALL.into_iter().filter(|code| !code.is_about_tables())
+}
+
 #[test]
 fn every_code_gives_the_example_and_the_remedy_of_its_row() {
-    for code in Code::ALL {
+    for code in engine_codes() {
         let row = code.finding();
         let advice = example(code).into_iter().find(|advice| advice.code == code);
         let (path, message) = (expected_path(code).into(), row.example.unwrap().into());
@@ -341,7 +347,7 @@ fn a_schema_that_some_avro_libraries_reject_or_misread_gets_advice(
 /// Status truncates long lines, and the remedy comes last.
 #[test]
 fn status_shows_the_whole_message_and_remedy_of_every_code() {
-    for code in Code::ALL {
+    for code in engine_codes() {
         let advice = example(code).into_iter().find(|advice| advice.code == code).unwrap();
         let shown = crate::reconcile::common::messages::advice_status(&advice).message;
         assert_eq!(shown, format!("{}; {}", advice.message, advice.remedy.unwrap()));

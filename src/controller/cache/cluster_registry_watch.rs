@@ -12,7 +12,7 @@ use super::stores::{Events, events};
 use crate::api::{ClusterSchemaRegistry, SchemaRegistry};
 use crate::reconcile::Guarded;
 
-type Watched = Guarded<ClusterSchemaRegistry>;
+type WatchedRegistry = Guarded<ClusterSchemaRegistry>;
 
 /// ClusterSchemaRegistries, as SchemaRegistries without a namespace.
 ///
@@ -26,7 +26,7 @@ pub fn cluster_registry_events(client: &Client, is_hidden: Arc<AtomicBool>) -> E
         was_listed: false,
         was_skipped: false,
     };
-    let convert = |object: Watched| object.map(|decoded| decoded.0);
+    let convert = |object: WatchedRegistry| object.map(|decoded| decoded.0);
     stream::unfold(watch, |mut watch| async move { Some((watch.next().await?, watch)) })
         .map_ok(move |event| match event {
             Apply(object) => Apply(convert(object)),
@@ -39,7 +39,7 @@ pub fn cluster_registry_events(client: &Client, is_hidden: Arc<AtomicBool>) -> E
 }
 
 struct Watch {
-    events: Events<Watched>,
+    events: Events<WatchedRegistry>,
     client: Client,
     is_hidden: Arc<AtomicBool>,
     was_listed: bool,
@@ -48,7 +48,7 @@ struct Watch {
 }
 
 impl Watch {
-    async fn next(&mut self) -> Option<Result<watcher::Event<Watched>, Error>> {
+    async fn next(&mut self) -> Option<Result<watcher::Event<WatchedRegistry>, Error>> {
         // The cache has taken in the list by the time that the next event is asked for.
         if self.was_listed {
             self.is_hidden.store(false, Ordering::Relaxed);

@@ -21,7 +21,7 @@ const DISCOVERY_TIMEOUT: Duration = Duration::from_secs(10);
 /// The delay between two lists while the CRD is missing, which may be permanent.
 const NOT_INSTALLED_PAUSE: Duration = Duration::from_secs(3);
 
-type Object = Guarded<CachedConsumer>;
+type WatchedConsumer = Guarded<CachedConsumer>;
 
 /// The watched namespaces whose consumers may not be listed. The empty name stands for all namespaces.
 #[derive(Debug, Default)]
@@ -34,16 +34,16 @@ impl HiddenConsumers {
 }
 
 /// Watches the consumers of a scope, and records in `hidden` whether the permission to list them is missing.
-pub fn consumer_events(client: &Client, scope: &Scope, hidden: Arc<HiddenConsumers>) -> Events<Object> {
+pub fn consumer_events(client: &Client, scope: &Scope, hidden: Arc<HiddenConsumers>) -> Events<WatchedConsumer> {
     let namespace = if let Scope::Namespace(name) = scope { name.clone() } else { String::new() };
     let api = scope.api(client);
-    let watch = Watch { events: events(api.clone()), api, namespace, hidden, state: State::Starting };
+    let watch = Watch { events: events(api.clone()), api, namespace, hidden, state: WatchState::Starting };
     let batches = stream::unfold(watch, |mut watch| async move { Some((stream::iter(watch.next().await?), watch)) });
     batches.flatten().boxed()
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum State {
+enum WatchState {
     Starting,
     Listed,
     NotInstalled,
@@ -51,19 +51,19 @@ enum State {
 }
 
 struct Watch {
-    events: Events<Object>,
-    api: Api<Object>,
+    events: Events<WatchedConsumer>,
+    api: Api<WatchedConsumer>,
     namespace: String,
     hidden: Arc<HiddenConsumers>,
-    state: State,
+    state: WatchState,
 }
 
 impl Watch {
     /// Translates the next watch event into the events that the cache should see, which may be none.
-    async fn next(&mut self) -> Option<Vec<Result<Event<Object>, Error>>> {
+    async fn next(&mut self) -> Option<Vec<Result<Event<WatchedConsumer>, Error>>> {
         Some(match self.events.next().await? {
             Err(Error::InitialListFailed(kube::Error::Api(status))) if matches!(status.code, 403 | 404) => {
-                if self.state == State::NotInstalled {
+                if self.state == WatchState::NotInstalled {
                     tokio::time::sleep(NOT_INSTALLED_PAUSE).await;
                 }
                 // Authorization is checked first, so under an older ClusterRole a missing CRD gives 403 instead of 404.
@@ -83,7 +83,7 @@ impl Watch {
                 Vec::new()
             }
             Ok(Event::InitDone) => {
-                self.state = State::Listed;
+                self.state = WatchState::Listed;
                 // No race: the cache receives this event before a reconcile can run on this task.
                 lock(&self.hidden.0).remove(&self.namespace);
                 vec![Ok(Event::InitDone)]
@@ -94,10 +94,10 @@ impl Watch {
 
     /// Handles a failed list. `is_installed` is None if discovery failed; the CRD is then assumed to exist, unless it
     /// was missing before.
-    fn on_list_failed(&mut self, is_installed: Option<bool>) -> Vec<Result<Event<Object>, Error>> {
-        let is_installed = is_installed.unwrap_or(self.state != State::NotInstalled);
+    fn on_list_failed(&mut self, is_installed: Option<bool>) -> Vec<Result<Event<WatchedConsumer>, Error>> {
+        let is_installed = is_installed.unwrap_or(self.state != WatchState::NotInstalled);
         let before = self.state;
-        self.state = if is_installed { State::Forbidden } else { State::NotInstalled };
+        self.state = if is_installed { WatchState::Forbidden } else { WatchState::NotInstalled };
         if before == self.state {
             return Vec::new();
         }
@@ -114,7 +114,7 @@ impl Watch {
             );
         }
         // Consumers that were listed before stay cached while only the permission is missing.
-        if before == State::Listed && is_installed {
+        if before == WatchState::Listed && is_installed {
             return Vec::new();
         }
         empty_list()

@@ -3,8 +3,6 @@
 //! For a converged resource, each tick makes the cheapest request that would show a change, and enqueues the resource
 //! only if there is one. Other resources are reconciled on every tick. Each resource has its own time within a tick, so
 //! that the registry's other clients meet no burst.
-//!
-//! A resource is *converged* if its status shows nothing left to do. A *level* is a compatibility level.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -51,7 +49,7 @@ pub struct Sweep {
     with_verified_level: Mutex<HashSet<ObjectKey>>,
 }
 
-enum Due {
+enum DueCheck {
     Config(ObjectKey),
     Schema(ObjectKey),
     /// The consumers of one subject share their requests.
@@ -75,7 +73,7 @@ impl Sweep {
         loop {
             let interval = self.connection.drift_check.mul_f64(0.9 + 0.1 * fastrand::f64());
             let end = Instant::now() + interval;
-            sleep(interval / 3).await;
+            sleep(interval / 6).await;
             if !self.is_stopped() {
                 self.tick(end).await;
             }
@@ -120,7 +118,7 @@ impl Sweep {
             .retain(|key| context.cluster.schemas.get(key).is_some() && !context.states.schemas.contains(key));
     }
 
-    fn due_in(&self, slice: u32) -> Vec<Due> {
+    fn due_in(&self, slice: u32) -> Vec<DueCheck> {
         let (env, registry) = (&self.context.env, &self.connection.registry);
         let is_due = |hash: u64| (hash / FULL_RECONCILE_TICKS) % u64::from(SLICES) == u64::from(slice);
         let of_kind = |kind| {
@@ -129,8 +127,8 @@ impl Sweep {
             keys.sort();
             keys
         };
-        let mut all: Vec<_> = of_kind(ManagedKind::SubjectConfig).into_iter().map(Due::Config).collect();
-        all.extend(of_kind(ManagedKind::Schema).into_iter().map(Due::Schema));
+        let mut all: Vec<_> = of_kind(ManagedKind::SubjectConfig).into_iter().map(DueCheck::Config).collect();
+        all.extend(of_kind(ManagedKind::Schema).into_iter().map(DueCheck::Schema));
 
         let mut by_subject = BTreeMap::<_, Vec<_>>::new();
         for claim in
@@ -138,17 +136,17 @@ impl Sweep {
         {
             by_subject.entry(claim.subject.clone()).or_default().push(claim.object.clone());
         }
-        all.extend(by_subject.into_values().map(Due::Consumers));
+        all.extend(by_subject.into_values().map(DueCheck::Consumers));
         all
     }
 
-    async fn check(&self, due: Due, start: Instant) -> Option<(ObjectKey, Vec<Version>)> {
+    async fn check(&self, due: DueCheck, start: Instant) -> Option<(ObjectKey, Vec<Version>)> {
         sleep_until(start).await;
         match due {
             _ if self.is_stopped() => {}
-            Due::Schema(key) => return self.check_schema(key).await,
-            Due::Config(key) => self.check_config(key).await,
-            Due::Consumers(mut keys) => {
+            DueCheck::Schema(key) => return self.check_schema(key).await,
+            DueCheck::Config(key) => self.check_config(key).await,
+            DueCheck::Consumers(mut keys) => {
                 // A Schema that watches their subject wakes them itself.
                 let env = &self.context.env;
                 keys.retain(|key| env.with_consumer(key, |consumer| needs_polling(consumer, env)) == Some(true));

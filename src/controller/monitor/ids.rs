@@ -1,10 +1,7 @@
 //! Checks periodically that a registry still has the schema ids that statuses and backups record.
 //!
-//! A *check* normally reads only the highest ids. A *comparison* reads all of them. While the registry is loading or
-//! has lost ids, its connection is *suspended*, and nothing is written. This task notices when that is over, for
-//! example after a restore, and enqueues the resources again.
-//!
-//! The connection's `ledger` holds the suspension, and the *findings* of the last comparison.
+//! Normally only the highest ids are read. While the registry is loading or has lost ids, nothing is written. This task
+//! notices when that is over, for example after a restore, and enqueues the resources again.
 
 use std::mem::{Discriminant, discriminant};
 use std::sync::Arc;
@@ -13,12 +10,12 @@ use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
 use crate::controller::context::Context;
-use crate::ids::account::Served;
+use crate::ids::account::IdAnswer;
 use crate::ids::known::LastSeen;
 use crate::ids::set::IdSet;
 use crate::reconcile::connection::findings::Findings;
 use crate::reconcile::connection::id_check::compare::compare;
-use crate::reconcile::connection::id_check::evidence::{self, Evidence};
+use crate::reconcile::connection::id_check::evidence::{self, KnownIdSources};
 use crate::reconcile::connection::id_check::{guard, read};
 use crate::reconcile::connection::ledger::Backups;
 use crate::reconcile::connection::suspension::Suspension;
@@ -32,7 +29,7 @@ const MAX_PAUSE: Duration = Duration::from_secs(300);
 pub async fn run(connection: &Connection, context: &Context) {
     let env = &context.env;
     let mut schedule = Schedule::new();
-    let mut announced = Announced::of(connection, env);
+    let mut announced = ReportedState::of(connection, env);
     loop {
         sleep(connection.timings.hold_poll).await;
         // Take in the registry resource's annotations, and any loss that its status records.
@@ -42,7 +39,7 @@ pub async fn run(connection: &Connection, context: &Context) {
         } else if can_check(connection, context) {
             schedule.check(connection, env).await;
         }
-        let current = Announced::of(connection, env);
+        let current = ReportedState::of(connection, env);
         announce(&announced, &current, connection, context).await;
         announced = current;
     }
@@ -120,7 +117,7 @@ impl Schedule {
 
 /// Whether the Schema of a missing id has been deleted, or a restore has brought the highest missing id back.
 async fn has_changed(findings: &Findings, connection: &Connection, env: &Env) -> bool {
-    let evidence = Evidence::collect(connection, env);
+    let evidence = KnownIdSources::collect(connection, env);
     let mut records = evidence.records();
     let in_statuses = records.iter().filter(|record| !record.known.is_from_backup());
     let in_statuses: IdSet = in_statuses.map(|record| record.known.id).collect();
@@ -137,14 +134,14 @@ async fn has_changed(findings: &Findings, connection: &Connection, env: &Env) ->
         }
     });
     match records.into_iter().max_by_key(|record| record.known.id.number) {
-        Some(highest) => read::served(highest.via, &highest.known).await == Ok(Served::Same),
+        Some(highest) => read::served(highest.via, &highest.known).await == Ok(IdAnswer::Same),
         None => false,
     }
 }
 
 /// The state that was last reported to the resources.
 #[derive(PartialEq)]
-struct Announced {
+struct ReportedState {
     /// Its kind, and whether it allows reads.
     suspension: Option<(Discriminant<Suspension>, bool)>,
     /// The value of the accept-identity annotation, with which a user accepts a loss.
@@ -153,9 +150,9 @@ struct Announced {
     findings: Option<Arc<Findings>>,
 }
 
-impl Announced {
-    fn of(connection: &Connection, env: &Env) -> Announced {
-        Announced {
+impl ReportedState {
+    fn of(connection: &Connection, env: &Env) -> ReportedState {
+        ReportedState {
             suspension: connection
                 .ledger
                 .suspension()
@@ -173,7 +170,7 @@ impl Announced {
 }
 
 /// Enqueues the resources that a change of state affects.
-async fn announce(before: &Announced, now: &Announced, connection: &Connection, context: &Context) {
+async fn announce(before: &ReportedState, now: &ReportedState, connection: &Connection, context: &Context) {
     if before == now {
         return;
     }

@@ -14,14 +14,14 @@ use crate::controller::report::events::Transition;
 use crate::controller::report::level_events;
 use crate::controller::schema_registry::event_target;
 use crate::reconcile::levels::owner::request_level;
-use crate::reconcile::levels::plan::Outcome;
+use crate::reconcile::levels::plan::SubjectOutcome;
 use crate::reconcile::levels::removed;
 use crate::reconcile::levels::state::{DeletedResource, RemovedEntries};
 use crate::reconcile::levels::sweep::Sweep;
 use crate::reconcile::settings::LevelChange;
 use crate::reconcile::settings::level::{list_changes, list_loosenings_by_entries};
 use crate::reconcile::{Connection, FAILURE_TRIES, backoff, one_line};
-use crate::registry::admin::Scope;
+use crate::registry::admin::SettingsScope;
 use crate::schema::Subject;
 use crate::sync::lock;
 
@@ -114,7 +114,8 @@ async fn serve_requests(connection: &Arc<Connection>, context: &Context) {
         let Ok(subject) = Subject::parse(&connection.levels.next_request().await) else { continue };
         until_active(connection, context).await;
         // The next sweep retries, and reports an error or a wait. A grace period ends soon, so it starts one.
-        if matches!(sweep.run_for(&subject).await, Ok(Outcome::Waiting(wait)) if wait.reason == Reason::Progressing) {
+        if matches!(sweep.run_for(&subject).await, Ok(SubjectOutcome::Waiting(wait)) if wait.reason == Reason::Progressing)
+        {
             connection.levels.sweep_requested.notify_one();
         }
         let was_applied = context.env.with_registry(&connection.registry, has_applied_levels) == Some(true);
@@ -140,7 +141,7 @@ async fn settle_deletion(
     context: &Context,
 ) -> Vec<Transition> {
     let DeletedResource { subject, record, .. } = deleted;
-    let scope = Scope::Subject(subject).to_string();
+    let scope = SettingsScope::Subject(subject).to_string();
     let mut tries = 0;
     let result = loop {
         until_active(connection, context).await;

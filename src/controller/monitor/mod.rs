@@ -1,6 +1,4 @@
 //! The background task of one connection: probes the registry, recovers from outages, detects drift and backs up.
-//!
-//! A *probe* detects the registry's product, release and identity. A *ping* only tests that it responds.
 
 mod backups;
 pub mod drift;

@@ -10,7 +10,7 @@ use crate::controller::cache::api_reads::{self, ReadError};
 use crate::controller::cache::cluster::Cluster;
 use crate::reconcile::resources::entries;
 use crate::reconcile::{Connection, ObjectKey, RegistryFailure};
-use crate::registry::credentials::{self, CredentialsError, Object, Objects};
+use crate::registry::credentials::{self, CredentialData, CredentialsError, Objects};
 use crate::sync::lock;
 
 /// Loads the credentials of one connection.
@@ -21,12 +21,12 @@ pub struct CredentialLoader<'a> {
     /// The Secret and ConfigMap data from which the current credentials were built.
     loaded: Option<Objects>,
     /// The last data that gave valid credentials. Kept for finalizers for a short time after a Secret is deleted.
-    last_working: Option<Reading>,
+    last_working: Option<PollResult>,
     started: Instant,
 }
 
 /// What one poll found.
-struct Reading {
+struct PollResult {
     objects: Objects,
     started_at: Instant,
 }
@@ -73,7 +73,7 @@ impl<'a> CredentialLoader<'a> {
             }
         }
         if self.loaded.as_ref() == Some(&objects) {
-            self.last_working = Some(Reading { objects, started_at });
+            self.last_working = Some(PollResult { objects, started_at });
             return false;
         }
 
@@ -81,7 +81,7 @@ impl<'a> CredentialLoader<'a> {
         match credentials::build(self.spec, &objects) {
             Ok(credentials) => {
                 self.loaded = Some(objects.clone());
-                self.last_working = Some(Reading { objects, started_at });
+                self.last_working = Some(PollResult { objects, started_at });
                 self.connection.set_credentials(Ok(credentials))
             }
             // A terminating namespace loses its Secrets while finalizers still need them.
@@ -139,20 +139,22 @@ pub async fn read(
     registry: &ObjectKey,
     kind: DataKind,
     name: &str,
-) -> Result<Option<Object>, ReadError> {
+) -> Result<Option<CredentialData>, ReadError> {
     let namespace = &if registry.is_cluster_scoped() {
         api_reads::own_namespace(&cluster.client)
     } else {
         registry.namespace.clone()
     };
     Ok(match kind {
-        DataKind::Secret => api_reads::get(&cluster.client, namespace, name).await?.map(|secret: Secret| Object {
-            is_labelled: secret.labels().get(CREDENTIALS_LABEL).is_some_and(|value| value == "true"),
-            data: secret.data.into_iter().flatten().map(|(key, value)| (key, value.0)).collect(),
-        }),
+        DataKind::Secret => {
+            api_reads::get(&cluster.client, namespace, name).await?.map(|secret: Secret| CredentialData {
+                is_labelled: secret.labels().get(CREDENTIALS_LABEL).is_some_and(|value| value == "true"),
+                data: secret.data.into_iter().flatten().map(|(key, value)| (key, value.0)).collect(),
+            })
+        }
         DataKind::ConfigMap => {
             let found = api_reads::get(&cluster.client, namespace, name).await?;
-            found.map(|config_map| Object { is_labelled: false, data: entries(config_map) })
+            found.map(|config_map| CredentialData { is_labelled: false, data: entries(config_map) })
         }
     })
 }

@@ -1,7 +1,6 @@
 //! Keeps consumers and the Schemas of their subjects in step: a change to one side enqueues the other.
 //!
-//! A consumer's *producer* is the Schema of its subject. To *recheck* a consumer is to enqueue it and make
-//! it read the registry again; one that is only enqueued may reuse its last result.
+//! A consumer that is only enqueued may reuse its last result. `recheck_consumers` makes it read the registry again.
 
 use kube::runtime::watcher::Event;
 use tokio::time::Instant;

@@ -1,7 +1,4 @@
 //! The controller of one kind and scope: turns watch events and queue entries into reconciles.
-//!
-//! A *scope* is one namespace, or all. A *lane* limits concurrent reconciles. Each registry has one for changed
-//! resources, and one for *converged* ones, whose status shows nothing left to do.
 
 use std::convert::Infallible;
 use std::panic::AssertUnwindSafe;
@@ -51,7 +48,7 @@ pub async fn synced(context: &Context) -> bool {
 }
 
 /// The inputs of the controller for one kind and scope.
-pub struct Inputs<K: Kind> {
+pub struct ControllerInputs<K: Kind> {
     events: stores::Events<Guarded<K>>,
     pub store: Store<Guarded<K>>,
     writer: Writer<Guarded<K>>,
@@ -83,7 +80,7 @@ pub struct KindSetup<K: Kind> {
     pub stores: Stores<K>,
     pub queue: Queue,
     /// One per watch, in the same order.
-    pub inputs: Vec<Inputs<K>>,
+    pub inputs: Vec<ControllerInputs<K>>,
 }
 
 impl<K: Kind> KindSetup<K> {
@@ -97,7 +94,7 @@ impl<K: Kind> KindSetup<K> {
             let (synced, is_synced) = watch::channel(false);
             stores.push(store.clone());
             all_synced.push(is_synced);
-            inputs.push(Inputs { events, store, writer, synced, queue: queue.add_scope(scope) });
+            inputs.push(ControllerInputs { events, store, writer, synced, queue: queue.add_scope(scope) });
         }
         KindSetup { stores: Stores::new(stores, all_synced), queue, inputs }
     }
@@ -105,13 +102,13 @@ impl<K: Kind> KindSetup<K> {
 
 pub fn controllers<K: Kind>(
     context: &Arc<Context>,
-    inputs: Vec<Inputs<K>>,
+    inputs: Vec<ControllerInputs<K>>,
     stop: &watch::Receiver<bool>,
 ) -> Vec<BoxFuture<'static, ()>> {
     inputs.into_iter().map(|input| controller(context.clone(), input, stop.clone()).boxed()).collect()
 }
 
-async fn controller<K: Kind>(context: Arc<Context>, input: Inputs<K>, mut stop: watch::Receiver<bool>) {
+async fn controller<K: Kind>(context: Arc<Context>, input: ControllerInputs<K>, mut stop: watch::Receiver<bool>) {
     let error_context = context.clone();
     let events = input.events.inspect_err(move |error| {
         if stores::is_rejection(error) {

@@ -14,7 +14,7 @@ use crate::controller::report::state_event::state_event;
 use crate::controller::report::status_write::write_conditions;
 use crate::reconcile::common::messages::without_values;
 use crate::reconcile::guarded::Undecodable;
-use crate::reconcile::{ObjectKey, Progress, Truth, Verdict, conditions, one_line};
+use crate::reconcile::{ConditionStatus, ObjectKey, Progress, Verdict, conditions, one_line};
 use crate::sync::lock;
 
 /// Sets `InvalidResource` on the object, once per generation.
@@ -35,7 +35,7 @@ pub async fn report<K: Kind>(invalid: &Undecodable<K>, context: &Arc<Context>) -
 
     let why = one_line(&without_values(&invalid.error), 500);
     let message = format!("cannot decode this {kind}: {why}; correct it, and install the CRDs of this release");
-    let verdict = Verdict::new(Truth::False, Progress::Stalled, Reason::InvalidResource, message);
+    let verdict = Verdict::new(ConditionStatus::False, Progress::Stalled, Reason::InvalidResource, message);
     let conditions = conditions(&verdict, &[], generation, &context.env.now());
 
     let client = context.cluster.client.clone();

@@ -27,10 +27,10 @@ pub struct Lane {
 
 /// The lanes of one kind.
 #[derive(Default)]
-pub struct Lanes(Arc<Mutex<State>>);
+pub struct Lanes(Arc<Mutex<LaneTable>>);
 
 #[derive(Default)]
-struct State {
+struct LaneTable {
     lanes: HashMap<Lane, Weak<Semaphore>>,
     /// The objects for which a task is waiting for a permit.
     waiting: HashSet<Waiter>,
@@ -45,7 +45,7 @@ struct Waiter {
     is_converged: bool,
 }
 
-impl State {
+impl LaneTable {
     /// Returns the lane's semaphore, and creates it if the lane is not in use.
     fn semaphore(&mut self, lane: Lane) -> Arc<Semaphore> {
         if let Some(semaphore) = self.lanes.get(&lane).and_then(Weak::upgrade) {
@@ -87,7 +87,7 @@ impl Lanes {
 
 /// Waits for a permit, keeps it for the object, and enqueues the object.
 async fn reserve_permit(
-    state: Arc<Mutex<State>>,
+    state: Arc<Mutex<LaneTable>>,
     semaphore: Arc<Semaphore>,
     waiter: Waiter,
     enqueue: impl FnOnce(&ObjectKey) -> bool,

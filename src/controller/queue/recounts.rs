@@ -9,12 +9,12 @@ use crate::reconcile::ObjectKey;
 use crate::sync::lock;
 
 #[derive(Default)]
-pub struct Recounts {
+pub struct RecountQueue {
     due: Mutex<HashSet<ObjectKey>>,
     added: Notify,
 }
 
-impl Recounts {
+impl RecountQueue {
     pub fn enqueue(&self, schema: ObjectKey) {
         lock(&self.due).insert(schema);
         self.added.notify_one();

@@ -1,11 +1,7 @@
 //! Handles watch events: updates the ownership and dependency indexes, and enqueues affected objects.
 //!
-//! A Schema or SubjectConfig *claims* the subject that it names. If two of a kind claim the same subject, only one owns
-//! it, so a change to one claim enqueues the others. An object that cannot be decoded claims with the fields that
-//! can: its `known_part`.
-//!
-//! A Schema's *dependents* are the Schemas that reference it. It is the *producer* for the SchemaConsumers of its
-//! subject. A ClusterSchemaRegistry *governs* the SchemaRegistries for the same registry.
+//! If two of a kind claim the same subject, only one owns it, so a change to one claim enqueues the others. An object
+//! that cannot be decoded claims with the fields that can: its `known_part`.
 
 use kube::runtime::watcher::Event;
 use kube::{Resource, ResourceExt};

@@ -19,8 +19,8 @@ use super::status_write::{self, StatusError, with_timeout};
 use crate::api::Reason;
 use crate::controller::api_failures::log_failure;
 use crate::controller::context::Context;
-use crate::reconcile::common::deletion::Obstacle;
-use crate::reconcile::{ObjectState, Progress, RegistryFailure, Timings, Truth, Verdict, conditions, key_of};
+use crate::reconcile::common::deletion::DeletionError;
+use crate::reconcile::{ConditionStatus, ObjectState, Progress, RegistryFailure, Timings, Verdict, conditions, key_of};
 
 const FINALIZER: &str = "schemaregistrar.dev/cleanup";
 pub const RETRY: Duration = Duration::from_secs(1);
@@ -42,7 +42,7 @@ pub trait Finalized:
         &self,
         context: &Context,
         state: &mut ObjectState<Self::State>,
-    ) -> impl Future<Output = Result<Option<String>, Obstacle>> + Send;
+    ) -> impl Future<Output = Result<Option<String>, DeletionError>> + Send;
 }
 
 fn api<K: Finalized>(object: &K, context: &Context) -> Api<K> {
@@ -106,13 +106,13 @@ pub async fn finalize<K: Finalized>(cached: &K, context: &Context, state: &mut O
     let waited = since.elapsed();
     let may_wait = !is_terminating() || waited < timings.deletion_short_wait;
     if matches!(result, Ok(Some(_))) && may_wait && context.env.late_writes.is_expected(subject) {
-        result = Err(Obstacle::waiting("a request failed and may still arrive; waiting up to 30 s for that"));
+        result = Err(DeletionError::waiting("a request failed and may still arrive; waiting up to 30 s for that"));
     }
 
     let event = match result {
         Ok(done) => done.map(|note| Transition::normal("CleanedUp", note)),
-        Err(Obstacle::Unrecorded(_)) if may_wait => return Action::requeue(RETRY),
-        Err(Obstacle::Unrecorded(note)) => Some(Transition::normal("CleanedUp", note)),
+        Err(DeletionError::Unrecorded(_)) if may_wait => return Action::requeue(RETRY),
+        Err(DeletionError::Unrecorded(note)) => Some(Transition::normal("CleanedUp", note)),
         Err(obstacle) if obstacle.is_final(waited, is_terminating(), &timings) => Some(Transition {
             warning: true,
             reason: "LeftInRegistry",
@@ -141,7 +141,7 @@ async fn clean_up_within<K: Finalized>(
     object: &K,
     context: &Context,
     state: &mut ObjectState<K::State>,
-) -> Result<Option<String>, Obstacle> {
+) -> Result<Option<String>, DeletionError> {
     match timeout(limit, object.clean_up(context, state)).await {
         Ok(result) => result,
         Err(_) => {
@@ -174,19 +174,20 @@ async fn report_blocked<K: Finalized>(
     object: &K,
     subject: &str,
     old_conditions: &[Condition],
-    obstacle: &Obstacle,
+    obstacle: &DeletionError,
     context: &Context,
 ) {
-    let progress = if matches!(obstacle, Obstacle::Blocked(_)) { Progress::Stalled } else { Progress::Reconciling };
+    let progress =
+        if matches!(obstacle, DeletionError::Blocked(_)) { Progress::Stalled } else { Progress::Reconciling };
     let message = match obstacle {
-        Obstacle::Restoring(why) => {
+        DeletionError::Restoring(why) => {
             format!("cannot release subject {subject:?} yet, whatever the deletion policy: {why}")
         }
         _ => format!(
             "cannot carry out the deletion policy for subject {subject:?}: {obstacle}; set deletionPolicy: Retain to skip it"
         ),
     };
-    let verdict = Verdict::new(Truth::False, progress, Reason::DeletionBlocked, message);
+    let verdict = Verdict::new(ConditionStatus::False, progress, Reason::DeletionBlocked, message);
     let generation = object.meta().generation.unwrap_or_default();
     let next = conditions(&verdict, old_conditions, generation, &context.env.now());
     if next == old_conditions {

@@ -11,7 +11,7 @@ use kube::runtime::controller::Action;
 use super::status_write::{self, Importance};
 use crate::controller::api_failures::log_failure;
 use crate::controller::context::Context;
-use crate::reconcile::{Written, backoff};
+use crate::reconcile::{WrittenStatus, backoff};
 
 /// Writes a status and remembers it in `written`. Returns false if the object was edited or deleted meanwhile.
 ///
@@ -21,7 +21,7 @@ pub async fn write<K: status_write::Object, S: serde::Serialize + Clone>(
     metadata: &ObjectMeta,
     status: S,
     importance: Importance,
-    written: &mut Option<Written<S>>,
+    written: &mut Option<WrittenStatus<S>>,
     waits: &mut u32,
     context: &Context,
 ) -> Result<bool, Action> {

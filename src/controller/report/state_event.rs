@@ -5,7 +5,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 use super::events::Transition;
 use crate::api::{Reason, condition, find_condition};
 use crate::reconcile::common::conditions::MAX_MESSAGE;
-use crate::reconcile::{Truth, Verdict, one_line};
+use crate::reconcile::{ConditionStatus, Verdict, one_line};
 
 /// The longest message that an event repeats in full, in bytes.
 const MAX_NOTE: usize = 340;
@@ -28,7 +28,7 @@ fn is_news(before: &[Condition], verdict: &Verdict) -> bool {
     if verdict.reason == Reason::Progressing {
         return false;
     }
-    let is_well = verdict.ready == Truth::True && !is_behind(verdict);
+    let is_well = verdict.ready == ConditionStatus::True && !is_behind(verdict);
     // Installing the operator over a large registry stays quiet.
     let Some(old) = find_condition(before, condition::READY) else { return !is_well };
 
@@ -59,11 +59,11 @@ mod tests {
     use crate::reconcile::{Progress, conditions};
 
     fn ready(message: &str) -> Verdict {
-        Verdict::new(Truth::True, Progress::Settled, Reason::InSync, message.into())
+        Verdict::new(ConditionStatus::True, Progress::Settled, Reason::InSync, message.into())
     }
 
     fn waiting(message: &str) -> Verdict {
-        Verdict::new(Truth::False, Progress::Reconciling, Reason::ReferenceNotFound, message.into())
+        Verdict::new(ConditionStatus::False, Progress::Reconciling, Reason::ReferenceNotFound, message.into())
     }
 
     fn stalled(message: &str) -> Verdict {

@@ -15,7 +15,7 @@ use serde_json::{Value, json};
 use tokio::sync::Semaphore;
 
 use crate::api::condition;
-use crate::reconcile::Written;
+use crate::reconcile::WrittenStatus;
 use crate::reconcile::common::state::parse_resource_version;
 
 /// Our name as a field manager.
@@ -75,10 +75,10 @@ fn describe(error: &kube::Error) -> String {
 pub async fn write<K: Object, S: Serialize>(
     api: &Api<K>,
     observed: &ObjectMeta,
-    written: Option<&Written<S>>,
+    written: Option<&WrittenStatus<S>>,
     status: S,
     importance: Importance,
-) -> Result<Option<Written<S>>, StatusError> {
+) -> Result<Option<WrittenStatus<S>>, StatusError> {
     let name = observed.name.clone().unwrap_or_default();
     let mut version = observed.resource_version.clone().unwrap_or_default();
     // The cache may not show our last write yet.
@@ -92,7 +92,7 @@ pub async fn write<K: Object, S: Serialize>(
         match with_timeout(apply(api, &name, &version, &status)).await {
             Ok(applied) => {
                 let version = parse_resource_version(applied.metadata.resource_version.as_deref());
-                return Ok(Some(Written { version, status }));
+                return Ok(Some(WrittenStatus { version, status }));
             }
             Err(StatusError::Api(kube::Error::Api(answer))) if answer.is_conflict() => {}
             Err(StatusError::Api(kube::Error::Api(answer))) if answer.is_not_found() => return Ok(None),

@@ -13,7 +13,7 @@ use crate::controller::context::Context;
 use crate::reconcile::{Timings, key_of};
 
 /// The outcome of a reconcile that a deletion may have cut short.
-pub struct Limited<T> {
+pub struct InterruptibleOutcome<T> {
     pub result: T,
     /// When the deletion was noticed. The finalizer's time limit counts from then.
     pub deleting_since: Option<Instant>,
@@ -26,11 +26,12 @@ pub async fn limit<K: Finalized>(
     context: &Context,
     is_deleted: impl Fn() -> bool,
     reconcile: impl Future<Output = Action>,
-) -> Limited<Action> {
+) -> InterruptibleOutcome<Action> {
     let timings = Timings::of(object.meta());
     let namespace = key_of(object).namespace;
     let is_due = || is_deleted() && context.env.is_terminating(&namespace);
-    let Limited { result, deleting_since } = limit_once_due(is_due, timings.terminating_attempt, reconcile).await;
+    let InterruptibleOutcome { result, deleting_since } =
+        limit_once_due(is_due, timings.terminating_attempt, reconcile).await;
     if result.is_none()
         && let Some((subject, _)) = object.reported()
     {
@@ -38,7 +39,7 @@ pub async fn limit<K: Finalized>(
         // NONE. The finalizer waits for it.
         context.env.late_writes.expect(subject, timings.late_write_window);
     }
-    Limited { result: result.unwrap_or(Action::requeue(Duration::ZERO)), deleting_since }
+    InterruptibleOutcome { result: result.unwrap_or(Action::requeue(Duration::ZERO)), deleting_since }
 }
 
 /// Runs `work`, and abandons it `limit` after `is_due` becomes true. The result is then None.
@@ -46,7 +47,7 @@ async fn limit_once_due<T>(
     is_due: impl Fn() -> bool,
     limit: Duration,
     work: impl Future<Output = T>,
-) -> Limited<Option<T>> {
+) -> InterruptibleOutcome<Option<T>> {
     let mut deleting_since = None;
     let overdue = async {
         while !is_due() {
@@ -60,7 +61,7 @@ async fn limit_once_due<T>(
         result = work => Some(result),
         () = overdue => None,
     };
-    Limited { result, deleting_since }
+    InterruptibleOutcome { result, deleting_since }
 }
 
 #[cfg(test)]

@@ -1,7 +1,4 @@
 //! Reports a Schema's effect on the consumers of its subject, in their status and in events.
-//!
-//! A consumer is a SchemaConsumer, and its *producer* is the Schema of the subject that it reads. With `enforcement:
-//! Block`, it *holds* a change that would break it: the change is not registered.
 
 use std::collections::HashMap;
 
@@ -11,16 +8,16 @@ use kube::Resource;
 use crate::api::{Schema, SchemaStatus};
 use crate::controller::context::Context;
 use crate::controller::report::events::Transition;
-use crate::reconcile::consumer::impact::Affected;
+use crate::reconcile::consumer::impact::AffectedConsumer;
 use crate::reconcile::schema::blocking_consumers;
-use crate::reconcile::schema::drive::Outcome;
+use crate::reconcile::schema::drive::SchemaOutcome;
 use crate::reconcile::schema::report::consumers::first_of;
 use crate::reconcile::{ObjectKey, key_of};
 
 const CONCURRENT_EVENTS: usize = 8;
 
 /// Updates `waitingChange` for the consumers that block this Schema's change, or blocked it before.
-pub fn record_blocking(schema: &Schema, Outcome { observed, plan, .. }: &Outcome, context: &Context) {
+pub fn record_blocking(schema: &Schema, SchemaOutcome { observed, plan, .. }: &SchemaOutcome, context: &Context) {
     if plan.has_no_result() {
         return;
     }
@@ -73,9 +70,9 @@ pub async fn report_revoked(schema: &Schema, no_longer_blocking: Vec<ObjectKey>,
 }
 
 /// Emits an event on the Schema and on each consumer that a registered version breaks.
-pub async fn report_broken(schema: &Schema, outcome: &Outcome, version: i64, context: &Context) {
+pub async fn report_broken(schema: &Schema, outcome: &SchemaOutcome, version: i64, context: &Context) {
     let Some(verdicts) = &outcome.observed.consumers.verdicts else { return };
-    let broken: Vec<&Affected> = verdicts.affected.iter().filter(|affected| affected.is_broken()).collect();
+    let broken: Vec<&AffectedConsumer> = verdicts.affected.iter().filter(|affected| affected.is_broken()).collect();
     let is_registered = true;
     let Some(first) = first_of(broken.iter().copied(), is_registered) else { return };
     context.metrics.broke_consumers(is_registered);

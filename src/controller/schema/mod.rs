@@ -1,7 +1,6 @@
 //! Reconciles one Schema and reports the outcome.
 //!
-//! An *override* (`spec.override`) registers an incompatible version: it lowers the subject's compatibility level,
-//! registers, and restores the level. A finalizer keeps the Schema until the level is restored.
+//! After an override has lowered the subject's level, a finalizer keeps the Schema until the level is restored.
 
 mod consumers;
 pub(super) mod recount;
@@ -17,7 +16,7 @@ use super::queue::consumer_triggers;
 use super::report::finalizer::{self, Finalized};
 use super::report::{outcome, termination};
 use crate::api::{DeletionPolicy, Reason, Schema};
-use crate::reconcile::common::deletion::Obstacle;
+use crate::reconcile::common::deletion::DeletionError;
 use crate::reconcile::schema::drive::drive;
 use crate::reconcile::schema::{ConfigView, Plan, SchemaState, Wait, bulk, deletion, overrides};
 use crate::reconcile::{ObjectState, key_of, newest};
@@ -110,11 +109,11 @@ impl Finalized for Schema {
         &self,
         context: &Context,
         state: &mut ObjectState<SchemaState>,
-    ) -> Result<Option<String>, Obstacle> {
+    ) -> Result<Option<String>, DeletionError> {
         if let Some(status) = &self.status {
             overrides::recover(self, status, &context.env, &mut state.own)
                 .await
-                .map_err(|failure| Obstacle::Restoring(failure.message))?;
+                .map_err(|failure| DeletionError::Restoring(failure.message))?;
         }
         if self.spec.deletion_policy.unwrap_or_default() == DeletionPolicy::Retain {
             return Ok(None);

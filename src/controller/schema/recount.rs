@@ -1,8 +1,5 @@
 //! Keeps `status.consumers.count` of converged Schemas current. A reconcile would read the registry for each consumer
 //! that comes or goes.
-//!
-//! A Schema is *converged* if nothing is left to do for its spec. It is the *producer* for its subject's
-//! SchemaConsumers.
 
 use futures::{StreamExt, stream};
 use kube::Api;

@@ -1,7 +1,4 @@
 //! Reports the outcome for a Schema in status, events and metrics, and schedules the next reconcile.
-//!
-//! The *engine* is the operator's own compatibility checker; `judged` is its result. A change is *held* while a
-//! SchemaConsumer blocks it. A registry write counts as done only once it has been *read back*.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -18,7 +15,7 @@ use crate::controller::report::events::Transition;
 use crate::controller::report::state_event::state_event;
 use crate::controller::report::status_write::{self, Importance};
 use crate::controller::report::{level_events, outcome};
-use crate::reconcile::schema::drive::Outcome;
+use crate::reconcile::schema::drive::SchemaOutcome;
 use crate::reconcile::schema::report::messages;
 use crate::reconcile::schema::report::status::{self, applied_from};
 use crate::reconcile::schema::{
@@ -26,7 +23,7 @@ use crate::reconcile::schema::{
 };
 use crate::reconcile::settings::task::RetainedSetting;
 use crate::reconcile::{InputError, ObjectState, Progress, has_reason};
-use crate::registry::admin::Scope;
+use crate::registry::admin::SettingsScope;
 use crate::telemetry::RefusedBy;
 
 /// The polling interval for a write that has not been read back.
@@ -39,19 +36,19 @@ const INPUT_EVERY: Duration = Duration::from_secs(10);
 
 pub async fn report(
     schema: &Schema,
-    outcome: &mut Outcome,
+    outcome: &mut SchemaOutcome,
     context: &Arc<Context>,
     state: &mut ObjectState<SchemaState>,
 ) -> Action {
     // Concurrent reconciles can share this data-loss check until the status is written.
     let data_loss_check = outcome.check.take();
-    let Outcome { before, observed, plan, .. } = &*outcome;
+    let SchemaOutcome { before, observed, plan, .. } = &*outcome;
     // Undoing another client's change of the level leaves the status as it was.
     if let Some(write) = state.own.settings.take_level_write()
         && let Ok(subject) = &observed.spec.subject
         && let Some(event) = level_events::of_write(
             write,
-            &Scope::Subject(subject).to_string(),
+            &SettingsScope::Subject(subject).to_string(),
             outcome.registered == Some(Change::First),
         )
     {
@@ -122,7 +119,7 @@ fn count_rejection(observed: &Observed, plan: &Plan, context: &Context) {
 async fn write(
     schema: &Schema,
     status: SchemaStatus,
-    outcome: &Outcome,
+    outcome: &SchemaOutcome,
     context: &Context,
     state: &mut ObjectState<SchemaState>,
 ) -> Result<bool, Action> {
@@ -170,7 +167,10 @@ fn overridden(before: &SchemaStatus, next: &SchemaStatus) -> Option<Transition> 
 }
 
 /// The warning for a first version that breaks the soft-deleted one. An adopted version only gets the advice.
-fn breaks_deleted_version(Outcome { before, registered, .. }: &Outcome, next: &SchemaStatus) -> Option<Transition> {
+fn breaks_deleted_version(
+    SchemaOutcome { before, registered, .. }: &SchemaOutcome,
+    next: &SchemaStatus,
+) -> Option<Transition> {
     let advice = next.advice.iter().find(|advice| advice.code == BREAKS_DELETED_VERSION)?;
     let is_adopted = registered.is_none() && before.conditions.is_empty();
     if is_adopted || before.advice.contains(advice) {
@@ -196,7 +196,10 @@ fn replaced_id(before: &SchemaStatus, next: &SchemaStatus) -> Option<Transition>
 }
 
 /// The warning for a change that was rejected before and has been registered under another level.
-fn loosened(Outcome { observed, plan, registered, .. }: &Outcome, state: &mut SchemaState) -> Option<Transition> {
+fn loosened(
+    SchemaOutcome { observed, plan, registered, .. }: &SchemaOutcome,
+    state: &mut SchemaState,
+) -> Option<Transition> {
     if !matches!(plan, Plan::InSync(_)) {
         return None;
     }
@@ -252,7 +255,10 @@ fn next_action(observed: &Observed, plan: &Plan, state: &mut ObjectState<SchemaS
 }
 
 /// The event for a status change. A resource that is healthy at its first report gets none.
-fn transition(Outcome { before, observed, plan, registered, .. }: &Outcome, next: &SchemaStatus) -> Option<Transition> {
+fn transition(
+    SchemaOutcome { before, observed, plan, registered, .. }: &SchemaOutcome,
+    next: &SchemaStatus,
+) -> Option<Transition> {
     let verdict = status::verdict(observed, plan);
     let is_first_report = before.conditions.is_empty();
     if let Some(change) = *registered

@@ -5,7 +5,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, Time};
 use crate::api::{BackupStatus, Reason, SchemaRegistry, SchemaRegistryStatus, condition, find_condition};
 use crate::reconcile::common::conditions::ConditionContent;
 use crate::reconcile::connection::backup_report::BackupReport;
-use crate::reconcile::{Truth, one_line};
+use crate::reconcile::{ConditionStatus, one_line};
 
 const MAX_MESSAGE: usize = 1024;
 
@@ -29,16 +29,16 @@ pub fn add(
 fn backed_up(report: &BackupReport, previous: Option<&Condition>, generation: Option<i64>, now: &Time) -> Condition {
     let build = |truth, reason, message: &str| ConditionContent::new(truth, reason, one_line(message, MAX_MESSAGE));
     let content = if let Some(failure) = &report.failure {
-        build(Truth::False, Reason::BackupFailed, failure)
+        build(ConditionStatus::False, Reason::BackupFailed, failure)
     } else if let Some(stored) = &report.stored {
-        build(Truth::True, Reason::BackedUp, &describe(stored, report))
+        build(ConditionStatus::True, Reason::BackedUp, &describe(stored, report))
     } else if let Some(previous) = previous
         && previous.observed_generation == generation
     {
         // After a restart, the earlier result stands until the first attempt has ended.
         return previous.clone();
     } else {
-        build(Truth::Unknown, Reason::Progressing, "the first backup has not finished yet")
+        build(ConditionStatus::Unknown, Reason::Progressing, "the first backup has not finished yet")
     };
     content.into_condition(condition::BACKED_UP, previous, generation, now)
 }

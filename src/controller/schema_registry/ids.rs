@@ -1,15 +1,15 @@
 //! Reports in a registry resource's status whether the registry still has its schema ids. Pure.
 //!
-//! The *known* ids are those that Schema statuses and backups record. The condition `IdsIntact` says whether the
-//! registry still serves them. If a loss suspends the connection, as when the registry restarts with an empty
-//! topic, a second condition stores the loss as JSON, so that it survives a restart of the operator.
+//! The condition `IdsIntact` says whether the registry still serves them. If a loss suspends the connection, as when
+//! the registry restarts with an empty topic, a second condition stores the loss as JSON, so that it survives a restart
+//! of the operator.
 
 use std::sync::Arc;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, Time};
 
 use crate::api::{DELETED_IDS_ANNOTATION, Reason, SchemaRegistry, SchemaRegistryStatus, condition, find_condition};
-use crate::ids::danger::Danger;
+use crate::ids::danger::ReissueRisk;
 use crate::ids::known::Annotations;
 use crate::ids::loss::Loss;
 use crate::ids::set::IdSet;
@@ -18,7 +18,7 @@ use crate::reconcile::connection::findings::Findings;
 use crate::reconcile::connection::id_messages;
 use crate::reconcile::connection::ledger::Backups;
 use crate::reconcile::connection::suspension::Suspension;
-use crate::reconcile::{Connection, Truth, one_line};
+use crate::reconcile::{ConditionStatus, Connection, one_line};
 
 /// Room for three commands, one of which lists ids.
 const MAX_MESSAGE: usize = 4096;
@@ -72,7 +72,7 @@ pub fn add(
         add_loss_details(&mut next.conditions, registry, &report, previous(condition::READY));
         // Older CRDs drop `status.loss`, and older operators read only this condition.
         let record = serde_json::to_string(loss).unwrap_or_default();
-        let content = ConditionContent::new(Truth::True, Reason::RegistryIdentityChanged, record);
+        let content = ConditionContent::new(ConditionStatus::True, Reason::RegistryIdentityChanged, record);
         let earlier = previous(condition::LOSS_RECORDED);
         next.conditions.push(content.into_condition(condition::LOSS_RECORDED, earlier, generation, now));
     }
@@ -121,7 +121,7 @@ fn ids_intact(
         (None, Some(earlier)) => return Condition { observed_generation: generation, ..earlier.clone() },
         (None, None) => {
             let message = "the known ids have not been checked yet".to_owned();
-            ConditionContent::new(Truth::Unknown, Reason::Progressing, message)
+            ConditionContent::new(ConditionStatus::Unknown, Reason::Progressing, message)
         }
     };
     content.into_condition(condition::IDS_INTACT, previous, generation, now)
@@ -133,7 +133,7 @@ fn verdict(registry: &SchemaRegistry, report: &IdReport) -> Option<ConditionCont
     match report.suspension {
         Some(Suspension::Lost(_)) => {
             let message = id_messages::not_intact(registry, findings);
-            Some(ConditionContent::new(Truth::False, Reason::RegistryIdentityChanged, message))
+            Some(ConditionContent::new(ConditionStatus::False, Reason::RegistryIdentityChanged, message))
         }
         Some(Suspension::Loading | Suspension::Suspect { .. }) => None,
         None => Some(summarize(registry, findings, report)),
@@ -142,12 +142,16 @@ fn verdict(registry: &SchemaRegistry, report: &IdReport) -> Option<ConditionCont
 
 /// Reports the most important finding for a connection that is not suspended.
 fn summarize(registry: &SchemaRegistry, findings: &Findings, report: &IdReport) -> ConditionContent {
-    let unknown = |reason, message| ConditionContent::new(Truth::Unknown, reason, message);
-    if findings.danger == Danger::Unknown {
+    let unknown = |reason, message| ConditionContent::new(ConditionStatus::Unknown, reason, message);
+    if findings.danger == ReissueRisk::Unknown {
         return unknown(Reason::RegistryError, id_messages::unreadable(registry, &findings.blocking));
     }
     if !findings.gone().is_empty() {
-        return ConditionContent::new(Truth::False, Reason::IdsMissing, id_messages::missing(registry, findings));
+        return ConditionContent::new(
+            ConditionStatus::False,
+            Reason::IdsMissing,
+            id_messages::missing(registry, findings),
+        );
     }
     if report.has_unread_backups {
         return unknown(Reason::WaitingForBackups, "the backups cannot be read; see BackedUp".to_owned());
@@ -164,7 +168,7 @@ fn summarize(registry: &SchemaRegistry, findings: &Findings, report: &IdReport) 
         );
         return unknown(Reason::IdsExempt, message);
     }
-    ConditionContent::new(Truth::True, Reason::IdsIntact, id_messages::intact(registry, &report.deleted))
+    ConditionContent::new(ConditionStatus::True, Reason::IdsIntact, id_messages::intact(registry, &report.deleted))
 }
 
 /// Adds to a message which ids the deleted-ids annotation exempts, or why it is ignored.

@@ -7,7 +7,7 @@ use crate::reconcile::common::conditions::ConditionContent;
 use crate::reconcile::levels::removed::removed_entries;
 use crate::reconcile::levels::state::RemovedEntries;
 use crate::reconcile::levels::summary::Summary;
-use crate::reconcile::{Result, Truth, one_line};
+use crate::reconcile::{ConditionStatus, Result, one_line};
 
 const MAX_MESSAGE: usize = 1024;
 /// The CRD's limit.
@@ -33,24 +33,26 @@ pub fn add(
             next.levels = summary.status();
             next.inherited_settings.clone_from(&summary.inherited_settings);
             match summary.problems().into_iter().next() {
-                Some((reason, message)) => (Truth::False, reason, message),
+                Some((reason, message)) => (ConditionStatus::False, reason, message),
                 None if registry.spec.has_account() => (
-                    Truth::True,
+                    ConditionStatus::True,
                     Reason::InSync,
                     summary.describe() + "; that counts the subjects that this account sees",
                 ),
-                None => (Truth::True, Reason::InSync, summary.describe()),
+                None => (ConditionStatus::True, Reason::InSync, summary.describe()),
             }
         }
-        (Some(Err(failure)), _) if failure.passes => (Truth::Unknown, failure.reason, failure.message),
-        (Some(Err(failure)), _) => (Truth::False, failure.reason, failure.message),
+        (Some(Err(failure)), _) if failure.passes => (ConditionStatus::Unknown, failure.reason, failure.message),
+        (Some(Err(failure)), _) => (ConditionStatus::False, failure.reason, failure.message),
         // After a restart, the earlier result stands until the first sweep has ended.
         (None, Some(previous)) if previous.observed_generation == generation => {
             next.levels.clone_from(&before.levels);
             next.conditions.push(previous.clone());
             return;
         }
-        (None, _) => (Truth::Unknown, Reason::Progressing, "the matching subjects have not all been read yet".into()),
+        (None, _) => {
+            (ConditionStatus::Unknown, Reason::Progressing, "the matching subjects have not all been read yet".into())
+        }
     };
     let content = ConditionContent::new(truth, reason, one_line(&message, MAX_MESSAGE));
     next.conditions.push(content.into_condition(condition::LEVELS_APPLIED, previous, generation, now));

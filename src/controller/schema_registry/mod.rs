@@ -19,7 +19,7 @@ use crate::controller::context::RegistryState;
 use crate::controller::monitor::ids::can_check;
 use crate::reconcile::connection::id_check::guard;
 use crate::reconcile::settings::{Assessment, global};
-use crate::reconcile::{Connection, ObjectState, RegistryFailure, Result, Written, is_paused, key_of, newest};
+use crate::reconcile::{Connection, ObjectState, RegistryFailure, Result, WrittenStatus, is_paused, key_of, newest};
 
 pub async fn reconcile(registry: &SchemaRegistry, context: &Arc<Context>) -> Action {
     if registry.metadata.deletion_timestamp.is_some() {
@@ -31,7 +31,7 @@ pub async fn reconcile(registry: &SchemaRegistry, context: &Arc<Context>) -> Act
     let before = newest(registry.status.as_ref(), version, state.own.written.as_ref());
     let mut before = before.cloned().unwrap_or_default();
     // The CRDs of earlier releases drop these fields.
-    if let Some(written) = state.own.written.as_ref().map(Written::status) {
+    if let Some(written) = state.own.written.as_ref().map(WrittenStatus::status) {
         before.applied_settings = before.applied_settings.or(written.applied_settings);
         if before.advice.is_empty() {
             before.advice.clone_from(&written.advice);

@@ -18,7 +18,7 @@ use crate::reconcile::connection::id_check::evidence::is_disposable;
 use crate::reconcile::connection::id_messages::without_last_resort;
 use crate::reconcile::settings::global::scope_of;
 use crate::reconcile::settings::task::RetainedSetting;
-use crate::reconcile::{ObjectState, Truth, Verdict};
+use crate::reconcile::{ConditionStatus, ObjectState, Verdict};
 use crate::sync::lock;
 
 /// The CRD's limit.
@@ -190,16 +190,16 @@ fn ready_transition(before: &SchemaRegistryStatus, next: &SchemaRegistryStatus, 
     // Unlike the verdict, the condition names the ids of a loss.
     let message = find_condition(&next.conditions, condition::READY)?.message.clone();
     let Some(was) = find_condition(&before.conditions, condition::READY) else {
-        return (now.ready == Truth::False).then(|| Transition::warning(now.reason, message));
+        return (now.ready == ConditionStatus::False).then(|| Transition::warning(now.reason, message));
     };
     let has_other_ids = now.reason == Reason::RegistryIdentityChanged && was.message != message;
     if was.reason == now.reason.as_str() && !has_other_ids {
         return None;
     }
     match now.ready {
-        Truth::Unknown if now.reason != Reason::Paused => None,
-        Truth::True | Truth::Unknown => Some(Transition::normal(now.reason.as_str(), message)),
-        Truth::False => Some(Transition::warning(now.reason, message)),
+        ConditionStatus::Unknown if now.reason != Reason::Paused => None,
+        ConditionStatus::True | ConditionStatus::Unknown => Some(Transition::normal(now.reason.as_str(), message)),
+        ConditionStatus::False => Some(Transition::warning(now.reason, message)),
     }
 }
 

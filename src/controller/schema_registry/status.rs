@@ -9,7 +9,7 @@ use crate::api::{
     find_condition,
 };
 use crate::reconcile::settings::task::RetainedSetting;
-use crate::reconcile::{Progress, RegistryFailure, Truth, Verdict, conditions, frozen, one_line};
+use crate::reconcile::{ConditionStatus, Progress, RegistryFailure, Verdict, conditions, frozen, one_line};
 use crate::registry::ServerInfo;
 
 /// The CRD's limit. A longer release from the registry would make the status invalid.
@@ -71,14 +71,14 @@ pub fn verdict(registry: &SchemaRegistry, observed: &Observed) -> Verdict {
         Observed::Paused => {
             let message = "paused: nothing in this registry is reconciled until the annotation \
                            schemaregistrar.dev/paused is removed";
-            Verdict::new(Truth::Unknown, Progress::Settled, Reason::Paused, message.to_owned())
+            Verdict::new(ConditionStatus::Unknown, Progress::Settled, Reason::Paused, message.to_owned())
         }
         Observed::Connected { global_failure: Some(failure), .. } => {
             let message = format!("spec.global: {}", failure.message);
             Verdict::of(&RegistryFailure { message, ..failure.clone() })
         }
         Observed::Connected { server, .. } => {
-            Verdict::new(Truth::True, Progress::Settled, Reason::Connected, connected(registry, server))
+            Verdict::new(ConditionStatus::True, Progress::Settled, Reason::Connected, connected(registry, server))
         }
         Observed::Failed(failure) => Verdict::of(failure),
     }

@@ -12,7 +12,7 @@ use super::report::finalizer::{self, Finalized};
 use super::report::{level_events, termination};
 use super::schema_registry::event_target;
 use crate::api::{ConfigDeletionPolicy, SubjectConfig};
-use crate::reconcile::common::deletion::Obstacle;
+use crate::reconcile::common::deletion::DeletionError;
 use crate::reconcile::settings::tracker::{LevelWrite, WriteCause};
 use crate::reconcile::subject_config::drive::drive;
 use crate::reconcile::subject_config::reset;
@@ -94,7 +94,7 @@ impl Finalized for SubjectConfig {
         &self,
         context: &Context,
         state: &mut ObjectState<ConfigState>,
-    ) -> Result<Option<String>, Obstacle> {
+    ) -> Result<Option<String>, DeletionError> {
         let applied = self.status.as_ref().and_then(|status| status.applied_settings);
         if resets_on_deletion(self) {
             reset::drive(self, &context.env, state).await.map(Some)

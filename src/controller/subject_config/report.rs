@@ -13,7 +13,7 @@ use crate::controller::report::status_write::Importance;
 use crate::controller::report::{level_events, outcome};
 use crate::reconcile::settings::Decision;
 use crate::reconcile::settings::tracker::WriteCause;
-use crate::reconcile::subject_config::drive::Outcome;
+use crate::reconcile::subject_config::drive::ConfigOutcome;
 use crate::reconcile::subject_config::plan::{Plan, describe_change};
 use crate::reconcile::subject_config::state::{ConfigState, LevelSet};
 use crate::reconcile::subject_config::status;
@@ -21,7 +21,7 @@ use crate::reconcile::{ObjectState, Progress, has_reason};
 
 pub async fn report(
     config: &SubjectConfig,
-    outcome: &Outcome,
+    outcome: &ConfigOutcome,
     context: &Context,
     state: &mut ObjectState<ConfigState>,
 ) -> Action {
@@ -70,7 +70,7 @@ pub async fn report(
 }
 
 /// Decides when to reconcile again.
-fn next_action(Outcome { before, observed, plan, .. }: &Outcome, waits: &mut u32) -> Action {
+fn next_action(ConfigOutcome { before, observed, plan, .. }: &ConfigOutcome, waits: &mut u32) -> Action {
     match plan {
         Plan::RegistryNotFound(missed_for) if *missed_for < observed.timings.missing_timeout => {
             Action::requeue(observed.timings.until_next_report(*missed_for))
@@ -98,7 +98,7 @@ fn next_action(Outcome { before, observed, plan, .. }: &Outcome, waits: &mut u32
 }
 
 /// The event for a written level or a new state.
-fn transition(outcome: &Outcome) -> Option<Transition> {
+fn transition(outcome: &ConfigOutcome) -> Option<Transition> {
     let verdict = status::verdict(outcome);
     let before = &outcome.before.conditions;
     let is_settled = verdict.progress == Progress::Settled;
@@ -119,8 +119,8 @@ mod tests {
     use crate::reconcile::RegistryFailure;
     use crate::reconcile::subject_config::plan::{Observed, tests::in_sync};
 
-    fn outcome(plan: Plan, before: SubjectConfigStatus) -> Outcome {
-        Outcome {
+    fn outcome(plan: Plan, before: SubjectConfigStatus) -> ConfigOutcome {
+        ConfigOutcome {
             before,
             observed: in_sync(),
             plan,
@@ -144,7 +144,10 @@ mod tests {
     fn a_paused_status_keeps_its_generation() {
         let before = status::status(&outcome(Plan::InSync, SubjectConfigStatus::default())).unwrap();
         let paused = |generation, before| {
-            status::status(&Outcome { observed: Observed { generation, ..in_sync() }, ..outcome(Plan::Paused, before) })
+            status::status(&ConfigOutcome {
+                observed: Observed { generation, ..in_sync() },
+                ..outcome(Plan::Paused, before)
+            })
         };
         let written = paused(2, before.clone()).unwrap();
         assert_eq!(written.conditions[0].observed_generation, before.observed_generation);
@@ -162,7 +165,7 @@ mod tests {
     #[test]
     fn the_event_for_a_restored_level_names_the_one_that_it_replaced() {
         let level_set = Some(LevelSet { level: Level::Full, replaced: Some(Level::None), is_put_back: true });
-        let event = transition(&Outcome { level_set, ..outcome(Plan::InSync, Default::default()) }).unwrap();
+        let event = transition(&ConfigOutcome { level_set, ..outcome(Plan::InSync, Default::default()) }).unwrap();
         assert_eq!(event.reason, "LevelPutBack");
         assert_eq!(event.note, r#"another client changed the level of subject "orders-value" to NONE; restored FULL"#);
     }

@@ -14,7 +14,7 @@ use crate::api::{
 use crate::reconcile::common::messages::consumer_registry_not_found;
 use crate::reconcile::common::naming::{NamingError, config_subject, consumer_subject, schema_subject};
 use crate::reconcile::consumer::reader;
-use crate::reconcile::dry_run::prediction::{Expected, Prediction};
+use crate::reconcile::dry_run::prediction::{ExpectedAction, Prediction};
 use crate::reconcile::dry_run::preview::{preview, preview_consumer};
 use crate::reconcile::schema::canonical::form_of;
 use crate::reconcile::schema::report::policies::violation_advice;
@@ -59,7 +59,7 @@ impl Decision {
 }
 
 /// The warnings of a completed check. `Err` ends the check early, with a decision that may also be to allow.
-type Checked = Result<Vec<String>, Decision>;
+type CheckResult = Result<Vec<String>, Decision>;
 
 fn deny(why: impl ToString) -> Decision {
     Decision::Deny(why.to_string())
@@ -86,7 +86,7 @@ pub async fn decide(request: &Request, env: &Env, denies_incompatible: bool) -> 
     }
 }
 
-fn decide_config(object: &Value, env: &Env) -> Checked {
+fn decide_config(object: &Value, env: &Env) -> CheckResult {
     let config = SubjectConfig::deserialize(object).map_err(deny)?;
     let context = env.context(&key_of(&config), &config.spec.registry_ref);
     let name = config_subject(&config, context.as_deref()).map_err(deny)?;
@@ -95,7 +95,7 @@ fn decide_config(object: &Value, env: &Env) -> Checked {
 }
 
 /// Decides on a SchemaConsumer. Denies only errors that no other resource of the same apply can fix.
-async fn decide_consumer(request: &Request, env: &Env) -> Checked {
+async fn decide_consumer(request: &Request, env: &Env) -> CheckResult {
     let consumer = SchemaConsumer::deserialize(&request.object).map_err(deny)?;
     let key = key_of(&consumer);
     let spec = &consumer.spec;
@@ -132,7 +132,7 @@ async fn decide_consumer(request: &Request, env: &Env) -> Checked {
     Ok(warnings)
 }
 
-async fn decide_schema(request: &Request, env: &Env, denies_incompatible: bool) -> Checked {
+async fn decide_schema(request: &Request, env: &Env, denies_incompatible: bool) -> CheckResult {
     let schema = Schema::deserialize(&request.object).map_err(deny)?;
     let spec = &schema.spec;
     let text = spec.schema.as_str();
@@ -189,10 +189,10 @@ fn authorize(object: &impl Managed, subject: &str, env: &Env) -> Result<(SchemaR
 }
 
 /// Turns the predicted outcome of a reconcile into a denial or warnings.
-fn verdict(prediction: Prediction, may_deny: bool, denies_incompatible: bool, is_dry_run: bool) -> Checked {
+fn verdict(prediction: Prediction, may_deny: bool, denies_incompatible: bool, is_dry_run: bool) -> CheckResult {
     let message = format!("{}: {}", prediction.verdict.reason, prediction.verdict.message);
     if may_deny && denies_incompatible {
-        if matches!(prediction.expected, Expected::Incompatible) {
+        if matches!(prediction.expected, ExpectedAction::Incompatible) {
             // A denied edit gets no status, so add the Compatible message, which suggests a `spec.override`.
             let compatible = prediction.verdict.compatible.as_ref().map_or("", |(.., message)| message);
             return Err(deny(format!("{message} ({compatible})")));
@@ -201,7 +201,7 @@ fn verdict(prediction: Prediction, may_deny: bool, denies_incompatible: bool, is
             return Err(deny_for_policies(&prediction));
         }
     }
-    if may_deny && matches!(prediction.expected, Expected::Invalid) {
+    if may_deny && matches!(prediction.expected, ExpectedAction::Invalid) {
         return Err(deny(message));
     }
     if prediction.verdict.progress == Progress::Reconciling {
@@ -209,7 +209,8 @@ fn verdict(prediction: Prediction, may_deny: bool, denies_incompatible: bool, is
     }
 
     let mut warnings = Vec::new();
-    let is_accepted = matches!(prediction.expected, Expected::Unchanged | Expected::Create | Expected::Update);
+    let is_accepted =
+        matches!(prediction.expected, ExpectedAction::Unchanged | ExpectedAction::Create | ExpectedAction::Update);
     if !is_accepted {
         warnings.push(message);
     } else if is_dry_run || prediction.caveat.is_some() {

@@ -9,7 +9,7 @@ use super::*;
 use crate::api::AdviceStatus;
 use crate::reconcile::dry_run::loaded::environment;
 use crate::reconcile::dry_run::manifests::{MemoryStore, store};
-use crate::reconcile::{RunSettings, Truth, Verdict};
+use crate::reconcile::{ConditionStatus, RunSettings, Verdict};
 
 const INT: &str = r#""int""#;
 const NO_REGISTRY: &str = "allow: not checked: SchemaRegistry";
@@ -109,13 +109,13 @@ fn only_a_self_contained_change_of_the_version_may_be_denied(#[case] spec: Value
 }
 
 fn predicted(reason: Reason) -> Prediction {
-    let mut verdict = Verdict::new(Truth::False, Progress::Stalled, reason, "why".to_owned());
-    verdict.compatible = Some((Truth::False, reason, "the override block".to_owned()));
+    let mut verdict = Verdict::new(ConditionStatus::False, Progress::Stalled, reason, "why".to_owned());
+    verdict.compatible = Some((ConditionStatus::False, reason, "the override block".to_owned()));
     Prediction::of(verdict, Some("the plan".to_owned()))
 }
 
 fn in_progress(reason: Reason) -> Prediction {
-    Prediction::of(Verdict::new(Truth::False, Progress::Reconciling, reason, "why".to_owned()), None)
+    Prediction::of(Verdict::new(ConditionStatus::False, Progress::Reconciling, reason, "why".to_owned()), None)
 }
 
 fn with_advice(prediction: Prediction) -> Prediction {

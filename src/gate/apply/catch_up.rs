@@ -4,13 +4,13 @@
 
 use std::collections::BTreeMap;
 
-use super::earlier::Earlier;
+use super::earlier::AppliedHistory;
 use crate::repository::error::CommandError;
 use crate::repository::past::revision::PlacedSchema;
 use crate::repository::resources::catalog::Snapshot;
 
 /// Where a registry stands in git history.
-pub enum Position {
+pub enum RegistryPosition {
     /// It has all subjects of `ancestor`, the newest such commit. None if even the first commit has a missing one.
     Behind {
         ancestor: Option<String>,
@@ -30,10 +30,10 @@ pub enum Position {
 pub async fn position(
     missing: &[&PlacedSchema],
     registered: &[(&PlacedSchema, Snapshot)],
-    earlier: &Earlier<'_>,
+    earlier: &AppliedHistory<'_>,
     has_subjects: impl AsyncFn(BTreeMap<String, String>) -> Result<bool, CommandError>,
-) -> Result<Position, CommandError> {
-    let Some(ancestry) = earlier.git_history() else { return Ok(Position::Unknown) };
+) -> Result<RegistryPosition, CommandError> {
+    let Some(ancestry) = earlier.git_history() else { return Ok(RegistryPosition::Unknown) };
     let commits = ancestry.first_parents()?;
 
     // Bisect the commits, which start with HEAD. The registry lacks a subject of `commits[lacking]`, and has all those
@@ -50,7 +50,7 @@ pub async fn position(
         }
     }
     if complete == commits.len() && ancestry.is_shallow {
-        return Ok(Position::Unknown);
+        return Ok(RegistryPosition::Unknown);
     }
 
     // A registry that is only behind has no text that is newer than the oldest commit that it lacks.
@@ -58,8 +58,8 @@ pub async fn position(
     let histories = earlier.lines_from(&commits[lacking], &schemas)?;
     for ((placed, latest), history) in registered.iter().zip(histories) {
         if !history.iter().any(|version| version.snapshot.has_same_text(latest)) {
-            return Ok(Position::HasLaterText { subject: placed.subject.clone() });
+            return Ok(RegistryPosition::HasLaterText { subject: placed.subject.clone() });
         }
     }
-    Ok(Position::Behind { ancestor: commits.get(complete).cloned(), distance: complete })
+    Ok(RegistryPosition::Behind { ancestor: commits.get(complete).cloned(), distance: complete })
 }

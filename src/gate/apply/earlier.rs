@@ -1,10 +1,7 @@
 //! Tells `apply` what was applied before, from git history or from the manifests of `--against`.
 //!
-//! A *line* is the list of one Schema's versions along a chain of commits. The main line leads to HEAD, and each
-//! merged branch has its own.
-//!
-//! A `PlacedSchema` (`placed`) is a Schema with its subject and the catalog of resources around it. A *project* is a
-//! registrar.yaml with the schema files that it includes.
+//! A *line* is the list of one Schema's versions along a chain of commits. The main line leads to HEAD, and each merged
+//! branch has its own.
 
 use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
@@ -30,10 +27,10 @@ use crate::repository::resources::resource::Role;
 use crate::repository::tree::git;
 
 /// One line for each Schema that was asked for, in the same order. Each line starts with the newest version.
-pub type Lines = Vec<Vec<Version>>;
+pub type VersionHistories = Vec<Vec<Version>>;
 
 /// The earlier revisions of the input.
-pub struct Earlier<'a> {
+pub struct AppliedHistory<'a> {
     /// The input: `head` is the working tree, and `base` has the files of `--against`.
     unit: &'a ReviewUnit,
     /// The first path of the command.
@@ -65,14 +62,14 @@ pub enum EarlierSubjects {
 const NO_HISTORY: &str = "these files have no git history; name the last applied ones with --against";
 const SHALLOW: &str = "this shallow clone lacks the earlier commits";
 
-impl<'a> Earlier<'a> {
+impl<'a> AppliedHistory<'a> {
     /// `against_git` names the last applied commit.
-    pub fn new(unit: &'a ReviewUnit, options: &Options, against_git: Option<String>) -> Earlier<'a> {
+    pub fn new(unit: &'a ReviewUnit, options: &Options, against_git: Option<String>) -> AppliedHistory<'a> {
         let path = options.paths.first().filter(|path| !is_standard_input(path));
         let path = path.map(|path| paths::absolute(path)).unwrap_or_default();
         let source = if options.against.is_some() { HistorySource::Directory } else { HistorySource::Git(against_git) };
         let (ancestry, applied, applied_hash) = Default::default();
-        Earlier { unit, path, source, ancestry, applied, applied_hash }
+        AppliedHistory { unit, path, source, ancestry, applied, applied_hash }
     }
 
     /// Opens git history once. Returns None if the files have none.
@@ -143,9 +140,9 @@ impl<'a> Earlier<'a> {
     }
 
     /// The versions that only the commit has which this checkout is behind.
-    pub fn later_lines(&self, schemas: &[&PlacedSchema]) -> Result<Lines, CommandError> {
+    pub fn later_lines(&self, schemas: &[&PlacedSchema]) -> Result<VersionHistories, CommandError> {
         let (Some((_, hash)), Some(ancestry)) = (self.later_commit()?, self.git_history()) else {
-            return Ok(Lines::new());
+            return Ok(VersionHistories::new());
         };
         let mut lines = self.lines_from(&hash, schemas)?;
         let shared_lines = self.lines_from(&ancestry.merge_base(&hash)?, schemas)?;
@@ -157,7 +154,7 @@ impl<'a> Earlier<'a> {
     }
 
     /// Returns the main line of each Schema, or None if the files have no history.
-    pub fn main_lines(&self, schemas: &[&PlacedSchema]) -> Result<Option<Lines>, CommandError> {
+    pub fn main_lines(&self, schemas: &[&PlacedSchema]) -> Result<Option<VersionHistories>, CommandError> {
         match (&self.source, self.ancestry()) {
             (HistorySource::Directory, _) => Ok(Some(self.in_base(schemas))),
             (_, Ok(Some(ancestry))) => {
@@ -230,16 +227,16 @@ impl<'a> Earlier<'a> {
     }
 
     /// Returns the versions of each Schema from `commit` backwards.
-    pub fn lines_from(&self, commit: &str, schemas: &[&PlacedSchema]) -> Result<Lines, CommandError> {
-        let Some(ancestry) = self.git_history() else { return Ok(Lines::new()) };
+    pub fn lines_from(&self, commit: &str, schemas: &[&PlacedSchema]) -> Result<VersionHistories, CommandError> {
+        let Some(ancestry) = self.git_history() else { return Ok(VersionHistories::new()) };
         ancestry.versions(commit, &self.unit.head, schemas, HistoryDepth::File)
     }
 
     /// Returns the version that `--against` has of each Schema, as a line of at most one version.
-    fn in_base(&self, schemas: &[&PlacedSchema]) -> Lines {
+    fn in_base(&self, schemas: &[&PlacedSchema]) -> VersionHistories {
         let Some(base) = &self.unit.base else { return Vec::new() };
         let pair = RevisionPair { earlier: &base.tip, later: &self.unit.head, later_tree: None };
-        let mut lines = Lines::new();
+        let mut lines = VersionHistories::new();
         let follows_moves = |_: &PlacedSchema| false;
         for (placed, relatives) in schemas.iter().zip(pair.relatives(schemas, follows_moves)) {
             let version = relatives.predecessors.first().and_then(|old| Version::declared_by(old, placed, "--against"));
@@ -368,11 +365,17 @@ impl<'a> Earlier<'a> {
     }
 
     /// The versions of each Schema from the last applied revision backwards. Empty if that is not known.
-    pub fn last_applied(&self, schemas: &[&PlacedSchema], depth: HistoryDepth) -> Result<Lines, CommandError> {
+    pub fn last_applied(
+        &self,
+        schemas: &[&PlacedSchema],
+        depth: HistoryDepth,
+    ) -> Result<VersionHistories, CommandError> {
         let history = self.git_history();
         let HistorySource::Git(against_git) = &self.source else { return Ok(self.in_base(schemas)) };
         let Some(ancestry) = history else { return Ok(self.in_base(schemas)) };
-        let Some(commit) = self.applied_commit(ancestry, against_git.as_deref())? else { return Ok(Lines::new()) };
+        let Some(commit) = self.applied_commit(ancestry, against_git.as_deref())? else {
+            return Ok(VersionHistories::new());
+        };
         ancestry.versions(&commit, &self.unit.head, schemas, depth)
     }
 
@@ -403,7 +406,7 @@ fn is_named_by(project: &Rc<Project>, version: &Version) -> bool {
 }
 
 /// The subjects of those Schemas that have an earlier version, each with its revision.
-fn subjects_in(schemas: &[&PlacedSchema], lines: &Lines) -> BTreeMap<String, String> {
+fn subjects_in(schemas: &[&PlacedSchema], lines: &VersionHistories) -> BTreeMap<String, String> {
     let declared = schemas.iter().zip(lines).filter_map(|(placed, versions)| {
         let version = versions.iter().find(|version| version.placed.subject == placed.subject)?;
         Some((placed.subject.clone(), version.label.clone()))

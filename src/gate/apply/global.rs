@@ -12,13 +12,13 @@ use crate::gate::verdict::live::{plan_resources, report_global_settings};
 use crate::gate::verdict::preflight::{CheckedResources, empty_entry};
 use crate::reconcile::dry_run::manifests::Manifests;
 use crate::reconcile::dry_run::one_shot::Planned;
-use crate::reconcile::dry_run::prediction::Expected;
+use crate::reconcile::dry_run::prediction::ExpectedAction;
 use crate::reconcile::key_of;
 use crate::repository::error::CommandError;
 
 /// The global settings that differ from the registry's, and are not written.
 #[derive(Default)]
-pub struct Withheld {
+pub struct UnwrittenSettings {
     /// The registry resources as they are declared. Empty if nothing differs.
     declared: Vec<SchemaRegistry>,
     changes: Vec<String>,
@@ -31,7 +31,7 @@ pub async fn withhold_unless_asked(
     checked: &mut CheckedResources,
     manifests: &mut Manifests,
     remote: &RegistryConnection,
-) -> Result<Withheld, CommandError> {
+) -> Result<UnwrittenSettings, CommandError> {
     let declared = manifests.registries.clone();
     let used: HashSet<_> = declared.iter().map(key_of).collect();
     let mut written = HashSet::new();
@@ -54,10 +54,10 @@ pub async fn withhold_unless_asked(
     for registry in manifests.registries.iter_mut().filter(|registry| !written.contains(&key_of(*registry))) {
         registry.spec.global = None;
     }
-    Ok(if changes.is_empty() { Withheld::default() } else { Withheld { declared, changes } })
+    Ok(if changes.is_empty() { UnwrittenSettings::default() } else { UnwrittenSettings { declared, changes } })
 }
 
-impl Withheld {
+impl UnwrittenSettings {
     /// Rejects the changes that do not pass the declared global level, because the operator would set that first.
     pub async fn add_rejections(
         &self,
@@ -71,8 +71,8 @@ impl Withheld {
         let as_declared = Manifests { registries: self.declared.clone(), ..manifests.clone() };
         let assumes_ownership = false;
         for (key, prediction) in plan_resources(as_declared, remote, assumes_ownership).await?.predictions {
-            let is_change = planned.predictions.get(&key).is_some_and(|own| own.expected == Expected::Update);
-            if is_change && matches!(prediction.expected, Expected::Incompatible | Expected::Unknown) {
+            let is_change = planned.predictions.get(&key).is_some_and(|own| own.expected == ExpectedAction::Update);
+            if is_change && matches!(prediction.expected, ExpectedAction::Incompatible | ExpectedAction::Unknown) {
                 planned.predictions.insert(key, prediction);
             }
         }

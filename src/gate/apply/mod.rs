@@ -1,7 +1,6 @@
 //! `apply`: plans the input against a registry, and carries the plan out unless any part of it is rejected.
 //!
-//! A *unit* is one rendered environment, such as a Kustomize overlay, or the files outside all environments. `apply`
-//! takes exactly one, whose `head` is the working tree. `checked` pairs each resource with its entry in the report.
+//! `apply` takes exactly one rendered environment, or the files outside all environments.
 
 pub mod applied_ref;
 mod catch_up;
@@ -26,7 +25,7 @@ mod unnamed;
 use std::collections::HashMap;
 
 use self::applied_ref::AppliedRef;
-use self::earlier::Earlier;
+use self::earlier::AppliedHistory;
 use self::levels::PlannedLevels;
 use self::new_registry::{DataLoss, Subjects};
 use self::ownership::Ownership;
@@ -51,7 +50,7 @@ use crate::gate::verdict::precedents::content_of;
 use crate::gate::verdict::preflight::{CheckedResources, check_resources};
 use crate::gate::verdict::resets::Resets;
 use crate::gate::verdict::{live, moved_files};
-use crate::reconcile::apply::{Applied, Run};
+use crate::reconcile::apply::{ApplyResult, Run};
 use crate::reconcile::dry_run::manifests::Manifests;
 use crate::reconcile::dry_run::one_shot::Planned;
 use crate::reconcile::env::GivenPolicies;
@@ -62,7 +61,7 @@ use crate::repository::past::policies::DeclaredPolicies;
 use crate::repository::past::removed_settings::RemovedSetting;
 use crate::repository::paths;
 use crate::repository::resources::resource::Resource;
-use crate::repository::scope::Scope;
+use crate::repository::scope::InputScope;
 use crate::repository::tree::disk::Disk;
 use crate::signals;
 
@@ -85,10 +84,10 @@ pub fn run(
     let asks_a_registry = true;
     let input = read_input(&options, &disk, asks_a_registry)?;
     let unit = refusals::only_unit(&input.units)?;
-    let argument_paths = Scope::new(&options.paths, None)?.paths;
+    let argument_paths = InputScope::new(&options.paths, None)?.paths;
     let named_paths = unit.environment.is_none().then_some(&argument_paths[..]);
     let selection = Selection::of(&unit.head, named_paths);
-    let earlier = Earlier::new(unit, &options, applied_revision);
+    let earlier = AppliedHistory::new(unit, &options, applied_revision);
     let review = Review { options: &options, is_plan: true, connect, disk: &disk, input: &input };
 
     let is_waived = permissions.new_registry;
@@ -147,7 +146,7 @@ struct Apply<'a> {
     unit: &'a ReviewUnit,
     selection: &'a Selection,
     /// The history that shows what was applied before.
-    earlier: &'a Earlier<'a>,
+    earlier: &'a AppliedHistory<'a>,
     resets: Resets,
     remote: &'a RegistryConnection,
 }
@@ -248,7 +247,7 @@ impl Apply<'_> {
         let policies = Policies::new(DeclaredPolicies::new(&self.unit.head, Some(self.review.disk)), None);
         for placed in &schemas {
             let scope = policies.scope_of(placed, None)?;
-            let given = GivenPolicies { content: content_of(placed, &scope), scope, stand_in: None };
+            let given = GivenPolicies { content: content_of(placed, &scope), scope, previous_version_in_git: None };
             manifests.policies.insert(placed.resource.key.clone(), given);
         }
 
@@ -317,7 +316,7 @@ impl Apply<'_> {
         planned: Planned,
         levels: &PlannedLevels,
         changes: usize,
-    ) -> Result<Vec<Applied>, CommandError> {
+    ) -> Result<Vec<ApplyResult>, CommandError> {
         let run = Run::prepare(manifests, planned, self.remote.secrets.clone()).await;
         let run = run.map_err(|error| CommandError::Usage(error.to_string()))?;
         if self.permissions.global {

@@ -5,8 +5,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::catch_up::{self, Position};
-use super::earlier::{Earlier, EarlierSubjects};
+use super::catch_up::{self, RegistryPosition};
+use super::earlier::{AppliedHistory, EarlierSubjects};
 use crate::api::Reason;
 use crate::gate::remote::RegistryConnection;
 use crate::reconcile::connection::CHECK_ACCESS;
@@ -45,7 +45,7 @@ pub enum DataLoss {
 pub async fn data_loss(
     subjects: &Subjects<'_>,
     catches_up: bool,
-    earlier: &Earlier<'_>,
+    earlier: &AppliedHistory<'_>,
     remote: &RegistryConnection,
 ) -> Result<DataLoss, CommandError> {
     Ok(match find_signs(subjects, catches_up, earlier, remote).await? {
@@ -59,7 +59,7 @@ pub async fn data_loss(
 async fn find_signs(
     subjects: &Subjects<'_>,
     catches_up: bool,
-    earlier: &Earlier<'_>,
+    earlier: &AppliedHistory<'_>,
     remote: &RegistryConnection,
 ) -> Result<DataLoss, CommandError> {
     use DataLoss::{AssumedBehind, NoSign, Possible};
@@ -106,23 +106,23 @@ async fn find_signs(
     let position = catch_up::position(missing, &subjects.registered, earlier, has_subjects).await?;
     Ok(match position {
         // A record of the last applied commit outranks a guess.
-        Position::Behind { ancestor: Some(commit), .. } if earlier.is_named() => Possible(format!(
+        RegistryPosition::Behind { ancestor: Some(commit), .. } if earlier.is_named() => Possible(format!(
             "{problem}; if the revision of --against-git was applied here, the registry has lost data, so restore that \
              first; only if it never was, continue with --against-git {commit:.8}"
         )),
-        Position::Behind { distance, .. } if catches_up && !earlier.is_named() => AssumedBehind(format!(
+        RegistryPosition::Behind { distance, .. } if catches_up && !earlier.is_named() => AssumedBehind(format!(
             "{problem}, so --catch-up assumed that the last {distance} commits were never applied here; if they were, \
              the registry has lost data, and old messages may now have the ids of other schemas; compare it with a \
              backup, using schema-registrar verify"
         )),
-        Position::Behind { ancestor: Some(commit), .. } => Possible(format!(
+        RegistryPosition::Behind { ancestor: Some(commit), .. } => Possible(format!(
             "{problem}; {IF_WIPED}; if the commits after {commit:.8} were never applied here, continue with \
              --against-git {commit:.8}"
         )),
-        Position::HasLaterText { subject } => Possible(format!(
+        RegistryPosition::HasLaterText { subject } => Possible(format!(
             "{problem}, although it has a later commit's text of {subject:?}; {IF_WIPED}; {IF_NEVER_APPLIED}"
         )),
-        Position::Behind { ancestor: None, .. } | Position::Unknown => {
+        RegistryPosition::Behind { ancestor: None, .. } | RegistryPosition::Unknown => {
             Possible(format!("{problem}; {IF_WIPED}; {IF_NEVER_APPLIED}"))
         }
     })

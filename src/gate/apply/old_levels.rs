@@ -3,10 +3,10 @@
 //! For example, main tightens BACKWARD to FULL, and then the pipeline of an older commit runs again. That commit's own
 //! history cannot show the problem, so the later commits are read. `a.implies(b)` means that `a` is at least as strict.
 
-use super::earlier::Earlier;
+use super::earlier::AppliedHistory;
 use super::ownership::Ownership;
 use crate::api::{Level, Reason};
-use crate::gate::report::{Action, Entry};
+use crate::gate::report::{Action, ReportEntry};
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::reconcile::settings::LevelChange;
 use crate::repository::error::CommandError;
@@ -14,14 +14,18 @@ use crate::repository::past::levels::declared_in;
 use crate::repository::past::revision::Revision;
 use crate::repository::resources::resource::Resource;
 
-fn with_loosenings(planned: &mut CheckedResources) -> impl Iterator<Item = (&Resource, &mut Entry)> {
+fn with_loosenings(planned: &mut CheckedResources) -> impl Iterator<Item = (&Resource, &mut ReportEntry)> {
     let updates =
         planned.iter_mut().filter(|(_, entry)| entry.action == Action::Update && !entry.loosenings.is_empty());
     updates.map(|(resource, entry)| (&**resource, entry))
 }
 
 /// Rejects each change that would loosen a level which a later commit or an applied hotfix no longer loosens.
-pub fn reject(planned: &mut CheckedResources, head: &Revision, earlier: &Earlier<'_>) -> Result<(), CommandError> {
+pub fn reject(
+    planned: &mut CheckedResources,
+    head: &Revision,
+    earlier: &AppliedHistory<'_>,
+) -> Result<(), CommandError> {
     if with_loosenings(planned).next().is_none() {
         return Ok(());
     }
@@ -67,7 +71,7 @@ pub fn reject_beside_foreign_versions(
     planned: &mut CheckedResources,
     head: &Revision,
     ownership: &Ownership,
-    earlier: &Earlier<'_>,
+    earlier: &AppliedHistory<'_>,
 ) -> Result<(), CommandError> {
     for (resource, entry) in with_loosenings(planned) {
         let (Some(subject), Some((_, change))) = (entry.subject.clone(), entry.loosenings.first().cloned()) else {
@@ -87,7 +91,7 @@ pub fn reject_beside_foreign_versions(
     Ok(())
 }
 
-fn reject_loosening(resource: &Resource, entry: &mut Entry, problem: &str, change: LevelChange, remedy: &str) {
+fn reject_loosening(resource: &Resource, entry: &mut ReportEntry, problem: &str, change: LevelChange, remedy: &str) {
     let LevelChange { from, to, .. } = change;
     let message = format!("{problem} from {from} to {to}; {remedy}, or add --adopt to loosen it all the same");
     entry.summary.clear();

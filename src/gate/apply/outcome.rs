@@ -3,14 +3,14 @@
 use std::collections::HashMap;
 
 use crate::api::{Level, ManagedKind, Reason, Schema};
-use crate::gate::report::{Action, AppliedState, Entry};
+use crate::gate::report::{Action, AppliedState, ReportEntry};
 use crate::gate::verdict::details::location_in_text;
 use crate::gate::verdict::live::{has_own_report, report_predictions};
 use crate::gate::verdict::preflight::{CheckedResources, empty_entry};
-use crate::reconcile::apply::{Applied, Ending, Registration};
+use crate::reconcile::apply::{ApplyResult, JobOutcome, Registration};
 use crate::reconcile::dry_run::one_shot::Predictions;
 use crate::reconcile::dry_run::prediction::Prediction;
-use crate::reconcile::producer::obstacle::Obstacle;
+use crate::reconcile::producer::obstacle::LookupProblem;
 use crate::reconcile::schema::report::advice::is_about_a_gap;
 use crate::reconcile::{ObjectKey, key_of};
 use crate::registry::LevelSource;
@@ -19,7 +19,7 @@ use crate::repository::resources::catalog::Catalog;
 
 /// What the plan saw of a Schema's subject.
 #[derive(Clone, Default)]
-pub struct Before {
+pub struct SubjectInPlan {
     version_and_id: Option<(i64, i64)>,
     /// The level in force, if the plan was only to set another one.
     replaced_level: Option<Level>,
@@ -27,14 +27,14 @@ pub struct Before {
     planned_level: Option<Level>,
 }
 
-impl Before {
-    fn of(schema: &Schema) -> Option<Before> {
+impl SubjectInPlan {
+    fn of(schema: &Schema) -> Option<SubjectInPlan> {
         let status = schema.status.as_ref()?;
         let compatibility = status.compatibility.as_ref();
         let level = compatibility.and_then(|compatibility| compatibility.level);
         let source = compatibility.and_then(|compatibility| compatibility.level_source.clone());
         let is_planned = status.latest_version.is_some() && source == Some(LevelSource::Planned.to_string());
-        Some(Before {
+        Some(SubjectInPlan {
             version_and_id: status.version_in_use(),
             replaced_level: if status.candidate.is_none() { level } else { None },
             planned_level: if is_planned { level } else { None },
@@ -43,16 +43,16 @@ impl Before {
 }
 
 /// Saves the state of each subject before the writes. `planned` has the Schemas with the statuses of the dry run.
-pub fn seen_by_plan(planned: &[Schema]) -> HashMap<ObjectKey, Before> {
-    planned.iter().filter_map(|schema| Some((key_of(schema), Before::of(schema)?))).collect()
+pub fn seen_by_plan(planned: &[Schema]) -> HashMap<ObjectKey, SubjectInPlan> {
+    planned.iter().filter_map(|schema| Some((key_of(schema), SubjectInPlan::of(schema)?))).collect()
 }
 
 /// Puts the result of each Schema and SubjectConfig into its entry.
 pub fn report_outcome(
     catalog: &Catalog,
     checked: &mut CheckedResources,
-    before: &HashMap<ObjectKey, Before>,
-    applied: Vec<Applied>,
+    before: &HashMap<ObjectKey, SubjectInPlan>,
+    applied: Vec<ApplyResult>,
 ) {
     let mut endings: HashMap<_, _> =
         applied.into_iter().map(|result| ((result.kind, result.key), result.ending)).collect();
@@ -62,7 +62,7 @@ pub fn report_outcome(
         let key = (kind, resource.key.clone());
         let before = match before.get(&resource.key) {
             Some(before) if kind == ManagedKind::Schema => before.clone(),
-            _ => Before::default(),
+            _ => SubjectInPlan::default(),
         };
         let level = resource.level();
 
@@ -72,21 +72,21 @@ pub fn report_outcome(
             continue;
         };
         match ending {
-            Ending::InSync(after) => {
+            JobOutcome::InSync(after) => {
                 if after.is_level_denied {
                     entry.loosenings.clear();
-                    mark_in_sync(entry, &Before { planned_level: None, ..before }, after.version_and_id, None);
+                    mark_in_sync(entry, &SubjectInPlan { planned_level: None, ..before }, after.version_and_id, None);
                 } else {
                     mark_in_sync(entry, &before, after.version_and_id, level);
                 }
                 let is_new_version = after.version_and_id != before.version_and_id;
                 add_later_advice(entry, after, is_new_version, || location_in_text(catalog, resource, None));
             }
-            Ending::Failed(prediction) => {
+            JobOutcome::Failed(prediction) => {
                 *entry = empty_entry(catalog, resource);
                 failures.insert(key, *prediction);
             }
-            Ending::Left(why) => {
+            JobOutcome::Left(why) => {
                 entry.action = Action::Unknown;
                 entry.summary = format!("not finished: {}", why.unwrap_or_else(|| entry.summary.clone()));
             }
@@ -99,7 +99,12 @@ pub fn report_outcome(
 ///
 /// Without a new version, only advice about a *gap* is current: the registry differs from the files, although there is
 /// nothing to write. The rest is about an earlier change.
-fn add_later_advice(entry: &mut Entry, after: Registration, is_new_version: bool, location: impl Fn() -> Location) {
+fn add_later_advice(
+    entry: &mut ReportEntry,
+    after: Registration,
+    is_new_version: bool,
+    location: impl Fn() -> Location,
+) {
     entry.findings.retain(|finding| !is_about_a_gap(&finding.code));
     let planned: Vec<_> = entry.findings.iter().map(|finding| finding.code.clone()).collect();
     for advice in after.advice {
@@ -112,14 +117,14 @@ fn add_later_advice(entry: &mut Entry, after: Registration, is_new_version: bool
     // those that come from comparing the old version with the new.
     if let Some(found) = after.obstacles {
         let obstacles = entry.obstacles.get_or_insert_default();
-        obstacles.retain(Obstacle::is_of_change);
-        let is_reported = |new: &Obstacle| obstacles.iter().any(|known| known.advice() == new.advice());
+        obstacles.retain(LookupProblem::is_of_change);
+        let is_reported = |new: &LookupProblem| obstacles.iter().any(|known| known.advice() == new.advice());
         obstacles.extend(Vec::from_iter(found.into_iter().filter(|new| !is_reported(new))));
     }
 }
 
 /// Reports a resource as in sync. `after` is a Schema's version and id, and `level` the declared level.
-fn mark_in_sync(entry: &mut Entry, before: &Before, after: Option<(i64, i64)>, level: Option<Level>) {
+fn mark_in_sync(entry: &mut ReportEntry, before: &SubjectInPlan, after: Option<(i64, i64)>, level: Option<Level>) {
     let write = if entry.action == Action::Unchanged { None } else { describe_write(before, after, level) };
     let written = write.is_some();
     if !written {
@@ -141,7 +146,7 @@ fn mark_in_sync(entry: &mut Entry, before: &Before, after: Option<(i64, i64)>, l
 }
 
 /// Describes what was written for a planned change. Returns None if the registry stored nothing.
-fn describe_write(before: &Before, after: Option<(i64, i64)>, level: Option<Level>) -> Option<String> {
+fn describe_write(before: &SubjectInPlan, after: Option<(i64, i64)>, level: Option<Level>) -> Option<String> {
     // A SubjectConfig has no version.
     if after.is_none() {
         return Some(match level {

@@ -3,20 +3,17 @@
 //! The operator knows that from `status.lastApplied`. `apply` keeps no status, so it searches git history for the
 //! version of the Schema that the registry has, and rebuilds the status from it. The operator's own dry run compares
 //! the two, so there is one meaning of "the same schema".
-//!
-//! A *line* is the list of one Schema's versions along a chain of commits, newest first. The main line leads to HEAD. A
-//! `PlacedSchema` (`placed`) is a Schema with its subject and the catalog of resources around it.
 
 use std::collections::{HashMap, HashSet};
 
-use super::earlier::{Earlier, Lines};
-use super::returns::{Returns, is_same_version};
+use super::earlier::{AppliedHistory, VersionHistories};
+use super::returns::{TimesLatest, is_same_version};
 use crate::api::{Adoption, DriftPolicy, Follow, ManagedKind, Schema, SchemaReference, SchemaSpec, SchemaStatus};
 use crate::compat::diff::{Changes, Content, listed};
 use crate::gate::remote::RegistryConnection;
 use crate::gate::verdict::live::plan_resources;
 use crate::reconcile::dry_run::manifests::Manifests;
-use crate::reconcile::dry_run::prediction::Expected;
+use crate::reconcile::dry_run::prediction::ExpectedAction;
 use crate::reconcile::{ObjectKey, key_of};
 use crate::registry::StoredReference;
 use crate::repository::error::CommandError;
@@ -51,7 +48,7 @@ pub struct Ownership {
 }
 
 pub struct OwnershipSearch<'a> {
-    pub earlier: &'a Earlier<'a>,
+    pub earlier: &'a AppliedHistory<'a>,
     /// The input of the plan. Its registry resources are used.
     pub manifests: &'a Manifests,
     pub remote: &'a RegistryConnection,
@@ -67,7 +64,7 @@ struct InSync<'a> {
 }
 
 /// A Schema for which no version in sync has been found yet.
-struct Unmatched<'a> {
+struct UnmatchedSchema<'a> {
     placed: &'a PlacedSchema,
     line: &'a [Version],
     /// The references of its subject's latest version.
@@ -126,7 +123,7 @@ impl OwnershipSearch<'_> {
             // A branch that merely lacks the hotfix must not undo it. It is a revert only if this branch has gone back
             // to the current text more often than the side branch has.
             record.allows_rollback &=
-                !Returns::in_history(main_line, &current).are_within(Returns::in_history(side_line, &current));
+                !TimesLatest::in_history(main_line, &current).are_within(TimesLatest::in_history(side_line, &current));
         }
         Ok(records)
     }
@@ -135,12 +132,12 @@ impl OwnershipSearch<'_> {
     async fn records(
         &self,
         schemas: &[&PlacedSchema],
-        lines: &Lines,
+        lines: &VersionHistories,
     ) -> Result<HashMap<ObjectKey, Record>, CommandError> {
         let mut records = HashMap::new();
         for InSync { placed, line, age, status } in self.newest_in_sync(schemas, lines).await? {
-            let in_history = Returns::in_history(line, &line[age].snapshot);
-            let in_registry = Returns::in_registry(placed, line, &self.remote.session.connection).await?;
+            let in_history = TimesLatest::in_history(line, &line[age].snapshot);
+            let in_registry = TimesLatest::in_registry(placed, line, &self.remote.session.connection).await?;
             // For example, history has A, B and the registry has A, B, A. A commit that we lack has then reverted B.
             if !in_registry.are_within(in_history) {
                 continue;
@@ -162,12 +159,12 @@ impl OwnershipSearch<'_> {
     async fn newest_in_sync<'a>(
         &self,
         schemas: &[&'a PlacedSchema],
-        lines: &'a Lines,
+        lines: &'a VersionHistories,
     ) -> Result<Vec<InSync<'a>>, CommandError> {
         let mut unmatched = Vec::new();
         for (placed, line) in schemas.iter().zip(lines).filter(|(_, line)| !line.is_empty()) {
             let references = self.registered_references(placed, line).await?;
-            unmatched.push(Unmatched { placed, line, references });
+            unmatched.push(UnmatchedSchema { placed, line, references });
         }
 
         let mut found = Vec::new();
@@ -177,7 +174,7 @@ impl OwnershipSearch<'_> {
                 .iter()
                 .filter_map(|schema| earlier_schema(schema.placed, &schema.line[age], &schema.references));
             let mut statuses = self.statuses_if_in_sync(tried.collect()).await?;
-            unmatched.retain(|Unmatched { placed, line, .. }| {
+            unmatched.retain(|UnmatchedSchema { placed, line, .. }| {
                 let Some(status) = statuses.remove(&placed.resource.key) else { return true };
                 found.push(InSync { placed, line, age, status });
                 false
@@ -217,8 +214,8 @@ impl OwnershipSearch<'_> {
             let key = key_of(&schema);
             let Some(prediction) = planned.predictions.get(&(ManagedKind::Schema, key.clone())) else { continue };
             match prediction.expected {
-                Expected::Unchanged => statuses.extend(schema.status.map(|status| (key, status))),
-                Expected::Unknown => return Err(CommandError::Usage(prediction.verdict.message.clone())),
+                ExpectedAction::Unchanged => statuses.extend(schema.status.map(|status| (key, status))),
+                ExpectedAction::Unknown => return Err(CommandError::Usage(prediction.verdict.message.clone())),
                 _ => {}
             }
         }

@@ -2,12 +2,10 @@
 //!
 //! The first dry run has no statuses. If it finds Schemas that may have been edited, their statuses are rebuilt from
 //! git history (see `ownership`), and the dry run is repeated for them.
-//!
-//! A `PlacedSchema` (`placed`) is a Schema with its subject and the catalog of resources around it.
 
 use std::collections::HashSet;
 
-use super::earlier::Earlier;
+use super::earlier::AppliedHistory;
 use super::ownership::{Ownership, OwnershipSearch};
 use super::permissions::Permissions;
 use super::returns::{has_contract, is_same_version};
@@ -17,7 +15,7 @@ use crate::gate::verdict::live::{plan_resources, plan_unsettled};
 use crate::gate::verdict::policies;
 use crate::reconcile::dry_run::manifests::Manifests;
 use crate::reconcile::dry_run::one_shot::Planned;
-use crate::reconcile::dry_run::prediction::{Expected, Prediction};
+use crate::reconcile::dry_run::prediction::{ExpectedAction, Prediction};
 use crate::reconcile::{ObjectKey, key_of};
 use crate::repository::error::CommandError;
 use crate::repository::past::lineage::HistoryDepth;
@@ -30,7 +28,7 @@ pub struct Planner<'a> {
     pub permissions: Permissions,
     /// The Schemas to write.
     pub schemas: &'a [&'a PlacedSchema],
-    pub earlier: &'a Earlier<'a>,
+    pub earlier: &'a AppliedHistory<'a>,
     pub remote: &'a RegistryConnection,
 }
 
@@ -66,7 +64,7 @@ impl Planner<'_> {
         self.report_drift_of_reverts(manifests, &edited, &ownership)?;
         let planned = self.plan_with_history(manifests, planned, &edited, &ownership).await?;
         let is_written =
-            |key: &ObjectKey| prediction_of(&planned, key).is_some_and(|own| own.expected == Expected::Update);
+            |key: &ObjectKey| prediction_of(&planned, key).is_some_and(|own| own.expected == ExpectedAction::Update);
         ownership.warnings.retain(|(key, _)| is_written(key));
         Ok((planned, ownership))
     }
@@ -177,7 +175,7 @@ impl Planner<'_> {
         let lines = self.earlier.last_applied(&schemas, HistoryDepth::Latest)?;
         for (placed, line) in schemas.iter().zip(&lines) {
             if let Some(given) = manifests.policies.get_mut(&placed.resource.key) {
-                given.stand_in = policies::stand_in(placed, line.first());
+                given.previous_version_in_git = policies::previous_version_in_git(placed, line.first());
             }
         }
         Ok(lines.iter().any(|line| !line.is_empty()))
@@ -213,7 +211,7 @@ impl Planner<'_> {
                     || settled
                         .predictions
                         .get(&(ManagedKind::Schema, key))
-                        .is_none_or(|own| own.expected != Expected::Unchanged)
+                        .is_none_or(|own| own.expected != ExpectedAction::Unchanged)
             };
             let replanned: Vec<_> = settled.schemas.extract_if(.., needs_replanning).collect();
             if replanned.is_empty() {
@@ -232,8 +230,8 @@ fn may_be_edited(placed: &PlacedSchema, without_status: &Planned) -> bool {
     // Only an earlier version shows that an entry of a data contract was removed.
     let has_contract = spec.is_some_and(has_contract);
     match prediction.expected {
-        Expected::Create => false,
-        Expected::Unchanged => {
+        ExpectedAction::Create => false,
+        ExpectedAction::Unchanged => {
             has_contract || matches!(prediction.verdict.reason, Reason::Superseded | Reason::EarlierVersion)
         }
         _ => true,
@@ -241,7 +239,8 @@ fn may_be_edited(placed: &PlacedSchema, without_status: &Planned) -> bool {
 }
 
 fn has_no_verdict(placed: &PlacedSchema, planned: &Planned) -> bool {
-    prediction_of(planned, &placed.resource.key).is_some_and(|prediction| prediction.expected == Expected::Unknown)
+    prediction_of(planned, &placed.resource.key)
+        .is_some_and(|prediction| prediction.expected == ExpectedAction::Unknown)
 }
 
 fn violates_a_policy(placed: &PlacedSchema, planned: &Planned) -> bool {

@@ -1,16 +1,13 @@
 //! Warns in a pull request of what `apply` would refuse after the merge. No IO.
 //!
 //! The operator accepts all of it. So there is no warning where the files show that the operator deploys them.
-//!
-//! `head` is the working tree, and the *base* is the revision that it is compared with. A *project* is a registrar.yaml
-//! with the schema files that it includes.
 
 use std::cell::LazyCell;
 
 use super::selection::Selection;
 use super::{refusals, unnamed};
 use crate::codes;
-use crate::gate::report::{Action, Diagnostic, Edit, Entry};
+use crate::gate::report::{Action, Diagnostic, Edit, ReportEntry};
 use crate::gate::verdict::offer::level_to_declare;
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::repository::inventory::FileState;
@@ -64,7 +61,7 @@ pub fn add_warnings(
     unnamed::note(&selection, checked)
 }
 
-fn is_written(entry: &Entry) -> bool {
+fn is_written(entry: &ReportEntry) -> bool {
     entry.kind == "Schema" && matches!(entry.action, Action::Create | Action::Update)
 }
 

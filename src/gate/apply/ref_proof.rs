@@ -8,14 +8,14 @@ use std::path::PathBuf;
 use futures::{StreamExt, TryStreamExt, stream};
 
 use super::applied_ref::AppliedRef;
-use super::earlier::Earlier;
+use super::earlier::AppliedHistory;
 use super::refusals::refuse;
 use super::selection::Selection;
 use crate::api::Follow;
 use crate::compat::diff::listed;
 use crate::gate::lookup::input::local_schema;
 use crate::gate::lookup::outcome::{Mismatch, Missing};
-use crate::gate::lookup::search::{Search, is_soft_deleted};
+use crate::gate::lookup::search::{VersionSearch, is_soft_deleted};
 use crate::gate::progress::progress_bar;
 use crate::gate::remote::RegistryConnection;
 use crate::gate::report::Action;
@@ -37,7 +37,7 @@ pub struct RefCheck<'a> {
     /// None for a rendered environment, which is applied whole.
     pub named_paths: Option<&'a [PathBuf]>,
     pub selection: &'a Selection,
-    pub earlier: &'a Earlier<'a>,
+    pub earlier: &'a AppliedHistory<'a>,
 }
 
 /// What the registry has of the recorded commit, by subject.
@@ -178,7 +178,7 @@ async fn is_registered(
 ) -> Result<bool, CommandError> {
     // No run can have applied an invalid Schema.
     let Ok(local) = local_schema(placed, None, &revision.inventory) else { return Ok(false) };
-    match Search::default().run(connection, &local).await? {
+    match VersionSearch::default().run(connection, &local).await? {
         Ok(_) => return Ok(true),
         Err(Missing::Version { mismatch, .. }) if is_left_by_apply(&mismatch, placed) => return Ok(true),
         Err(_) => {}

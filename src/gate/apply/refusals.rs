@@ -1,10 +1,6 @@
 //! Finds the reasons to refuse an input that does not say exactly what belongs in this registry.
 //!
 //! Examples are resources for several registries, a variable without a value, and a template that was not rendered.
-//!
-//! A *unit* is one rendered environment, such as a Kustomize overlay, or the files outside all environments. A resource
-//! is *reported* if it gets an entry in the report, and is not only read as context for others. An *incidental* file is
-//! a schema file beside manifests that nothing declares.
 
 use std::collections::{BTreeSet, HashSet};
 use std::path::PathBuf;
@@ -13,10 +9,10 @@ use super::selection::Selection;
 use crate::api::{ManagedKind, Management, Role as RegistryRole, SchemaRegistry};
 use crate::codes;
 use crate::gate::check::units::ReviewUnit;
-use crate::gate::report::{Action, Diagnostic, Entry};
+use crate::gate::report::{Action, Diagnostic, ReportEntry};
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::reconcile::is_paused;
-use crate::repository::environments::discovery::Search;
+use crate::repository::environments::discovery::DiscoveryOptions;
 use crate::repository::environments::unchecked::transforming_files;
 use crate::repository::error::CommandError;
 use crate::repository::inventory::{FileState, Inventory};
@@ -190,7 +186,8 @@ pub fn of_unrendered_files(
     if reasons.is_empty() && selection.written().any(|resource| resource.source.overlay.is_some()) {
         let files = CachedTree::new(disk);
         let is_earlier_revision = false;
-        let found = Search::new(disk, argument_paths, Vec::new(), Vec::new()).find(&files, None, is_earlier_revision);
+        let found =
+            DiscoveryOptions::new(disk, argument_paths, Vec::new(), Vec::new()).find(&files, None, is_earlier_revision);
         for environment in found.selected.iter().chain(&found.possible) {
             let is_named = argument_paths.iter().any(|path| paths::one_contains_the_other(path, environment.root()));
             let transforming = transforming_files(environment, &inputs_of(environment, &files), &files);
@@ -215,7 +212,7 @@ pub fn of_unwritten(selection: &Selection, planned: &CheckedResources) -> Vec<St
     unwritten.filter_map(|(resource, entry)| problem_of_unwritten(selection, resource, entry)).collect()
 }
 
-fn problem_of_unwritten(selection: &Selection, resource: &Resource, entry: &Entry) -> Option<String> {
+fn problem_of_unwritten(selection: &Selection, resource: &Resource, entry: &ReportEntry) -> Option<String> {
     let file = &entry.file;
     let title = entry.title();
     if matches!(resource.managed_kind(), Some(ManagedKind::Schema | ManagedKind::SubjectConfig)) {

@@ -2,7 +2,7 @@
 
 use std::collections::HashSet;
 
-use super::earlier::Earlier;
+use super::earlier::AppliedHistory;
 use super::selection::Selection;
 use crate::codes;
 use crate::gate::check::review::{Review, without_acknowledged};
@@ -19,7 +19,7 @@ pub struct Reporter<'a> {
     pub review: &'a Review<'a>,
     pub unit: &'a ReviewUnit,
     pub selection: &'a Selection,
-    pub earlier: &'a Earlier<'a>,
+    pub earlier: &'a AppliedHistory<'a>,
     pub resets: &'a Resets,
 }
 

@@ -3,8 +3,7 @@
 //! Suppose that this checkout's history is A, B, and the registry has A, B, A. Its latest version is in our history,
 //! but a newer commit has reverted B. Only the counts show that B must not be registered again.
 //!
-//! A `line` is one Schema's versions in git, newest first. A *pin* is a reference to a fixed version number, and the
-//! *data contract* is a version's metadata and rule set.
+//! A `line` is one Schema's versions in git, newest first.
 
 use crate::api::SchemaSpec;
 use crate::reconcile::Connection;
@@ -20,20 +19,20 @@ use crate::schema::{CanonicalForm, Subject};
 
 /// How often a version became the latest one. In A, A, B, A that is twice for A, and once for B.
 #[derive(Clone, Copy)]
-pub struct Returns {
+pub struct TimesLatest {
     /// By its text alone.
     to_text: usize,
     /// By its text, referenced subjects, pins and data contract.
     to_version: usize,
 }
 
-impl Returns {
-    pub fn are_within(self, other: Returns) -> bool {
+impl TimesLatest {
+    pub fn are_within(self, other: TimesLatest) -> bool {
         self.to_text <= other.to_text && self.to_version <= other.to_version
     }
 
-    pub fn in_history(line: &[Version], wanted: &Snapshot) -> Returns {
-        Returns {
+    pub fn in_history(line: &[Version], wanted: &Snapshot) -> TimesLatest {
+        TimesLatest {
             to_text: count_runs(line.iter().map(|version| version.snapshot.has_same_text(wanted))),
             to_version: count_runs(line.iter().map(|version| is_same_version(&version.snapshot, wanted))),
         }
@@ -44,13 +43,13 @@ impl Returns {
         placed: &PlacedSchema,
         line: &[Version],
         connection: &Connection,
-    ) -> Result<Returns, CommandError> {
+    ) -> Result<TimesLatest, CommandError> {
         let versions = registered_versions(placed, line, connection).await?;
         let Some(latest @ RegisteredVersion { form: Some(latest_form), .. }) = versions.first() else {
             // Without a latest text that can be compared, assume that it was registered once.
-            return Ok(Returns { to_text: 1, to_version: 1 });
+            return Ok(TimesLatest { to_text: 1, to_version: 1 });
         };
-        Ok(Returns {
+        Ok(TimesLatest {
             to_text: count_runs(versions.iter().map(|version| version.has_text(latest_form))),
             to_version: count_runs(versions.iter().map(|version| {
                 version.has_text(latest_form)

@@ -1,8 +1,4 @@
 //! Selects the resources that `apply` writes, and those that it needs to judge them. No IO.
-//!
-//! The *named* paths are the command's arguments, and `head` is the working tree. A resource is *reported* if it gets
-//! an entry in the report, and is not only read as context for others. A `Catalog` holds the resources among which
-//! references and settings are looked up.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::path::{Path, PathBuf};

@@ -7,7 +7,7 @@ use std::collections::HashMap;
 
 use super::selection::Selection;
 use crate::compat::diff::listed;
-use crate::gate::report::{Action, Entry};
+use crate::gate::report::{Action, ReportEntry};
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::reconcile::dry_run::one_shot::Planned;
 use crate::reconcile::key_of;
@@ -57,7 +57,7 @@ pub fn refusal(
     selection: &Selection,
     referenced: &ReferenceNames<'_>,
     resource: &Resource,
-    entry: &Entry,
+    entry: &ReportEntry,
 ) -> Option<String> {
     if !creates_subject(selection, resource, entry) {
         return None;
@@ -120,6 +120,6 @@ pub fn note(selection: &Selection, planned: &CheckedResources) -> Option<String>
     ))
 }
 
-fn creates_subject(selection: &Selection, resource: &Resource, entry: &Entry) -> bool {
+fn creates_subject(selection: &Selection, resource: &Resource, entry: &ReportEntry) -> bool {
     entry.action == Action::Create && selection.writes(resource) && !resource.source.is_only_inlined
 }

@@ -2,16 +2,16 @@
 //!
 //! For example, a chart that does not render may set a subject's level. That matters only when the subject changes.
 
-use crate::gate::report::{Action, Diagnostic, Entry, Report};
+use crate::gate::report::{Action, Diagnostic, Report, ReportEntry};
 
 /// A warning about input that could not be checked, with the condition for showing it.
 pub struct ConditionalWarning {
     pub finding: Diagnostic,
-    pub concern: Concern,
+    pub concern: AffectedSchemas,
 }
 
 /// The Schemas that the unchecked input may affect.
-pub enum Concern {
+pub enum AffectedSchemas {
     Any,
     InEnvironment(String),
     PlainFiles,
@@ -19,13 +19,15 @@ pub enum Concern {
     NamedIn(String),
 }
 
-impl Concern {
-    fn includes(&self, entry: &Entry) -> bool {
+impl AffectedSchemas {
+    fn includes(&self, entry: &ReportEntry) -> bool {
         match self {
-            Concern::Any => true,
-            Concern::PlainFiles => entry.is_plain,
-            Concern::InEnvironment(name) => entry.environments.contains(name),
-            Concern::NamedIn(text) => entry.subject.as_ref().is_some_and(|subject| text.contains(topic_of(subject))),
+            AffectedSchemas::Any => true,
+            AffectedSchemas::PlainFiles => entry.is_plain,
+            AffectedSchemas::InEnvironment(name) => entry.environments.contains(name),
+            AffectedSchemas::NamedIn(text) => {
+                entry.subject.as_ref().is_some_and(|subject| text.contains(topic_of(subject)))
+            }
         }
     }
 }
@@ -38,7 +40,7 @@ fn topic_of(subject: &str) -> &str {
 
 /// Returns the warnings that concern an updated Schema in `report`.
 pub fn relevant_findings(warnings: &[ConditionalWarning], report: &Report) -> Vec<Diagnostic> {
-    let is_updated_schema = |entry: &Entry| entry.kind == "Schema" && entry.action == Action::Update;
+    let is_updated_schema = |entry: &ReportEntry| entry.kind == "Schema" && entry.action == Action::Update;
     let mut findings = Vec::new();
     for warning in warnings {
         if report.entries.iter().any(|entry| is_updated_schema(entry) && warning.concern.includes(entry)) {

@@ -3,15 +3,11 @@
 //! For example, a Schema in an overlay references a Schema whose file is in no environment. When that file changes, the
 //! first Schema is not checked again. Each warning is a [`ConditionalWarning`], shown only if a Schema that it
 //! concerns changes.
-//!
-//! An *environment* is a set of manifests that are deployed together. A *plain* file is a schema in its own file, such
-//! as an `.avsc`. A resource is *reported* if it gets an entry in the report, and is not only read as context for
-//! others.
 
 use std::rc::Rc;
 
-use super::conditional_warning::{Concern, ConditionalWarning};
-use super::environments::{Purpose, RenderedEnvironment};
+use super::conditional_warning::{AffectedSchemas, ConditionalWarning};
+use super::environments::{RenderPurpose, RenderedEnvironment};
 use super::{possible, unrendered};
 use crate::api::Follow;
 use crate::codes;
@@ -64,7 +60,7 @@ fn missing_config_map(resource: &Resource, catalog: &Catalog) -> Option<Conditio
     let location = resource.document.locate_field("/spec/schemaFrom");
     Some(ConditionalWarning {
         finding: Diagnostic::warning(codes::FILE_SKIPPED, message, location),
-        concern: Concern::PlainFiles,
+        concern: AffectedSchemas::PlainFiles,
     })
 }
 
@@ -92,7 +88,7 @@ fn references_to_outside_files(
         );
         let location = resource.document.locate_field("/spec/references");
         let finding = Diagnostic::warning(codes::FILE_SKIPPED, message, location);
-        warnings.push(ConditionalWarning { finding, concern: Concern::NamedIn(subject) });
+        warnings.push(ConditionalWarning { finding, concern: AffectedSchemas::NamedIn(subject) });
     }
     warnings
 }
@@ -105,7 +101,7 @@ pub fn settings_of_possible_environments(
     head: &CachedTree<'_>,
 ) -> Vec<ConditionalWarning> {
     let mut warnings = Vec::new();
-    for candidate in rendered.iter().filter(|candidate| candidate.purpose == Purpose::Possible) {
+    for candidate in rendered.iter().filter(|candidate| candidate.purpose == RenderPurpose::Possible) {
         let resources = &candidate.head.resources;
         let revision = Revision::new(Inventory { resources: resources.clone(), ..Inventory::default() }, None);
         let catalogs = revision.catalogs_by_resource();
@@ -122,7 +118,7 @@ pub fn settings_of_possible_environments(
 
             let file = unrendered::defining_file(&candidate.environment, head);
             let finding = possible::unused_setting(&candidate.environment.name, &file, setting);
-            warnings.push(ConditionalWarning { finding, concern: Concern::NamedIn(subject) });
+            warnings.push(ConditionalWarning { finding, concern: AffectedSchemas::NamedIn(subject) });
         }
     }
     warnings
@@ -135,7 +131,7 @@ pub fn levels_of_possible_registries(
     head: &CachedTree<'_>,
 ) -> Vec<UnreadLevel> {
     let mut levels = Vec::new();
-    for candidate in rendered.iter().filter(|candidate| candidate.purpose == Purpose::Possible) {
+    for candidate in rendered.iter().filter(|candidate| candidate.purpose == RenderPurpose::Possible) {
         for resource in &candidate.head.resources {
             let Some(registry) = resource.registry() else { continue };
             if judged.iter().any(|other| has_same_kind_and_spec(other, resource)) {

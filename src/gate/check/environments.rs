@@ -1,10 +1,6 @@
 //! Finds and renders the environments of a command, in the working tree and in the base.
 //!
-//! An *environment* is a set of manifests that are deployed together: an overlay, a chart with its values, or a
-//! directory. A *deployer* is the Flux or Argo CD resource that applies one. Up to three revisions are rendered: `head`
-//! is the working tree, `tip` is the base, and `fork` is their merge base.
-//!
-//! The *base* is the revision that the change is compared with. *Our resources* are those of this operator's kinds.
+//! Up to three revisions are rendered: `head` is the working tree, `tip` is the base, and `fork` is their merge base.
 
 use std::collections::HashSet;
 use std::path::{Path, PathBuf};
@@ -15,14 +11,14 @@ use super::selection::select_environments;
 use super::unrendered::{self, file_skipped};
 use crate::gate::report::Diagnostic;
 use crate::repository::environments::discovery::FoundEnvironments;
-use crate::repository::environments::earlier::{Counterpart, counterpart_of, is_same_environment};
-use crate::repository::environments::relevance::Change;
+use crate::repository::environments::earlier::{EarlierEnvironment, counterpart_of, is_same_environment};
+use crate::repository::environments::relevance::ChangedRevisions;
 use crate::repository::environments::render::{EnvironmentReader, Rendering};
 use crate::repository::error::CommandError;
 use crate::repository::inventory::Inventory;
 use crate::repository::renderers::cached_tree::CachedTree;
 use crate::repository::renderers::definition::Environment;
-use crate::repository::renderers::inputs::Inputs;
+use crate::repository::renderers::inputs::RenderInputs;
 use crate::repository::renderers::selection::inputs_of;
 
 // Values for the `is_earlier` parameter of searching and rendering.
@@ -46,7 +42,7 @@ pub struct Environments {
 
 pub struct RenderedEnvironment {
     pub environment: Environment,
-    pub purpose: Purpose,
+    pub purpose: RenderPurpose,
     pub head: Inventory,
     /// Its renderings at the base's tip and at the merge base. None unless the base is a copy of the repository.
     pub base: Option<(Rendering, Option<Rendering>)>,
@@ -54,7 +50,7 @@ pub struct RenderedEnvironment {
 
 /// Why an environment is rendered.
 #[derive(Clone, Copy, PartialEq)]
-pub enum Purpose {
+pub enum RenderPurpose {
     /// Its resources get verdicts, which can fail the check.
     Judged,
     /// It may not be deployed, so its rejections are only warnings.
@@ -81,7 +77,7 @@ pub struct EnvironmentSearch<'a> {
     /// The merge base, if that is an earlier commit than `tip`.
     pub fork: Option<&'a CachedTree<'a>>,
     /// The files that differ from the base. None unless the base is a copy of the repository.
-    pub change: Option<&'a Change<'a>>,
+    pub change: Option<&'a ChangedRevisions<'a>>,
     /// Whether the result also depends on a registry or a cluster, which may differ from an unchanged file.
     pub is_live: bool,
 }
@@ -153,7 +149,7 @@ impl<'a> EnvironmentSearch<'a> {
 
         let mut directories = Vec::new();
         if !self.is_live {
-            directories.extend(found.directories.iter().map(|environment| (environment, Purpose::Judged)));
+            directories.extend(found.directories.iter().map(|environment| (environment, RenderPurpose::Judged)));
         }
         let tip = self.tip.map(|files| EarlierRevision { files, found: FoundEnvironments::default() });
         let fork = self.fork.map(|files| EarlierRevision { files, found: FoundEnvironments::default() });
@@ -182,9 +178,9 @@ impl<'a> EnvironmentSearch<'a> {
     fn environments_to_render<'f>(
         &self,
         found: &'f FoundEnvironments,
-    ) -> Result<Vec<(&'f Environment, Purpose)>, CommandError> {
+    ) -> Result<Vec<(&'f Environment, RenderPurpose)>, CommandError> {
         let judged = select_environments(self.options, &found.selected)?;
-        let mut wanted: Vec<_> = judged.iter().map(|environment| (*environment, Purpose::Judged)).collect();
+        let mut wanted: Vec<_> = judged.iter().map(|environment| (*environment, RenderPurpose::Judged)).collect();
         if self.is_live {
             return Ok(wanted);
         }
@@ -192,7 +188,7 @@ impl<'a> EnvironmentSearch<'a> {
         let not_judged = found.selected.iter().filter(|environment| !is_among(environment, &judged));
         let others: Vec<_> = not_judged.chain(&found.outside).collect();
         if others.iter().any(|environment| self.has_settings(environment)) {
-            wanted.extend(others.into_iter().map(|environment| (environment, Purpose::Context)));
+            wanted.extend(others.into_iter().map(|environment| (environment, RenderPurpose::Context)));
         }
 
         if self.options.environment.is_none()
@@ -200,7 +196,7 @@ impl<'a> EnvironmentSearch<'a> {
         {
             for environment in &found.possible {
                 if change.touches(&inputs_of(environment, self.head), &[]) || self.has_settings(environment) {
-                    wanted.push((environment, Purpose::Possible));
+                    wanted.push((environment, RenderPurpose::Possible));
                 }
             }
         }
@@ -217,8 +213,8 @@ impl<'a> EnvironmentSearch<'a> {
     /// A chart may have hundreds of environments, and a new image tag in one should not render them all.
     fn drop_untouched(
         &self,
-        wanted: &mut Vec<(&Environment, Purpose)>,
-        change: &Change<'_>,
+        wanted: &mut Vec<(&Environment, RenderPurpose)>,
+        change: &ChangedRevisions<'_>,
         before: &EarlierRevision<'_>,
         files: &Inventory,
         result: &mut Environments,
@@ -256,7 +252,7 @@ impl<'a> EnvironmentSearch<'a> {
     /// Renders environments of the working tree, and their bases. Fails if the change may have broken a judged one.
     fn render_current(
         &self,
-        wanted: &[(&Environment, Purpose)],
+        wanted: &[(&Environment, RenderPurpose)],
         tip: Option<&EarlierRevision<'_>>,
         fork: Option<&EarlierRevision<'_>>,
         result: &mut Environments,
@@ -272,7 +268,7 @@ impl<'a> EnvironmentSearch<'a> {
                     result.rendered.push(RenderedEnvironment { environment, purpose, head, base: None });
                 }
                 Rendering::Failed(error) => {
-                    let is_judged = purpose == Purpose::Judged;
+                    let is_judged = purpose == RenderPurpose::Judged;
                     if is_judged && has_listed_stand_in(environment, &environments) {
                         result.notes.push(format!("{error}; the listed environment with that chart stands in"));
                         result.conditional_warnings.extend(unrendered::unapplied_level(environment, &error));
@@ -325,7 +321,7 @@ impl<'a> EnvironmentSearch<'a> {
             return true;
         }
         let (Some(change), Some(before)) = (self.change, before) else { return true };
-        let Counterpart::Exists(earlier) = counterpart_of(environment, before.files, &before.found) else {
+        let EarlierEnvironment::Exists(earlier) = counterpart_of(environment, before.files, &before.found) else {
             return true;
         };
         if earlier.description() != environment.description() {
@@ -346,12 +342,12 @@ impl<'a> EnvironmentSearch<'a> {
     fn record_failure(
         &self,
         environment: &Environment,
-        purpose: Purpose,
+        purpose: RenderPurpose,
         error: &CommandError,
         result: &mut Environments,
     ) {
         let inputs = inputs_of(environment, self.head);
-        if purpose == Purpose::Possible {
+        if purpose == RenderPurpose::Possible {
             // A chart that does not render with its default values, or with a file that only resembles values, is not
             // deployed in that way.
             let has_own_values = environment.values.iter().any(|file| file.starts_with(environment.root()));
@@ -369,7 +365,7 @@ impl<'a> EnvironmentSearch<'a> {
     }
 
     /// Warns that the levels and consumers of an environment are unknown, because it does not render.
-    fn unknown_settings(&self, inputs: &Inputs, error: &CommandError) -> Option<ConditionalWarning> {
+    fn unknown_settings(&self, inputs: &RenderInputs, error: &CommandError) -> Option<ConditionalWarning> {
         let file = unrendered::files_with_settings(inputs, self.head).next()?;
         let message = format!("the levels and consumers in this file are not checked; {error}");
         let concern = unrendered::concern_of_settings(inputs, self.head)?;

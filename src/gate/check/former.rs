@@ -1,17 +1,13 @@
 //! Handles the environments that the base has and the working tree lacks.
 //!
 //! Either the change removes or renames such an environment, or the base gained it after the branch was created.
-//!
-//! An *environment* is a set of manifests that are deployed together, by a *deployer* such as a Flux Kustomization. The
-//! *base* is the branch that the change is compared with: `tip` is its newest commit, and `fork` the merge base, if
-//! older.
 
 use std::collections::BTreeSet;
 
 use super::environments::{EarlierRevision, EnvironmentSearch, Environments, FormerEnvironment};
 use super::unrendered::{self, file_skipped};
 use crate::repository::environments::discovery::FoundEnvironments;
-use crate::repository::environments::earlier::{Counterpart, counterpart_of, is_removed, is_same_environment};
+use crate::repository::environments::earlier::{EarlierEnvironment, counterpart_of, is_removed, is_same_environment};
 use crate::repository::error::CommandError;
 use crate::repository::formats::document;
 use crate::repository::paths;
@@ -86,7 +82,7 @@ impl EnvironmentSearch<'_> {
 fn only_in_base<'a>(current: &FoundEnvironments, tip: &'a EarlierRevision<'_>) -> Vec<&'a Environment> {
     let mut counterparts = Vec::new();
     for environment in &current.selected {
-        if let Counterpart::Exists(old) = counterpart_of(environment, tip.files, &tip.found) {
+        if let EarlierEnvironment::Exists(old) = counterpart_of(environment, tip.files, &tip.found) {
             counterparts.push(old);
         }
     }
@@ -95,7 +91,7 @@ fn only_in_base<'a>(current: &FoundEnvironments, tip: &'a EarlierRevision<'_>) -
 }
 
 fn exists_in(environment: &Environment, revision: &EarlierRevision<'_>) -> bool {
-    matches!(counterpart_of(environment, revision.files, &revision.found), Counterpart::Exists(_))
+    matches!(counterpart_of(environment, revision.files, &revision.found), EarlierEnvironment::Exists(_))
 }
 
 /// Returns the new name of a renamed environment: exactly one former and one new environment have its definition.
@@ -110,7 +106,9 @@ fn successor_of(
         .selected
         .iter()
         .filter(|environment| environment.description() == description)
-        .filter(|environment| matches!(counterpart_of(environment, tip.files, &tip.found), Counterpart::DidNotExist))
+        .filter(|environment| {
+            matches!(counterpart_of(environment, tip.files, &tip.found), EarlierEnvironment::DidNotExist)
+        })
         .collect();
     let [successor] = candidates[..] else { return None };
 

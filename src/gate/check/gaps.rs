@@ -2,18 +2,13 @@
 //!
 //! For example, a pull request edits a schema in a Helm template that no known values enable. No rendering contains
 //! that text, so the check would otherwise pass without mentioning it.
-//!
-//! A text is *judged* if it is in a resource that gets a verdict. *Our* kinds are this operator's. An *environment* is
-//! a set of manifests that are deployed together, such as an overlay. A *deployer* is the Flux or Argo CD resource that
-//! applies one. `head` is the working tree, and the *base* is the revision that it is compared with. A *plain* file is
-//! a schema in its own file, such as an `.avsc`.
 
 use std::cell::LazyCell;
 use std::collections::HashSet;
 use std::path::{Path, PathBuf};
 
-use super::conditional_warning::{Concern, ConditionalWarning};
-use super::environments::{Environments, Purpose, RenderedEnvironment};
+use super::conditional_warning::{AffectedSchemas, ConditionalWarning};
+use super::environments::{Environments, RenderPurpose, RenderedEnvironment};
 use super::options::Options;
 use super::unrendered::{all_text, file_skipped};
 use crate::api::Level;
@@ -25,15 +20,15 @@ use crate::repository::coverage::levels::{UnreadLevel, unread_levels};
 use crate::repository::coverage::policies::declares_policies;
 use crate::repository::coverage::revisions::{changed_generated_revisions, changed_revisions};
 use crate::repository::coverage::texts::{
-    Unjudged, UnjudgedText, declared_kinds, declares_our_kinds, has_lost_a_text, may_be_deployed, unjudged_texts,
+    UncheckedTexts, UnjudgedText, declared_kinds, declares_our_kinds, has_lost_a_text, may_be_deployed, unjudged_texts,
 };
-use crate::repository::environments::relevance::Change;
+use crate::repository::environments::relevance::ChangedRevisions;
 use crate::repository::formats::file_names::{is_candidate, is_schema_name};
 use crate::repository::inventory::{FileState, Inventory};
 use crate::repository::paths;
 use crate::repository::renderers::chart;
 use crate::repository::renderers::definition::Environment;
-use crate::repository::renderers::inputs::Inputs;
+use crate::repository::renderers::inputs::RenderInputs;
 use crate::repository::renderers::selection::inputs_of;
 use crate::repository::renderers::values_files::keys_in_templates;
 
@@ -60,7 +55,7 @@ pub struct Gaps {
 
 pub struct CoveragePass<'a> {
     pub options: &'a Options,
-    pub change: &'a Change<'a>,
+    pub change: &'a ChangedRevisions<'a>,
     /// The checked paths.
     pub paths: &'a [PathBuf],
     /// The files outside the environments.
@@ -112,7 +107,7 @@ impl CoveragePass<'_> {
     }
 
     fn judged_environments(&self) -> impl Iterator<Item = &RenderedEnvironment> {
-        self.environments.rendered.iter().filter(|rendered| rendered.purpose == Purpose::Judged)
+        self.environments.rendered.iter().filter(|rendered| rendered.purpose == RenderPurpose::Judged)
     }
 
     fn is_in_judged_environment(&self, file: &Path) -> bool {
@@ -190,7 +185,7 @@ impl CoveragePass<'_> {
     }
 
     /// Warns if a helmfile, a script or another tool changes a value that our resources in the chart use.
-    fn changed_values_of_other_tools(&self, chart: &Path, inputs: &Inputs) -> Vec<Diagnostic> {
+    fn changed_values_of_other_tools(&self, chart: &Path, inputs: &RenderInputs) -> Vec<Diagnostic> {
         let change = self.change;
         let found = &self.environments.found;
         let mut files = found.other_tools.files_naming(chart, &found.top);
@@ -226,7 +221,7 @@ impl CoveragePass<'_> {
     /// Reports the changed schema texts that are embedded in other files, and that no judged resource has.
     fn add_unjudged_texts(&self, changed: &[&PathBuf], judged: &JudgedTexts, gaps: &mut Gaps) {
         let to_search: Vec<_> = changed.iter().copied().filter(|file| !self.is_plain_or_unreadable(file)).collect();
-        let Unjudged { texts, unsearched } = unjudged_texts(&to_search, self.change, judged);
+        let UncheckedTexts { texts, unsearched } = unjudged_texts(&to_search, self.change, judged);
         for (file, why) in unsearched {
             let advice = "correct that, or exclude the file in registrar.yaml if it has none";
             let message = format!("this file changed, but was not searched for schema texts, because {why}; {advice}");
@@ -312,7 +307,7 @@ impl CoveragePass<'_> {
             } else if environment.deployer.is_none() && declared_kinds(&text).any(|kind| kind != "Schema") {
                 let message =
                     format!("this template yields no resource, so its levels and consumers are not checked; {advice}");
-                let concern = Concern::NamedIn(all_text(&inputs, files));
+                let concern = AffectedSchemas::NamedIn(all_text(&inputs, files));
                 gaps.conditional_warnings
                     .push(ConditionalWarning { finding: file_skipped(template, message), concern });
             }

@@ -1,12 +1,7 @@
 //! Reads everything that `check` needs from the working tree and from the base.
 //!
-//! The input is split into *units* that are checked separately: one for each rendered environment, such as a Kustomize
-//! overlay, and one for the remaining files. A *deployer* is a Flux or Argo CD resource that applies an environment.
-//!
-//! The *base* is the revision that the change is compared with, and `origin` is where it is read from. `tip` is its
-//! newest commit, `fork` the merge base, and `head` the working tree. A *project* is a registrar.yaml with the schema
-//! files that it includes. A resource is *reported* if it gets an entry in the report, and is not only read as context
-//! for others.
+//! Each rendered environment is checked separately, and so are the remaining files. `tip` is the newest commit of the
+//! base, and `fork` the merge base.
 
 use std::cell::RefCell;
 use std::collections::{HashMap, HashSet};
@@ -15,24 +10,24 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use super::conditional_warning::ConditionalWarning;
-use super::environments::{EnvironmentSearch, Environments, Purpose};
+use super::environments::{EnvironmentSearch, Environments, RenderPurpose};
 use super::gaps::{CoveragePass, Gaps};
 use super::options::Options;
 use super::revisions::{Revisions, open_revisions};
-use super::units::{Neighbours, ReviewUnit, UnitBuilder};
+use super::units::{AllUnitResources, ReviewUnit, UnitBuilder};
 use super::{cross_environment, unrendered};
-use crate::gate::report::{Diagnostic, Entry};
+use crate::gate::report::{Diagnostic, ReportEntry};
 use crate::repository::coverage::judged::JudgedTexts;
 use crate::repository::coverage::other_rules::OtherRules;
-use crate::repository::environments::discovery::Search;
-use crate::repository::environments::relevance::Change;
+use crate::repository::environments::discovery::DiscoveryOptions;
+use crate::repository::environments::relevance::ChangedRevisions;
 use crate::repository::environments::render::EnvironmentReader;
 use crate::repository::error::CommandError;
 use crate::repository::formats::source::display_name;
 use crate::repository::inventory::reader::FileClassifier;
 use crate::repository::inventory::{FileState, Inventory};
-use crate::repository::past::loader::{Loader, Reading};
-use crate::repository::past::origin::Origin;
+use crate::repository::past::loader::{LoadMode, Loader};
+use crate::repository::past::origin::BaseOrigin;
 use crate::repository::past::removed_schemas::{RemovedSchema, RemovedSchemas};
 use crate::repository::past::revision::{PlacedSchema, Revision, require_registry};
 use crate::repository::paths;
@@ -40,8 +35,8 @@ use crate::repository::renderers::cached_tree::CachedTree;
 use crate::repository::renderers::outputs::Outputs;
 use crate::repository::renderers::renderer::PlainResource;
 use crate::repository::resources::place::Place;
-use crate::repository::resources::resource::{Object, Resource, Role, Source};
-use crate::repository::scope::Scope;
+use crate::repository::resources::resource::{Resource, ResourceSource, Role, TypedResource};
+use crate::repository::scope::InputScope;
 use crate::repository::tree::Tree;
 use crate::repository::tree::disk::Disk;
 
@@ -72,15 +67,15 @@ pub struct CheckInput {
 
 /// Reads the files, renders the environments and builds the units. `is_live` says whether a registry is compared too.
 pub fn read_input(options: &Options, disk: &Disk, is_live: bool) -> Result<CheckInput, CommandError> {
-    let mut scope = Scope::new(&options.paths, options.config.as_deref())?;
+    let mut scope = InputScope::new(&options.paths, options.config.as_deref())?;
     let classifier = Rc::new(RefCell::new(FileClassifier::default()));
     let Revisions { mut files, only_ours, origin, changes } =
         open_revisions(options, disk, &scope, &mut classifier.borrow_mut())?;
     let head = CachedTree::new(disk).knowing(only_ours);
-    let tip = origin.as_ref().and_then(Origin::tree_and_root).map(|(tree, _)| CachedTree::new(tree));
-    let fork = origin.as_ref().and_then(Origin::merge_base).map(CachedTree::new);
+    let tip = origin.as_ref().and_then(BaseOrigin::tree_and_root).map(|(tree, _)| CachedTree::new(tree));
+    let fork = origin.as_ref().and_then(BaseOrigin::merge_base).map(CachedTree::new);
     let change = match (&changes, fork.as_ref().or(tip.as_ref())) {
-        (Some(changes), Some(before)) => Some(Change { changes, head: &head, before }),
+        (Some(changes), Some(before)) => Some(ChangedRevisions { changes, head: &head, before }),
         _ => None,
     };
 
@@ -120,7 +115,7 @@ pub fn read_input(options: &Options, disk: &Disk, is_live: bool) -> Result<Check
     require_registry(&judged_resources, options.registry_name.as_deref())?;
 
     let outside = rest_of_projects(disk, &mut classifier.borrow_mut(), &scope, &files)?;
-    let neighbours = Neighbours::new(&environments.rendered, &files.resources, &outside.resources);
+    let neighbours = AllUnitResources::new(&environments.rendered, &files.resources, &outside.resources);
     let mut text_warnings = Vec::new();
     let mut gaps = None;
     if let Some(change) = &change {
@@ -149,7 +144,7 @@ pub fn read_input(options: &Options, disk: &Disk, is_live: bool) -> Result<Check
         cross_environment::settings_of_possible_environments(&environments.rendered, &judged_resources, &head);
     environments.conditional_warnings.extend(setting_warnings.into_iter().chain(text_warnings));
 
-    let scope = Scope { working_tree_projects: Some(files.projects.clone()), ..scope };
+    let scope = InputScope { working_tree_projects: Some(files.projects.clone()), ..scope };
     let loader = Loader { reader: classifier, scope, registry: options.registry_name.clone(), ..Loader::default() };
     let builder = UnitBuilder { options, origin: origin.as_ref(), neighbours: &neighbours };
     let mut input = CheckInput::of_environments(options, &mut environments, &loader, flux_kustomizations, gaps);
@@ -166,15 +161,15 @@ pub fn read_input(options: &Options, disk: &Disk, is_live: bool) -> Result<Check
 
     for (position, rendered) in environments.rendered.into_iter().enumerate() {
         let purpose = rendered.purpose;
-        if purpose == Purpose::Context {
+        if purpose == RenderPurpose::Context {
             continue;
         }
         let file = unrendered::defining_file(&rendered.environment, &head);
-        let reading = Reading::Environment(Box::new(rendered.environment.clone()), reader.clone());
-        let scope = Scope { rendered: Rc::default(), ..loader.scope.clone() };
+        let reading = LoadMode::Environment(Box::new(rendered.environment.clone()), reader.clone());
+        let scope = InputScope { rendered: Rc::default(), ..loader.scope.clone() };
         let unit = builder.unit_of_environment(position, rendered, Loader { scope, reading, ..loader.clone() })?;
         match purpose {
-            Purpose::Possible => input.possible_units.push((unit, file)),
+            RenderPurpose::Possible => input.possible_units.push((unit, file)),
             _ => input.units.push(unit),
         }
     }
@@ -185,13 +180,17 @@ pub fn read_input(options: &Options, disk: &Disk, is_live: bool) -> Result<Check
 
 /// Lists the rendered contents of the environments whose verdicts can fail the check.
 fn judged_renderings(environments: &Environments) -> impl Iterator<Item = &Inventory> {
-    environments.rendered.iter().filter(|rendered| rendered.purpose == Purpose::Judged).map(|rendered| &rendered.head)
+    environments
+        .rendered
+        .iter()
+        .filter(|rendered| rendered.purpose == RenderPurpose::Judged)
+        .map(|rendered| &rendered.head)
 }
 
 fn environment_reader(
     options: &Options,
     disk: &Disk,
-    scope: &Scope,
+    scope: &InputScope,
     files: &Inventory,
     classifier: Rc<RefCell<FileClassifier>>,
 ) -> EnvironmentReader {
@@ -200,7 +199,7 @@ fn environment_reader(
     let paths: Vec<_> = scope.paths.iter().cloned().chain(outputs).collect();
     let project_files = projects.all().iter().map(|project| project.file.clone()).collect();
     EnvironmentReader {
-        search: Search::new(disk, &paths, project_files, repeated_resources(files)),
+        search: DiscoveryOptions::new(disk, &paths, project_files, repeated_resources(files)),
         outputs: Outputs::new(Duration::from_secs(options.render_timeout.into())),
         classifier,
         projects,
@@ -235,7 +234,7 @@ fn flux_kustomizations_in(inventory: &Inventory) -> Vec<Rc<Resource>> {
     inventory
         .resources
         .iter()
-        .filter(|resource| matches!(resource.object, Object::FluxKustomization))
+        .filter(|resource| matches!(resource.object, TypedResource::FluxKustomization))
         .cloned()
         .collect()
 }
@@ -253,18 +252,18 @@ fn has_schemas(files: &Inventory) -> bool {
 fn require_reason_for_empty_input(
     options: &Options,
     files: &Inventory,
-    scope: &Scope,
-    origin: Option<&Origin>,
+    scope: &InputScope,
+    origin: Option<&BaseOrigin>,
     classifier: &RefCell<FileClassifier>,
 ) -> Result<(), CommandError> {
     let is_project = |path: &PathBuf| files.projects.all().iter().any(|project| project.directory() == path);
-    let is_repository = |path: &PathBuf| matches!(origin, Some(Origin::Git(branch)) if branch.tip.top == *path);
+    let is_repository = |path: &PathBuf| matches!(origin, Some(BaseOrigin::Git(branch)) if branch.tip.top == *path);
     let had_schemas = |tree: &dyn Tree| {
-        let scope = Scope { working_tree_projects: Some(files.projects.clone()), ..scope.clone() };
+        let scope = InputScope { working_tree_projects: Some(files.projects.clone()), ..scope.clone() };
         Inventory::load(tree, &mut classifier.borrow_mut(), &scope).is_ok_and(|earlier| has_schemas(&earlier))
     };
     if scope.paths.iter().any(|path| is_project(path) || is_repository(path))
-        || matches!(origin, Some(Origin::Git(branch)) if had_schemas(&branch.tip))
+        || matches!(origin, Some(BaseOrigin::Git(branch)) if had_schemas(&branch.tip))
     {
         return Ok(());
     }
@@ -281,7 +280,7 @@ fn require_reason_for_empty_input(
 fn rest_of_projects(
     disk: &Disk,
     reader: &mut FileClassifier,
-    scope: &Scope,
+    scope: &InputScope,
     checked: &Inventory,
 ) -> Result<Inventory, CommandError> {
     let mut directories = Vec::new();
@@ -297,15 +296,18 @@ fn rest_of_projects(
         return Ok(Inventory::default());
     }
     // With `working_tree_projects`, a project file that cannot be parsed is left out, and the rest is still read.
-    let lenient = Scope { paths: directories, working_tree_projects: Some(checked.projects.clone()), ..scope.clone() };
+    let lenient =
+        InputScope { paths: directories, working_tree_projects: Some(checked.projects.clone()), ..scope.clone() };
     let mut rest = Inventory::load(disk, reader, &lenient)?;
     rest.files.retain(|path, _| !checked.files.contains_key(path));
     rest.resources.retain(|resource| !checked.files.contains_key(&resource.source.path));
     for resource in &mut rest.resources {
         // A project file that cannot be parsed may exclude the resource.
         if rest.projects.unreadable.keys().any(|file| resource.source.path.starts_with(paths::parent(file))) {
-            *resource =
-                Resource::new(resource.document.clone(), Source { may_not_apply: true, ..resource.source.clone() });
+            *resource = Resource::new(
+                resource.document.clone(),
+                ResourceSource { may_not_apply: true, ..resource.source.clone() },
+            );
         }
     }
     Ok(rest)
@@ -375,7 +377,7 @@ impl CheckInput {
     }
 
     /// Whether an environment reports on a resource that has disappeared from the remaining files.
-    pub fn is_in_environment(&self, old: &Resource, entry: &Entry) -> bool {
+    pub fn is_in_environment(&self, old: &Resource, entry: &ReportEntry) -> bool {
         let was_schema_file_of_former_environment =
             old.is_outside_project() && self.former_files.contains(&old.source.path);
         let mut removed = self.removed_environments.iter().flat_map(|(_, revision)| &revision.schemas);
@@ -386,7 +388,7 @@ impl CheckInput {
 }
 
 /// Whether a unit had the file of `old` in the base, or now has a resource with its name or a Schema with its subject.
-fn unit_reports_on(unit: &ReviewUnit, old: &Resource, entry: &Entry) -> bool {
+fn unit_reports_on(unit: &ReviewUnit, old: &Resource, entry: &ReportEntry) -> bool {
     let had_file = unit.base.iter().any(|base| base.tip.inventory.files.contains_key(&old.source.path));
     let has_same_name = |new: &Rc<Resource>| new.is_reported() && new.kind == old.kind && new.key.name == old.key.name;
     if had_file || unit.head.inventory.resources.iter().any(has_same_name) {

@@ -1,6 +1,5 @@
 //! `check` and `plan`: validates resources, and compares them with a registry or an earlier revision.
 //!
-//! The input is read as *units*, which are judged separately: each rendered environment, and the remaining files.
 //! `input` reads the units, `review` judges them, and `gaps` reports the changes that got no verdict.
 
 mod conditional_warning;

@@ -7,7 +7,7 @@ use std::path::Path;
 
 use super::unrendered::file_skipped;
 use crate::codes;
-use crate::gate::report::{Action, Diagnostic, Entry, Report};
+use crate::gate::report::{Action, Diagnostic, Report, ReportEntry};
 use crate::repository::resources::resource::Resource;
 
 /// The warnings that count as problems, because the change loses a level or a subject.
@@ -30,7 +30,7 @@ pub fn unreported_problem(name: &str, file: &Path, own: &Report, judged: &Report
     None
 }
 
-fn first_problem(entry: &Entry) -> Option<&str> {
+fn first_problem(entry: &ReportEntry) -> Option<&str> {
     let finding = match entry.action {
         Action::Rejected | Action::Unknown => entry.findings.first()?,
         _ => entry.findings.iter().find(|finding| LOSSES.contains(&finding.code.as_str()))?,
@@ -39,7 +39,7 @@ fn first_problem(entry: &Entry) -> Option<&str> {
 }
 
 /// Whether `report` already shows a problem with the same change to the same file.
-fn is_reported_in(report: &Report, entry: &Entry) -> bool {
+fn is_reported_in(report: &Report, entry: &ReportEntry) -> bool {
     report.all_entries().any(|other| {
         other.kind == entry.kind
             && other.file == entry.file

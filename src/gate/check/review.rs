@@ -1,12 +1,4 @@
 //! Judges the units of the input, and builds their report.
-//!
-//! A *unit* is one environment, or the files outside all environments. A Schema's *past* is what the base knows about
-//! it: its earlier versions, and the Schemas that it *continues*, possibly under another name or in another file.
-//!
-//! An *environment* is a set of manifests that are deployed together, such as an overlay. A *deployer* is the Flux or
-//! Argo CD resource that applies one. `head` is the working tree, and the *base* is the revision that it is compared
-//! with. A `PlacedSchema` (`placed`) is a Schema with its subject and the catalog of resources around it. `checked`
-//! pairs each resource with its entry in the report.
 
 use std::cell::LazyCell;
 use std::collections::{HashMap, HashSet};
@@ -18,11 +10,11 @@ use super::options::Options;
 use super::units::ReviewUnit;
 use super::unread::withhold_verdicts;
 use crate::codes;
-use crate::gate::apply::earlier::Earlier;
+use crate::gate::apply::earlier::AppliedHistory;
 use crate::gate::apply::predicted;
 use crate::gate::remote::{Connect, RegistryConnection, block_on};
 use crate::gate::report::combine;
-use crate::gate::report::{Action, BASE_IS_ASSUMED, Diagnostic, Entry, Report};
+use crate::gate::report::{Action, BASE_IS_ASSUMED, Diagnostic, Report, ReportEntry};
 use crate::gate::verdict::judge::Judge;
 use crate::gate::verdict::offline::{Assumptions, SchemaReview};
 use crate::gate::verdict::policies::{self, Policies};
@@ -30,7 +22,7 @@ use crate::gate::verdict::precedents;
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::gate::verdict::resets::Resets;
 use crate::gate::verdict::{already_invalid, deployment, file_outcomes, old_warnings, undeclared, warnings};
-use crate::policy::Scope;
+use crate::policy::{PolicyScope, PolicySet};
 use crate::repository::error::CommandError;
 use crate::repository::inventory::Inventory;
 use crate::repository::past::base::Base;
@@ -42,7 +34,7 @@ use crate::repository::past::schema_past::SchemaPast;
 use crate::repository::paths;
 use crate::repository::project::Project;
 use crate::repository::renderers::kustomization::Kustomization;
-use crate::repository::resources::resource::{Resource, ResourceId, Role, Source};
+use crate::repository::resources::resource::{Resource, ResourceId, ResourceSource, Role};
 use crate::repository::tree::Tree;
 use crate::repository::tree::disk::Disk;
 
@@ -180,7 +172,7 @@ impl Review<'_> {
             return Ok(Vec::new());
         }
         if self.is_plan {
-            return Earlier::new(unit, self.options, self.options.against_git.clone()).removed_settings(&others);
+            return AppliedHistory::new(unit, self.options, self.options.against_git.clone()).removed_settings(&others);
         }
         let base = Vec::from_iter(unit.base.as_ref().map(|base| &base.tip));
         let removed = removed_settings(&base, &[], &unit.head, &|subject| others.may_declare_level_of(subject));
@@ -211,12 +203,17 @@ impl Review<'_> {
     }
 
     /// Lists what a check without a registry had to assume or leave out.
-    fn offline_notes(&self, unit: &ReviewUnit, checked: &CheckedResources, policy_scopes: &[Scope]) -> Vec<String> {
+    fn offline_notes(
+        &self,
+        unit: &ReviewUnit,
+        checked: &CheckedResources,
+        policy_scopes: &[PolicyScope],
+    ) -> Vec<String> {
         let mut notes = Vec::new();
         if let Some(note) = note_on_assumptions(unit, checked) {
             notes.push(note.to_owned());
         }
-        if unit.base.is_none() && policy_scopes.iter().any(Scope::may_block) {
+        if unit.base.is_none() && policy_scopes.iter().any(PolicyScope::may_block) {
             notes.push(POLICIES_ONLY_WARN.to_owned());
         }
         notes.extend(unit.head.inventory.projects.all().iter().filter_map(|project| self.level_note(project)));
@@ -236,7 +233,7 @@ impl Review<'_> {
             if resource.kind != "Schema" || entry.action != Action::Create {
                 continue;
             }
-            let Source { role, overlay, path, .. } = &resource.source;
+            let ResourceSource { role, overlay, path, .. } = &resource.source;
             let is_unlisted = *role == Role::Manifest && overlay.is_none() && !gaps.deployed_files.contains(path);
             if is_unlisted && self.needs_to_be_listed(path) {
                 deployment::warn_of_undeployed_schema(resource, entry);
@@ -282,7 +279,7 @@ impl Review<'_> {
         &self,
         unit: &ReviewUnit,
         notes: &mut Vec<String>,
-    ) -> Result<(Vec<SchemaPast>, Vec<Scope>), CommandError> {
+    ) -> Result<(Vec<SchemaPast>, Vec<PolicyScope>), CommandError> {
         let head = &unit.head;
         let Some(base) = &unit.base else {
             return Ok((Vec::new(), self.policy_scopes(unit, &[])?));
@@ -321,12 +318,13 @@ impl Review<'_> {
     }
 
     /// Finds the policies that apply to each Schema of a unit.
-    fn policy_scopes(&self, unit: &ReviewUnit, pasts: &[SchemaPast]) -> Result<Vec<Scope>, CommandError> {
+    fn policy_scopes(&self, unit: &ReviewUnit, pasts: &[SchemaPast]) -> Result<Vec<PolicyScope>, CommandError> {
         let in_base = unit.base.as_ref().map(|base| DeclaredPolicies::new(&base.tip, base.tree()));
         let declared = Policies::new(DeclaredPolicies::new(&unit.head, Some(self.disk)), in_base);
+        let of_flag = PolicySet::of_flag(&self.options.fail_on);
         let mut policy_scopes = Vec::new();
         for (index, placed) in unit.head.schemas.iter().enumerate() {
-            policy_scopes.push(declared.scope_of(placed, pasts.get(index))?);
+            policy_scopes.push(declared.scope_with(placed, pasts.get(index), of_flag.clone())?);
         }
         Ok(policy_scopes)
     }
@@ -336,7 +334,7 @@ impl Review<'_> {
         &self,
         placed: &PlacedSchema,
         past: &SchemaPast,
-        scope: Option<&Scope>,
+        scope: Option<&PolicyScope>,
         has_full_history: impl Fn() -> bool,
     ) -> bool {
         let Some(review) = SchemaReview::new(placed, past, self.assumptions()) else { return false };
@@ -365,7 +363,7 @@ impl Review<'_> {
 }
 
 /// Copies the policy rejections of each deployed Schema into its scope. Returns a note for each rejected Schema.
-fn add_rejections(head: &Revision, deployed: &Revision, policy_scopes: &mut [Scope]) -> Vec<String> {
+fn add_rejections(head: &Revision, deployed: &Revision, policy_scopes: &mut [PolicyScope]) -> Vec<String> {
     let rejected = deployed.schemas.iter().map(|old| (&old.resource.key, policies::rejections(&old.resource)));
     let rejected: HashMap<_, _> = rejected.filter(|(_, rules)| !rules.is_empty()).collect();
     let mut notes = Vec::new();
@@ -407,12 +405,12 @@ fn note_on_assumptions(unit: &ReviewUnit, checked: &CheckedResources) -> Option<
     }
 }
 
-fn report_entries(revision: &Revision, checked: CheckedResources) -> Vec<Entry> {
+fn report_entries(revision: &Revision, checked: CheckedResources) -> Vec<ReportEntry> {
     checked.into_iter().map(|(resource, entry)| without_acknowledged(revision, &resource, entry)).collect()
 }
 
 /// Applies `acknowledge` from registrar.yaml to the warnings that only the command line reports.
-pub fn without_acknowledged(head: &Revision, resource: &Resource, mut entry: Entry) -> Entry {
+pub fn without_acknowledged(head: &Revision, resource: &Resource, mut entry: ReportEntry) -> ReportEntry {
     let project = head.inventory.project_of(resource);
     let subject = entry.subject.clone().unwrap_or_else(|| entry.name.clone());
     let is_acknowledged = |code: &str| project.acknowledgements_of(&subject).any(|known| known.code == code);

@@ -1,6 +1,4 @@
 //! Reads the working tree, opens the base, and finds the files that differ.
-//!
-//! The *base* is the git revision or directory that the change is compared with.
 
 use std::collections::HashMap;
 use std::path::PathBuf;
@@ -9,8 +7,8 @@ use super::options::Options;
 use crate::repository::error::CommandError;
 use crate::repository::inventory::Inventory;
 use crate::repository::inventory::reader::FileClassifier;
-use crate::repository::past::origin::Origin;
-use crate::repository::scope::Scope;
+use crate::repository::past::origin::BaseOrigin;
+use crate::repository::scope::InputScope;
 use crate::repository::tree::changes::Changes;
 use crate::repository::tree::disk::Disk;
 use crate::repository::tree::git;
@@ -21,7 +19,7 @@ pub struct Revisions {
     /// The number of resources in each file of the working tree that contains only our kinds.
     pub only_ours: HashMap<PathBuf, usize>,
     /// Where the base is read from. None without `--against` or `--against-git`.
-    pub origin: Option<Origin>,
+    pub origin: Option<BaseOrigin>,
     /// None unless the base is a copy of the repository.
     pub changes: Option<Changes>,
 }
@@ -29,16 +27,16 @@ pub struct Revisions {
 pub fn open_revisions(
     options: &Options,
     disk: &Disk,
-    scope: &Scope,
+    scope: &InputScope,
     classifier: &mut FileClassifier,
 ) -> Result<Revisions, CommandError> {
     // An error in opening the base is kept until the errors of the working tree have been reported.
-    let git_origin = options.against_git.as_ref().map(|revision| Origin::from_git_revision(revision, &scope.paths));
+    let git_origin = options.against_git.as_ref().map(|revision| BaseOrigin::from_git_revision(revision, &scope.paths));
 
     // Loading and git's comparison both read every file of a large change, so they run in parallel.
     let (files, changed_paths) = std::thread::scope(|threads| {
         let mut git_thread = None;
-        if let Some(Ok(Origin::Git(branch))) = &git_origin {
+        if let Some(Ok(BaseOrigin::Git(branch))) = &git_origin {
             let repository_root = &branch.tip.top;
             let start_commit = branch.start.as_deref();
             git_thread = Some(threads.spawn(move || git::changed_paths(repository_root, start_commit)));
@@ -53,7 +51,7 @@ pub fn open_revisions(
 
     let origin = match (git_origin, &options.against) {
         (Some(origin), _) => origin.map(Some),
-        (None, Some(directory)) => Origin::from_directory(directory, &files, &scope.paths).map(Some),
+        (None, Some(directory)) => BaseOrigin::from_directory(directory, &files, &scope.paths).map(Some),
         (None, None) => Ok(None),
     };
     let opened_origin = match &origin {
@@ -82,14 +80,14 @@ pub fn open_revisions(
 }
 
 /// Fails with the errors of the working tree. A missing path is not an error if the change deletes it.
-fn require_named_paths(files: &mut Inventory, origin: Option<&Origin>) -> Result<(), CommandError> {
+fn require_named_paths(files: &mut Inventory, origin: Option<&BaseOrigin>) -> Result<(), CommandError> {
     files.errors.retain(|error| !is_about_deleted_path(error, origin));
     if files.errors.is_empty() { Ok(()) } else { Err(CommandError::Several(files.take_errors())) }
 }
 
-fn is_about_deleted_path(error: &CommandError, origin: Option<&Origin>) -> bool {
+fn is_about_deleted_path(error: &CommandError, origin: Option<&BaseOrigin>) -> bool {
     let CommandError::Missing(path) = error else { return false };
-    let Some(before) = origin.and_then(Origin::files_before) else { return false };
+    let Some(before) = origin.and_then(BaseOrigin::files_before) else { return false };
     // If the base cannot list the path either, the error stands.
     before.list(path).is_ok_and(|entries| entries.values().any(|entry| entry.omission.is_none()))
 }

@@ -1,7 +1,4 @@
 //! Selects the environments that the flags ask for. No IO.
-//!
-//! An *environment* is a set of manifests that are deployed together, such as an overlay. A *deployer* is the Flux or
-//! Argo CD resource that applies one.
 
 use std::path::Path;
 

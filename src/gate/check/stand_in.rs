@@ -3,7 +3,7 @@
 //! Such an Application may lack values that only the cluster has, or may stand for a cluster that does not exist.
 //! That must not fail every change to its chart.
 
-use super::environments::{EarlierRevision, EnvironmentSearch, Environments, Purpose, RenderedEnvironment};
+use super::environments::{EarlierRevision, EnvironmentSearch, Environments, RenderPurpose, RenderedEnvironment};
 use super::unrendered::{file_skipped, for_affected_schemas};
 use crate::repository::environments::render::Rendering;
 use crate::repository::error::CommandError;
@@ -32,7 +32,7 @@ impl EnvironmentSearch<'_> {
         else {
             return false;
         };
-        result.rendered.push(RenderedEnvironment { environment, purpose: Purpose::Judged, head, base: None });
+        result.rendered.push(RenderedEnvironment { environment, purpose: RenderPurpose::Judged, head, base: None });
 
         let finding = file_skipped(&deployer.file, format!("this deployer's settings are not checked; {error}"));
         match earlier {

@@ -1,15 +1,11 @@
 //! Builds the units that are judged separately: one for each environment, and one for the files outside all of them.
 //!
-//! A unit has its own resources, its base, and its *context*: the resources elsewhere in the repository that affect its
-//! verdicts. For example, another team's overlay may declare a consumer of one of its subjects.
-//!
-//! An *environment* is a set of manifests that are deployed together, such as an overlay. A *deployer* is the Flux or
-//! Argo CD resource that applies one. The *base* is the revision that the change is compared with: `tip` is its newest
-//! commit, and `fork` the merge base.
+//! Each unit also gets the resources elsewhere in the repository that affect its verdicts. For example, another team's
+//! overlay may declare a consumer of one of its subjects.
 
 use std::rc::Rc;
 
-use super::environments::{Purpose, RenderedEnvironment};
+use super::environments::{RenderPurpose, RenderedEnvironment};
 use super::options::Options;
 use crate::gate::remote::block_on;
 use crate::repository::environments::render::Rendering;
@@ -18,7 +14,7 @@ use crate::repository::inventory::Inventory;
 use crate::repository::past::base::Base;
 use crate::repository::past::loader::Loader;
 use crate::repository::past::merge;
-use crate::repository::past::origin::Origin;
+use crate::repository::past::origin::BaseOrigin;
 use crate::repository::past::removed_schemas::RemovedSchema;
 use crate::repository::past::revision::Revision;
 use crate::repository::paths;
@@ -49,9 +45,9 @@ pub struct ReviewUnit {
 }
 
 /// The resources of all units, from which each unit takes its context.
-pub struct Neighbours {
+pub struct AllUnitResources {
     /// One for each rendered environment.
-    environments: Vec<Neighbour>,
+    environments: Vec<UnitResources>,
     /// The manifests that are in no overlay, because one in an overlay belongs to that overlay's environments alone.
     shared: Group,
     /// The context of the files outside the environments, after and before the change.
@@ -59,7 +55,7 @@ pub struct Neighbours {
     former_context_of_files: Vec<Rc<Resource>>,
 }
 
-struct Neighbour {
+struct UnitResources {
     /// The environment's resources as they will be after the merge.
     current: Group,
     /// Its resources in the base.
@@ -68,16 +64,16 @@ struct Neighbour {
     provides_context: bool,
 }
 
-impl Neighbours {
+impl AllUnitResources {
     /// Groups the resources by unit. `files` are those in no environment, and `outside` those that belong to the same
     /// projects but lie outside the checked paths.
-    pub fn new(rendered: &[RenderedEnvironment], files: &[Rc<Resource>], outside: &[Rc<Resource>]) -> Neighbours {
+    pub fn new(rendered: &[RenderedEnvironment], files: &[Rc<Resource>], outside: &[Rc<Resource>]) -> AllUnitResources {
         let mut shared = Vec::new();
         if !rendered.is_empty() {
             shared.extend(files.iter().chain(outside).filter(|resource| resource.source.overlay.is_none()).cloned());
         }
         let shared = Group::new(&shared, None);
-        let environments: Vec<_> = rendered.iter().map(Neighbour::new).collect();
+        let environments: Vec<_> = rendered.iter().map(UnitResources::new).collect();
 
         let mut context_of_files = Vec::new();
         let mut context_in_base = Vec::new();
@@ -91,7 +87,7 @@ impl Neighbours {
             context_in_base = related_resources(&files, &earlier);
         }
         let former_context_of_files = with_former_texts(&context_of_files, context_in_base);
-        Neighbours { environments, shared, context_of_files, former_context_of_files }
+        AllUnitResources { environments, shared, context_of_files, former_context_of_files }
     }
 
     /// Yields the resources and the context of each unit that is judged.
@@ -103,13 +99,13 @@ impl Neighbours {
         rendered
             .iter()
             .enumerate()
-            .filter(|(_, environment)| environment.purpose == Purpose::Judged)
+            .filter(|(_, environment)| environment.purpose == RenderPurpose::Judged)
             .map(|(position, environment)| (environment.head.resources.as_slice(), self.context_of(position)))
             .chain([(files, self.context_of_files.clone())])
     }
 
     /// Yields the environments that provide context to the one at `position`.
-    fn others(&self, position: usize) -> impl Iterator<Item = &Neighbour> {
+    fn others(&self, position: usize) -> impl Iterator<Item = &UnitResources> {
         let all = self.environments.iter().enumerate();
         all.filter(move |(at, other)| *at != position && other.provides_context).map(|(_, other)| other)
     }
@@ -142,8 +138,8 @@ fn with_former_texts(current: &[Rc<Resource>], mut former: Vec<Rc<Resource>>) ->
     former.iter().chain(kept).cloned().collect()
 }
 
-impl Neighbour {
-    fn new(rendered: &RenderedEnvironment) -> Neighbour {
+impl UnitResources {
+    fn new(rendered: &RenderedEnvironment) -> UnitResources {
         let environment = &rendered.environment;
         let (tip, fork) = match &rendered.base {
             Some((tip, fork)) => (tip.inventory(), fork.as_ref().and_then(Rendering::inventory)),
@@ -155,10 +151,10 @@ impl Neighbour {
         } else {
             group_of(environment, &rendered.head.resources)
         };
-        Neighbour {
+        UnitResources {
             current,
             earlier: tip.map(|tip| group_of(environment, &tip.resources)),
-            provides_context: rendered.purpose != Purpose::Possible,
+            provides_context: rendered.purpose != RenderPurpose::Possible,
         }
     }
 }
@@ -172,8 +168,8 @@ fn group_of(environment: &Environment, resources: &[Rc<Resource>]) -> Group {
 
 pub struct UnitBuilder<'a> {
     pub options: &'a Options,
-    pub origin: Option<&'a Origin>,
-    pub neighbours: &'a Neighbours,
+    pub origin: Option<&'a BaseOrigin>,
+    pub neighbours: &'a AllUnitResources,
 }
 
 impl UnitBuilder<'_> {

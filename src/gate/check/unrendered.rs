@@ -1,20 +1,14 @@
 //! Warns of environments that are not rendered, or only in part.
-//!
-//! For example, the command lacks `--render`, or a *deployer* (the Flux or Argo CD resource that applies an
-//! environment) takes values from outside the repository.
-//!
-//! An *environment* is a set of manifests that are deployed together, such as an overlay. Its *inputs* are the files
-//! that rendering reads. A *possible* one is not known to be deployed. `change.head` is the working tree.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use super::conditional_warning::{Concern, ConditionalWarning};
+use super::conditional_warning::{AffectedSchemas, ConditionalWarning};
 use crate::codes;
 use crate::compat::diff::listed;
 use crate::gate::report::Diagnostic;
 use crate::repository::environments::discovery::FoundEnvironments;
-use crate::repository::environments::relevance::Change;
+use crate::repository::environments::relevance::ChangedRevisions;
 use crate::repository::environments::unchecked::{
     UncheckedChange, files_with_levels, find_unchecked_change, mentions_registry_settings,
 };
@@ -25,7 +19,7 @@ use crate::repository::formats::pinpoint::Location;
 use crate::repository::paths;
 use crate::repository::renderers::cached_tree::CachedTree;
 use crate::repository::renderers::definition::{Deployer, Environment, Settings};
-use crate::repository::renderers::inputs::Inputs;
+use crate::repository::renderers::inputs::RenderInputs;
 use crate::repository::renderers::selection::inputs_of;
 
 pub const LISTING_ADVICE: &str = "list it under environments in registrar.yaml, and use --render";
@@ -47,24 +41,27 @@ pub fn defining_file(environment: &Environment, files: &CachedTree<'_>) -> PathB
 }
 
 /// The inputs that may have a level or a consumer for a Schema elsewhere.
-pub fn files_with_settings<'a>(inputs: &'a Inputs, files: &'a CachedTree<'_>) -> impl Iterator<Item = &'a PathBuf> {
+pub fn files_with_settings<'a>(
+    inputs: &'a RenderInputs,
+    files: &'a CachedTree<'_>,
+) -> impl Iterator<Item = &'a PathBuf> {
     inputs.with_our_resources.iter().filter(|file| {
         let text = files.text(file);
         ["SubjectConfig", "SchemaConsumer"].iter().any(|word| text.contains(word)) || mentions_registry_settings(&text)
     })
 }
 
-pub fn has_settings(inputs: &Inputs, files: &CachedTree<'_>) -> bool {
+pub fn has_settings(inputs: &RenderInputs, files: &CachedTree<'_>) -> bool {
     files_with_settings(inputs, files).next().is_some()
 }
 
 /// Concatenates the input files, so that they can be searched for a subject.
-pub fn all_text(inputs: &Inputs, files: &CachedTree<'_>) -> String {
+pub fn all_text(inputs: &RenderInputs, files: &CachedTree<'_>) -> String {
     inputs.files.iter().fold(String::new(), |all, file| all + &files.text(file))
 }
 
 /// Warns of each environment that the change may affect, in a command without `--render`.
-pub fn warnings_without_rendering(found: &FoundEnvironments, change: &Change<'_>) -> Vec<Diagnostic> {
+pub fn warnings_without_rendering(found: &FoundEnvironments, change: &ChangedRevisions<'_>) -> Vec<Diagnostic> {
     let inputs: Vec<_> = found.selected.iter().map(|environment| inputs_of(environment, change.head)).collect();
     let level_files = files_with_uncertain_levels(&found.selected, &inputs, change.head);
 
@@ -92,7 +89,7 @@ pub fn warnings_without_rendering(found: &FoundEnvironments, change: &Change<'_>
 /// Without rendering, the check applies every level to every copy of a Schema.
 fn files_with_uncertain_levels(
     environments: &[Environment],
-    inputs: &[Inputs],
+    inputs: &[RenderInputs],
     files: &CachedTree<'_>,
 ) -> Vec<PathBuf> {
     let has_copies = inputs.iter().filter(|inputs| declares_schemas(inputs, files)).count() > 1;
@@ -108,12 +105,12 @@ fn files_with_uncertain_levels(
     level_files
 }
 
-fn declares_schemas(inputs: &Inputs, files: &CachedTree<'_>) -> bool {
+fn declares_schemas(inputs: &RenderInputs, files: &CachedTree<'_>) -> bool {
     inputs.with_our_resources.iter().any(|file| files.text(file).lines().any(|line| line.trim() == "kind: Schema"))
 }
 
 /// Warns of each environment that the change may affect, but that is not known to be deployed.
-pub fn unlisted_warnings(possible: &[Environment], change: &Change<'_>) -> Vec<Diagnostic> {
+pub fn unlisted_warnings(possible: &[Environment], change: &ChangedRevisions<'_>) -> Vec<Diagnostic> {
     let mut warnings = Vec::new();
     for environment in possible {
         if let Some(unchecked) = find_unchecked_change(environment, change, None) {
@@ -124,7 +121,11 @@ pub fn unlisted_warnings(possible: &[Environment], change: &Change<'_>) -> Vec<D
 }
 
 /// Warns of an environment that may be deployed but does not render, so that the effect of the change is unknown.
-pub fn failed_possible_warning(environment: &Environment, inputs: &Inputs, change: &Change<'_>) -> Option<Diagnostic> {
+pub fn failed_possible_warning(
+    environment: &Environment,
+    inputs: &RenderInputs,
+    change: &ChangedRevisions<'_>,
+) -> Option<Diagnostic> {
     let own_file = environment.values.last().unwrap_or(&inputs.main_file);
     let unchecked = find_unchecked_change(environment, change, Some(own_file))?;
     // An edit of values-dev.yaml does not affect the environment of values-prod.yaml.
@@ -165,11 +166,11 @@ pub fn unapplied_level(environment: &Environment, error: &CommandError) -> Optio
         return None;
     }
     let message = format!("the level in its values is not checked; {error}");
-    Some(ConditionalWarning { finding: file_skipped(&deployer.file, message), concern: Concern::Any })
+    Some(ConditionalWarning { finding: file_skipped(&deployer.file, message), concern: AffectedSchemas::Any })
 }
 
 /// Warns if the change deletes a directory, but leaves the deployer that applies it.
-pub fn missing_directory(former: &Environment, change: &Change<'_>) -> Option<Diagnostic> {
+pub fn missing_directory(former: &Environment, change: &ChangedRevisions<'_>) -> Option<Diagnostic> {
     // A generator that lists directories no longer has that Application.
     let deployer = former.deployer.as_ref().filter(|deployer| !deployer.is_generated)?;
     let directory_exists = !change.head.list(former.root()).is_empty();
@@ -189,7 +190,7 @@ pub fn conditional_deployer_warnings(found: &FoundEnvironments, files: &CachedTr
         let message = format!(
             "what this deployer applies is not checked, because {why}; list that environment in registrar.yaml"
         );
-        warnings.push(ConditionalWarning { finding: file_skipped(file, message), concern: Concern::Any });
+        warnings.push(ConditionalWarning { finding: file_skipped(file, message), concern: AffectedSchemas::Any });
     }
     for environment in found.selected.iter().chain(&found.outside) {
         for finding in unapplied_patches_and_values(environment, found, files) {
@@ -205,17 +206,17 @@ pub fn for_affected_schemas(
     environment: &Environment,
     files: &CachedTree<'_>,
 ) -> Vec<ConditionalWarning> {
-    let own = Concern::InEnvironment(environment.name.clone());
+    let own = AffectedSchemas::InEnvironment(environment.name.clone());
     let concerns = [own].into_iter().chain(concern_of_settings(&inputs_of(environment, files), files));
     concerns.map(|concern| ConditionalWarning { finding: finding.clone(), concern }).collect()
 }
 
 /// The Schemas that the levels and consumers among these inputs may apply to.
-pub fn concern_of_settings(inputs: &Inputs, files: &CachedTree<'_>) -> Option<Concern> {
+pub fn concern_of_settings(inputs: &RenderInputs, files: &CachedTree<'_>) -> Option<AffectedSchemas> {
     if files_with_settings(inputs, files).any(|file| mentions_registry_settings(&files.text(file))) {
-        return Some(Concern::Any);
+        return Some(AffectedSchemas::Any);
     }
-    has_settings(inputs, files).then(|| Concern::NamedIn(all_text(inputs, files)))
+    has_settings(inputs, files).then(|| AffectedSchemas::NamedIn(all_text(inputs, files)))
 }
 
 /// Warns of the patches and values that an environment gets in the cluster, but not in the check's rendering.

@@ -8,7 +8,7 @@ use super::outcome::Mismatch;
 use crate::api::{Reason, ReferenceStatus, SchemaReference, SchemaType};
 use crate::compat::diff::{Changes, Content};
 use crate::reconcile::common::naming::record_name;
-use crate::reconcile::history::references::{self, Named, Unresolved, borrowed};
+use crate::reconcile::history::references::{self, NamedReference, Unresolved, borrowed};
 use crate::reconcile::schema::contract::{self, Difference};
 use crate::reconcile::schema::observe::equality::ContractMatch;
 use crate::reconcile::schema::references::pinned_version;
@@ -32,16 +32,16 @@ pub enum Match {
 type LookupKey = (Subject, Arc<str>, Vec<(String, String, i64)>);
 
 /// The comparisons of one pass over a subject's versions.
-pub struct Comparison<'a> {
+pub struct VersionMatcher<'a> {
     connection: &'a Connection,
     local: &'a LocalSchema,
     /// The versions that the registry's lookup has returned.
     looked_up: HashMap<LookupKey, Option<Stored>>,
 }
 
-impl<'a> Comparison<'a> {
-    pub fn new(connection: &'a Connection, local: &'a LocalSchema) -> Comparison<'a> {
-        Comparison { connection, local, looked_up: HashMap::new() }
+impl<'a> VersionMatcher<'a> {
+    pub fn new(connection: &'a Connection, local: &'a LocalSchema) -> VersionMatcher<'a> {
+        VersionMatcher { connection, local, looked_up: HashMap::new() }
     }
 
     pub async fn compare(&mut self, stored: &Stored) -> Result<Match> {
@@ -192,8 +192,8 @@ impl<'a> Comparison<'a> {
 }
 
 /// The registered version that stands for a shared type. An Avro reference may have any name.
-fn counterpart<'a>(shared: &Named, referenced: &'a [Named]) -> Option<&'a Stored> {
-    let type_name = |named: &Named| record_name(SchemaType::Avro, &named.stored.text);
+fn counterpart<'a>(shared: &NamedReference, referenced: &'a [NamedReference]) -> Option<&'a Stored> {
+    let type_name = |named: &NamedReference| record_name(SchemaType::Avro, &named.stored.text);
     let by_type_name = || {
         let name = type_name(shared).filter(|_| shared.stored.schema_type == SchemaType::Avro)?;
         referenced.iter().find(|named| type_name(named).as_ref() == Some(&name))
@@ -202,8 +202,8 @@ fn counterpart<'a>(shared: &Named, referenced: &'a [Named]) -> Option<&'a Stored
 }
 
 /// Whether a version of `subject` references the declared subject, and its pinned version if there is one.
-fn has_reference(subject: &Subject, referenced: &[Named], declared: &SchemaReference) -> bool {
-    referenced.iter().any(|Named { name, stored }| {
+fn has_reference(subject: &Subject, referenced: &[NamedReference], declared: &SchemaReference) -> bool {
+    referenced.iter().any(|NamedReference { name, stored }| {
         *name == declared.name
             && declared.subject.as_ref().is_none_or(|to| subject.qualify(to) == stored.subject)
             && pinned_version(declared).is_none_or(|number| number == stored.version.number())

@@ -10,7 +10,7 @@ use crate::compat::model::profile::CONFLUENT_8_3;
 use crate::gate::verdict::details::location_in_text;
 use crate::gate::verdict::invalid::{SchemaErrorCause, find_first_error};
 use crate::reconcile::InputError;
-use crate::reconcile::history::references::Named;
+use crate::reconcile::history::references::NamedReference;
 use crate::reconcile::schema::contract;
 use crate::reconcile::schema::references::pinned_version;
 use crate::registry::Stored;
@@ -22,8 +22,8 @@ use crate::repository::inventory::{FileState, Inventory};
 use crate::repository::past::revision::{PlacedSchema, Revision};
 use crate::repository::paths;
 use crate::repository::resources::catalog::Snapshot;
-use crate::repository::resources::resource::{Object, Role};
-use crate::repository::scope::Scope;
+use crate::repository::resources::resource::{Role, TypedResource};
+use crate::repository::scope::InputScope;
 use crate::repository::tree::Omission;
 use crate::repository::tree::disk::Disk;
 use crate::schema::{Reading, Subject};
@@ -38,7 +38,7 @@ pub struct LocalSchema {
     /// The text and its format. The version number and the id are placeholders.
     pub(super) own: Stored,
     /// The direct and indirect references whose text is among the files.
-    pub(super) shared_types: Vec<Named>,
+    pub(super) shared_types: Vec<NamedReference>,
     /// The references whose text only the registry has.
     pub(super) external_references: Vec<SchemaReference>,
     pub(super) contract: Contract,
@@ -56,7 +56,7 @@ pub struct Input {
 
 /// Reads the schemas at or below `named`. `subject` replaces the subject of the only one.
 pub fn read(named: &[PathBuf], subject: Option<&Subject>) -> Result<Input, CommandError> {
-    let scope = Scope::new(named, None)?;
+    let scope = InputScope::new(named, None)?;
     let inventory = Inventory::load(Disk::WHOLE, &mut FileClassifier::default(), &scope)?.require_complete()?;
     let warnings = skipped_files(&inventory, &scope)?;
     let revision = Revision::new(inventory, None);
@@ -88,7 +88,7 @@ pub fn read(named: &[PathBuf], subject: Option<&Subject>) -> Result<Input, Comma
     Ok(Input { schemas: schemas.collect::<Result<_, _>>()?, warnings })
 }
 
-fn is_named(path: &Path, scope: &Scope) -> bool {
+fn is_named(path: &Path, scope: &InputScope) -> bool {
     scope.paths.iter().any(|named| path.starts_with(named))
 }
 
@@ -98,7 +98,7 @@ fn is_kubelet_copy(path: &Path) -> bool {
 }
 
 /// Returns a warning for each named file that is left out. Fails if one cannot be read.
-fn skipped_files(inventory: &Inventory, scope: &Scope) -> Result<Vec<String>, CommandError> {
+fn skipped_files(inventory: &Inventory, scope: &InputScope) -> Result<Vec<String>, CommandError> {
     let mut warnings = Vec::new();
     for (path, file) in inventory.files.iter().filter(|(path, _)| is_named(path, scope) && !is_kubelet_copy(path)) {
         let why = match &file.state {
@@ -118,7 +118,7 @@ fn skipped_files(inventory: &Inventory, scope: &Scope) -> Result<Vec<String>, Co
 }
 
 /// The Schemas that need a version of their own. A project is read in full, even if only one of its files is named.
-fn select<'a>(revision: &'a Revision, scope: &Scope) -> Vec<&'a PlacedSchema> {
+fn select<'a>(revision: &'a Revision, scope: &InputScope) -> Vec<&'a PlacedSchema> {
     let mut sources_of_named_files = HashSet::new();
     for (path, file) in &revision.inventory.files {
         if let FileState::Covered(source) = &file.state
@@ -195,8 +195,8 @@ pub fn local_schema(
         inventory.files.get(placed.path()).map_or_else(|| paths::display(placed.path()), |file| file.name.clone());
     let invalid = |why: String| CommandError::for_file(&file, why);
     let schema = match &resource.object {
-        Object::Schema(schema) => schema,
-        Object::Invalid(why) => return Err(invalid(format!("invalid Schema: {why}"))),
+        TypedResource::Schema(schema) => schema,
+        TypedResource::Invalid(why) => return Err(invalid(format!("invalid Schema: {why}"))),
         _ => return Err(invalid("this is not a Schema".to_owned())),
     };
     if let Some(problem) = &resource.source.problem {

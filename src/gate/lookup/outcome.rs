@@ -7,10 +7,10 @@ use crate::schema::{SchemaId, Version};
 const NEXT_STEP: &str =
     "to see why it is not registered, run \"kubectl get rschema -o wide\", or read the log of apply";
 
-pub type Outcome = Result<Found, Missing>;
+pub type LookupOutcome = Result<FoundVersion, Missing>;
 
 #[derive(Clone, Copy, Debug)]
-pub struct Found {
+pub struct FoundVersion {
     pub version: Version,
     pub id: SchemaId,
     pub latest: Version,

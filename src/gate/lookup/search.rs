@@ -2,30 +2,33 @@
 
 use std::collections::BTreeMap;
 
-use super::comparison::{Comparison, Match};
+use super::comparison::{Match, VersionMatcher};
 use super::input::LocalSchema;
-use super::outcome::{Found, Mismatch, Missing, Outcome};
+use super::outcome::{FoundVersion, LookupOutcome, Mismatch, Missing};
 use crate::reconcile::{Connection, Result};
 use crate::schema::{SchemaId, Version};
 
 #[derive(Default)]
-pub struct Search {
+pub struct VersionSearch {
     /// The versions that did not match in an earlier pass.
     different: BTreeMap<Version, (SchemaId, Mismatch)>,
 }
 
-impl Search {
+impl VersionSearch {
     /// Finds the newest version that equals the schema, or else the newest that the registry takes for it.
-    pub async fn run(&mut self, connection: &Connection, local: &LocalSchema) -> Result<Outcome> {
+    pub async fn run(&mut self, connection: &Connection, local: &LocalSchema) -> Result<LookupOutcome> {
         let versions = connection.versions(&local.subject).await?;
         // Only now, so that a wrong password costs one failed login.
         connection.identify().await;
         let last_compared = self.different.keys().next_back().copied();
         self.different.retain(|version, _| versions.binary_search(version).is_ok());
-        let no_subject = Missing::Subject { may_be_hidden: connection.capabilities().not_found_may_be_forbidden };
-        let Some(&latest) = versions.last() else { return Ok(Err(no_subject)) };
+        let no_subject = Missing::Subject { may_be_hidden: connection.absence_may_be_a_denial() };
+        let Some(&latest) = versions.last() else {
+            connection.confirm_absence(&local.subject).await?;
+            return Ok(Err(no_subject));
+        };
 
-        let mut comparison = Comparison::new(connection, local);
+        let mut comparison = VersionMatcher::new(connection, local);
         let mut same_to_registry = None;
         for &version in versions.iter().rev() {
             // A permanent delete frees version numbers. Reading the newest known one again shows whether that happened.
@@ -38,7 +41,7 @@ impl Search {
                 self.different.retain(|known, _| *known > version);
             }
 
-            let found = |is_equal| Found { version, id: stored.id, latest, is_equal };
+            let found = |is_equal| FoundVersion { version, id: stored.id, latest, is_equal };
             match comparison.compare(&stored).await? {
                 Match::Equal => return Ok(Ok(found(true))),
                 Match::SameToRegistry => same_to_registry = same_to_registry.or(Some(found(false))),
@@ -63,7 +66,7 @@ pub async fn is_soft_deleted(connection: &Connection, local: &LocalSchema) -> Re
     let mut deleted = connection.versions_with_deleted(&local.subject).await?;
     deleted.retain(|number| live.iter().all(|version| version.number() != *number));
 
-    let mut comparison = Comparison::new(connection, local);
+    let mut comparison = VersionMatcher::new(connection, local);
     for number in deleted.into_iter().rev() {
         if let Some(stored) = connection.version_even_if_deleted(&local.subject, number).await?
             && !matches!(comparison.compare_text(&local.own, &stored).await?, Match::Different(_))

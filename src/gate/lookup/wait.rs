@@ -5,8 +5,8 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 use super::input::LocalSchema;
-use super::outcome::Outcome;
-use super::search::Search;
+use super::outcome::LookupOutcome;
+use super::search::VersionSearch;
 use crate::api::Reason;
 use crate::backoff::Backoff;
 use crate::reconcile::{Connection, RegistryFailure};
@@ -21,7 +21,7 @@ pub async fn look_up_all(
     schemas: &[LocalSchema],
     wait: Duration,
     announce: impl Fn(&str),
-) -> Result<Vec<Outcome>, CommandError> {
+) -> Result<Vec<LookupOutcome>, CommandError> {
     let deadline = Instant::now() + wait;
     let mut lookups: Vec<_> = schemas.iter().map(Lookup::new).collect();
     let mut is_outage_announced = false;
@@ -57,14 +57,14 @@ pub async fn look_up_all(
 
 struct Lookup<'a> {
     schema: &'a LocalSchema,
-    search: Search,
-    outcome: Option<Outcome>,
+    search: VersionSearch,
+    outcome: Option<LookupOutcome>,
     is_announced: bool,
 }
 
 impl<'a> Lookup<'a> {
     fn new(schema: &'a LocalSchema) -> Lookup<'a> {
-        Lookup { schema, search: Search::default(), outcome: None, is_announced: false }
+        Lookup { schema, search: VersionSearch::default(), outcome: None, is_announced: false }
     }
 
     fn is_found(&self) -> bool {

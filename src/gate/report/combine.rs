@@ -1,11 +1,9 @@
 //! Combines the reports of several environments, so that each result and each finding appears once. No IO.
-//!
-//! An *environment* is a set of manifests that are deployed together, such as the overlays dev and prod.
 
 use std::collections::hash_map::Entry as Slot;
 use std::collections::{BTreeMap, HashMap, HashSet};
 
-use super::{Action, Diagnostic, Entry, FileEntry, Report, Status};
+use super::{Action, Diagnostic, FileEntry, Report, ReportEntry, Status};
 
 /// Marks everything in a report as found in this environment.
 pub fn label_with_environment(report: &mut Report, environment: &str) {
@@ -45,8 +43,8 @@ fn extend_without_repeats(list: &mut Vec<String>, more: Vec<String>) {
 }
 
 /// Merges the entries of a resource that has the same result in several environments.
-fn merge_entries(separate: Vec<Entry>) -> Vec<Entry> {
-    let mut merged: Vec<Entry> = Vec::new();
+fn merge_entries(separate: Vec<ReportEntry>) -> Vec<ReportEntry> {
+    let mut merged: Vec<ReportEntry> = Vec::new();
     let mut positions: HashMap<_, Vec<usize>> = HashMap::new();
     for entry in separate {
         let same_origin = positions.entry((entry.file.clone(), entry.kind.clone(), entry.subject.clone())).or_default();
@@ -67,7 +65,7 @@ fn merge_entries(separate: Vec<Entry>) -> Vec<Entry> {
 }
 
 /// Whether two entries of one file are the same resource in other environments, with the same result.
-fn is_same_entry_apart_from_environment(known: &Entry, new: &Entry) -> bool {
+fn is_same_entry_apart_from_environment(known: &ReportEntry, new: &ReportEntry) -> bool {
     // An overlay may add a name prefix. A subject has one Schema and one SubjectConfig, so those match by subject.
     let is_same_resource = known.name == new.name || matches!(&*new.kind, "Schema" | "SubjectConfig");
     // Entries arrive one environment after another, so only the last one of `known` can be the same.
@@ -80,11 +78,11 @@ fn is_same_entry_apart_from_environment(known: &Entry, new: &Entry) -> bool {
         && offered_override(known) == offered_override(new)
 }
 
-fn offered_override(entry: &Entry) -> Option<&str> {
+fn offered_override(entry: &ReportEntry) -> Option<&str> {
     entry.offer.as_ref().map(|offer| offer.block.as_str())
 }
 
-fn merge_into(known: &mut Entry, new: Entry) {
+fn merge_into(known: &mut ReportEntry, new: ReportEntry) {
     if known.namespace != new.namespace {
         known.namespace.clear();
     }
@@ -108,7 +106,7 @@ struct FindingKey {
 }
 
 /// Keeps the first of equal findings about one subject, with the environments of all.
-fn drop_repeated_findings(entries: &mut [Entry]) {
+fn drop_repeated_findings(entries: &mut [ReportEntry]) {
     let mut first_occurrences = HashMap::new();
     for index in 0..entries.len() {
         for finding in std::mem::take(&mut entries[index].findings) {

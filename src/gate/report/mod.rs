@@ -1,8 +1,4 @@
 //! The report as data. Its JSON form is stable: keys may be added.
-//!
-//! The *base* is the revision that the change is compared with. An *environment* is a set of manifests that are
-//! deployed together. An *override* permits one incompatible change, which it names by two fingerprints. A *plain* file
-//! is a schema in its own file, such as an `.avsc`.
 
 pub mod combine;
 pub mod coverage;
@@ -14,7 +10,7 @@ use serde::Serialize;
 
 use self::coverage::Coverage;
 use crate::api::{BrokenConsumer, Level};
-use crate::reconcile::producer::obstacle::Obstacle;
+use crate::reconcile::producer::obstacle::LookupProblem;
 use crate::reconcile::settings::LevelChange;
 use crate::repository::formats::pinpoint::Location;
 
@@ -24,9 +20,9 @@ pub const BASE_IS_ASSUMED: &str = "the base's versions are assumed to be registe
 /// The result of `check`, `plan` or `apply`.
 #[derive(Default)]
 pub struct Report {
-    pub entries: Vec<Entry>,
+    pub entries: Vec<ReportEntry>,
     /// The resources that only the base has.
-    pub removed: Vec<Entry>,
+    pub removed: Vec<ReportEntry>,
     pub files: Vec<FileEntry>,
     /// Assumptions behind the result.
     pub notes: Vec<String>,
@@ -108,7 +104,7 @@ pub struct AppliedState {
 
 /// The result for one resource.
 #[derive(Clone, Default, Serialize)]
-pub struct Entry {
+pub struct ReportEntry {
     pub kind: String,
     pub namespace: String,
     pub name: String,
@@ -164,7 +160,7 @@ pub struct Entry {
     pub is_union: bool,
     /// Why producers may not find their version, if a registry has shown that. Each becomes a finding at the end.
     #[serde(skip)]
-    pub obstacles: Option<Vec<Obstacle>>,
+    pub obstacles: Option<Vec<LookupProblem>>,
 }
 
 /// What would happen to a resource.
@@ -277,7 +273,7 @@ impl Diagnostic {
     }
 }
 
-impl Entry {
+impl ReportEntry {
     pub fn title(&self) -> String {
         self.title_with_environments(&self.environments)
     }
@@ -325,7 +321,7 @@ impl Entry {
 
 impl Report {
     /// The entries, and then the removed resources.
-    pub fn all_entries(&self) -> impl Iterator<Item = &Entry> {
+    pub fn all_entries(&self) -> impl Iterator<Item = &ReportEntry> {
         self.entries.iter().chain(&self.removed)
     }
 
@@ -373,7 +369,7 @@ impl Report {
     }
 
     /// Each finding, with the resource that it concerns.
-    pub fn findings(&self) -> impl Iterator<Item = (Option<&Entry>, &Diagnostic)> {
+    pub fn findings(&self) -> impl Iterator<Item = (Option<&ReportEntry>, &Diagnostic)> {
         let of_resources =
             self.all_entries().flat_map(|entry| entry.findings.iter().map(move |finding| (Some(entry), finding)));
         of_resources.chain(self.files.iter().flat_map(|file| &file.findings).map(|finding| (None, finding)))
@@ -402,7 +398,7 @@ impl Report {
 }
 
 /// A finding's text for a format that shows it away from its resource.
-pub fn finding_with_resource_name(entry: Option<&Entry>, finding: &Diagnostic) -> String {
+pub fn finding_with_resource_name(entry: Option<&ReportEntry>, finding: &Diagnostic) -> String {
     let message = finding.message_with_hint();
     match entry {
         Some(entry) => format!("{}: {message}", entry.title_with_environments(&finding.environments)),

@@ -1,6 +1,4 @@
 //! Turns errors that a change did not cause into warnings, so that one bad file does not fail every pull request. No IO.
-//!
-//! `head` is the working tree, and the *base* is the revision that it is compared with.
 
 use std::collections::{BTreeSet, HashMap};
 
@@ -9,8 +7,8 @@ use super::offline::Assumptions;
 use super::old_warnings::have_same_documents;
 use super::preflight::CheckedResources;
 use crate::codes;
-use crate::gate::report::{Action, Entry, Severity};
-use crate::repository::past::merge::Counterparts;
+use crate::gate::report::{Action, ReportEntry, Severity};
+use crate::repository::past::merge::ResourceMatcher;
 use crate::repository::past::revision::Revision;
 use crate::repository::resources::resource::ResourceId;
 
@@ -26,7 +24,7 @@ pub fn excuse_unchanged_failures(
         return;
     }
 
-    let counterparts = Counterparts::new(&base.inventory.resources);
+    let counterparts = ResourceMatcher::new(&base.inventory.resources);
     let head_catalogs = head.catalogs_by_resource();
     let base_catalogs = base.catalogs_by_resource();
     let mut unchanged = Vec::new();
@@ -51,16 +49,16 @@ pub fn excuse_unchanged_failures(
 }
 
 /// Whether a resource failed by itself, and not in a comparison with an earlier version.
-fn is_invalid(entry: &Entry) -> bool {
+fn is_invalid(entry: &ReportEntry) -> bool {
     matches!(entry.action, Action::Rejected | Action::Unknown) && !entry.is_incompatible
 }
 
-fn error_codes(entry: &Entry) -> BTreeSet<String> {
+fn error_codes(entry: &ReportEntry) -> BTreeSet<String> {
     let errors = entry.findings.iter().filter(|finding| finding.severity == Severity::Error);
     errors.map(|error| error.code.clone()).collect()
 }
 
-fn downgrade_errors_to_warnings(entry: &mut Entry) {
+fn downgrade_errors_to_warnings(entry: &mut ReportEntry) {
     entry.action = Action::Unchanged;
     entry.summary = "unchanged, and not valid in the base either".to_owned();
     for error in entry.findings.iter_mut().filter(|finding| finding.severity == Severity::Error) {

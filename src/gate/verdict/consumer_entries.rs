@@ -1,7 +1,4 @@
 //! The entries of SchemaConsumers: whether each can read its subject once the change is applied. No IO.
-//!
-//! A consumer's *reader* is the schema that it decodes with. A `Catalog` holds the resources of one revision, and
-//! `earlier` is the one before the change.
 
 use std::collections::HashSet;
 use std::rc::Rc;
@@ -10,11 +7,11 @@ use super::details::{location_in_text, location_of_reason};
 use super::preflight::CheckedResources;
 use crate::api::{AdviceStatus, Enforcement, Reason};
 use crate::codes;
-use crate::gate::report::{Action, Entry, Severity};
+use crate::gate::report::{Action, ReportEntry, Severity};
 use crate::reconcile::consumer::advice;
 use crate::reconcile::consumer::fault::Fault;
 use crate::reconcile::consumer::readability::{self, Writer, parse_reader};
-use crate::reconcile::consumer::source::Source;
+use crate::reconcile::consumer::source::ConsumerSchema;
 use crate::reconcile::consumer::status::block_not_allowed;
 use crate::repository::resources::catalog::{Catalog, Snapshot};
 use crate::repository::resources::consumers::NoReader;
@@ -34,7 +31,7 @@ pub fn review_consumer(
     earlier: Option<&Catalog>,
     resource: &Rc<Resource>,
     latest: Option<LatestVersion>,
-    entry: &mut Entry,
+    entry: &mut ReportEntry,
 ) -> bool {
     if let Some(consumer) = resource.consumer() {
         add_advice(catalog, resource, advice::of_spec(&consumer.spec), entry);
@@ -46,7 +43,7 @@ pub fn review_consumer(
         (Err(NoReader::Elsewhere(_)), _) => return false,
         (Err(NoReader::Invalid(fault)), _) => Err(fault),
         (Ok(reader), Some(LatestVersion { snapshot, name })) => {
-            let source = Ok(Source::stored(&snapshot.stored, snapshot.references));
+            let source = Ok(ConsumerSchema::stored(&snapshot.stored, snapshot.references));
             // The real version number is unknown offline, so `FIRST` is a placeholder.
             readability::check(&reader, &[Writer { version: Version::FIRST, name, source }], &[])
         }
@@ -76,7 +73,7 @@ pub fn report_not_ready(
     catalog: &Catalog,
     resource: &Rc<Resource>,
     (reason, message): (Reason, &str),
-    entry: &mut Entry,
+    entry: &mut ReportEntry,
 ) {
     let location = match reason {
         Reason::SubjectMissing => resource.document.locate_field("/spec/subject"),
@@ -87,14 +84,14 @@ pub fn report_not_ready(
     entry.is_unready = true;
 }
 
-pub fn add_advice(catalog: &Catalog, resource: &Resource, all: Vec<AdviceStatus>, entry: &mut Entry) {
+pub fn add_advice(catalog: &Catalog, resource: &Resource, all: Vec<AdviceStatus>, entry: &mut ReportEntry) {
     for advice in all {
         entry.warn(&advice.code, advice.message, location_in_text(catalog, resource, None));
     }
 }
 
 /// Warns if `enforcement: Block` would act as Warn, because the consumer may not block this subject's Schema.
-pub fn check_enforcement(catalog: &Catalog, resource: &Resource, subject_schema: &Resource, entry: &mut Entry) {
+pub fn check_enforcement(catalog: &Catalog, resource: &Resource, subject_schema: &Resource, entry: &mut ReportEntry) {
     let Some(subject) = &entry.subject else { return };
     let Some(declared) = resource.consumer() else { return };
     let Some(effective) = catalog.with_effective_enforcement(resource, Some(subject_schema), subject) else { return };

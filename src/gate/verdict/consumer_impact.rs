@@ -1,8 +1,4 @@
 //! Judges a Schema's change against the consumers of its subject, and reports each affected one. No IO.
-//!
-//! The *base* is the revision that the change is compared with. A `PlacedSchema` (`placed`) is a Schema with its
-//! subject and the catalog of resources around it. A *blocking* consumer has `enforcement: Block`, so a change that
-//! breaks it is rejected.
 
 use super::details::{EntryDetails, location_in_text};
 use crate::api::{Enforcement, Reason};
@@ -10,8 +6,8 @@ use crate::codes;
 use crate::codes::CONSUMER_NOT_CHECKED;
 use crate::compat::consumer::problems;
 use crate::gate::report::{Action, Diagnostic};
-use crate::reconcile::consumer::impact::{self, Affected, Change, Consumer, Predecessors};
-use crate::reconcile::consumer::source::Source;
+use crate::reconcile::consumer::impact::{self, AffectedConsumer, Consumer, ParsedChange, Predecessors};
+use crate::reconcile::consumer::source::ConsumerSchema;
 use crate::reconcile::schema::report::advice::acknowledges;
 use crate::repository::past::revision::PlacedSchema;
 use crate::repository::resources::catalog::Snapshot;
@@ -26,7 +22,7 @@ const MAX_LISTED: usize = 50;
 /// The consumer verdicts that can be reached from manifests alone.
 #[derive(Default)]
 pub struct ConsumerVerdicts {
-    pub affected: Vec<Affected>,
+    pub affected: Vec<AffectedConsumer>,
     /// The consumers whose schema only the operator knows, with the reason.
     unknown: Vec<(Consumer, String)>,
     /// Whether the change could break the consumers in `unknown`.
@@ -48,9 +44,10 @@ pub fn judge_change_for_consumers(
     }
 
     let predecessors =
-        Predecessors { latest: Some(Source::stored(&old.stored, old.references.clone())), applied: None };
-    let candidate = Source { reading: Reading::New, ..Source::stored(&new.stored, new.references.clone()) };
-    let change = Change::new(&predecessors, &candidate);
+        Predecessors { latest: Some(ConsumerSchema::stored(&old.stored, old.references.clone())), applied: None };
+    let candidate =
+        ConsumerSchema { reading: Reading::New, ..ConsumerSchema::stored(&new.stored, new.references.clone()) };
+    let change = ParsedChange::new(&predecessors, &candidate);
     let external_reference = catalog.external_reference(new);
     let earlier_catalog = predecessor.map(|old| &*old.catalog);
 
@@ -97,7 +94,7 @@ pub fn judge_without_latest(
         return None;
     }
 
-    let writer = Source::stored(&new.stored, new.references.clone()).parse();
+    let writer = ConsumerSchema::stored(&new.stored, new.references.clone()).parse();
     let why = "it does not fully match this text, and the base lacks the subject's latest version; add --registry";
     let mut unknown = Vec::new();
     for declared in consumers {
@@ -129,7 +126,7 @@ fn sort_blocking_first(unknown: &mut [(Consumer, String)]) {
 }
 
 /// Describes the effect on the blocking consumers, as a suffix for a Schema's summary.
-fn summary_of_blocking(blocking: &[&Affected], is_overridden: bool) -> String {
+fn summary_of_blocking(blocking: &[&AffectedConsumer], is_overridden: bool) -> String {
     let effect = if blocking.iter().all(|affected| affected.is_broken()) { "breaks" } else { "may break" };
     let whom = match blocking.len() {
         1 => "a blocking consumer".to_owned(),
@@ -141,7 +138,7 @@ fn summary_of_blocking(blocking: &[&Affected], is_overridden: bool) -> String {
 
 impl EntryDetails<'_> {
     /// Adds a finding for each affected consumer. Returns whether one of them blocks the change.
-    pub fn add_consumers(&mut self, all: &[Affected], is_overridden: bool) -> bool {
+    pub fn add_consumers(&mut self, all: &[AffectedConsumer], is_overridden: bool) -> bool {
         let blocking: Vec<_> = all.iter().filter(|affected| affected.blocks()).collect();
         let is_blocked = !blocking.is_empty() && !is_overridden;
         if !blocking.is_empty() && self.entry.action != Action::Rejected {
@@ -167,7 +164,7 @@ impl EntryDetails<'_> {
 
         self.entry.is_incompatible |= is_blocked;
         self.entry.broken_consumers =
-            all.iter().filter(|affected| affected.is_listed()).map(Affected::status).collect();
+            all.iter().filter(|affected| affected.is_listed()).map(AffectedConsumer::status).collect();
         is_blocked
     }
 

@@ -1,16 +1,12 @@
 //! Warns of deployment details that make a passing verdict misleading. No IO.
 //!
 //! For example, a new name prefix in an overlay moves a Schema to an empty subject, where any text is accepted.
-//!
-//! An *environment* is a set of manifests that are deployed together, such as an overlay. A *deployer* is the Flux or
-//! Argo CD resource that applies one. A `PlacedSchema` (`placed`) is a Schema with its subject and the catalog of
-//! resources around it.
 
 use super::offline::{Assumptions, Compatibility, SchemaReview};
 use super::preflight::CheckedResources;
 use crate::api::Level;
 use crate::codes;
-use crate::gate::report::{Action, Diagnostic, Entry};
+use crate::gate::report::{Action, Diagnostic, ReportEntry};
 use crate::repository::coverage::levels::{UnreadCause, UnreadLevel};
 use crate::repository::past::levels;
 use crate::repository::past::revision::PlacedSchema;
@@ -54,7 +50,7 @@ pub fn warn_of_conflicting_copies(checked: &mut CheckedResources) {
     }
 }
 
-pub fn warn_of_undeployed_schema(resource: &Resource, entry: &mut Entry) {
+pub fn warn_of_undeployed_schema(resource: &Resource, entry: &mut ReportEntry) {
     let message = "no kustomization lists this file and no deployer applies it, so this Schema will not be registered; add the file to resources";
     entry.warn(codes::NOT_DEPLOYED, message.to_owned(), resource.document.locate_field("/metadata/name"));
 }
@@ -103,7 +99,7 @@ pub fn stricter_unread_levels(
     warnings
 }
 
-pub fn warn_of_substituted_text(resource: &Resource, entry: &mut Entry) {
+pub fn warn_of_substituted_text(resource: &Resource, entry: &mut ReportEntry) {
     let Some(part) = &resource.source.damaged_by_flux else { return };
     if entry.action == Action::Unchanged {
         return;
@@ -115,7 +111,12 @@ pub fn warn_of_substituted_text(resource: &Resource, entry: &mut Entry) {
 }
 
 /// Explains a rejection at a level that may belong to another cluster.
-pub fn warn_of_assumed_level(placed: &PlacedSchema, past: &SchemaPast, assumptions: Assumptions, entry: &mut Entry) {
+pub fn warn_of_assumed_level(
+    placed: &PlacedSchema,
+    past: &SchemaPast,
+    assumptions: Assumptions,
+    entry: &mut ReportEntry,
+) {
     if !entry.is_incompatible {
         return;
     }

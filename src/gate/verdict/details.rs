@@ -1,7 +1,4 @@
 //! Adds locations, the structural diff and counterexamples to the engine's result.
-//!
-//! The *engine* is our own compatibility checker. Its input, `Work`, has the *candidate* (the new text) and the earlier
-//! versions. A *profile* is the rules of one registry release.
 
 use std::collections::HashMap;
 use std::rc::Rc;
@@ -18,9 +15,9 @@ use crate::compat::model::levels::directions;
 use crate::compat::model::profile::{CONFLUENT_7_9, CONFLUENT_8_3};
 use crate::compat::source::path::offset_of_path;
 use crate::gate::counterexample::{DecodingSide, SearchBudget};
-use crate::gate::report::{Action, Diagnostic, Entry};
+use crate::gate::report::{Action, Diagnostic, ReportEntry};
 use crate::reconcile::history::references::borrowed;
-use crate::reconcile::schema::evaluate::Work;
+use crate::reconcile::schema::evaluate::ComparisonInput;
 use crate::reconcile::schema::observed::Explained;
 use crate::repository::formats::pinpoint::Location;
 use crate::repository::resources::catalog::{Catalog, Snapshot};
@@ -35,8 +32,8 @@ pub struct EntryDetails<'a> {
     pub catalog: &'a Catalog,
     pub resource: &'a Rc<Resource>,
     /// The input of the comparison, if there was one.
-    pub work: Option<&'a Work>,
-    pub entry: &'a mut Entry,
+    pub work: Option<&'a ComparisonInput>,
+    pub entry: &'a mut ReportEntry,
     /// Limits the number of searches for counterexamples.
     pub searches: &'a mut SearchBudget,
 }
@@ -79,8 +76,8 @@ impl EntryDetails<'_> {
         self.entry.has_same_text = old.has_same_text(new) && !old.has_same_references(new);
         let Some(old_form) = old.canonical_form() else { return };
         let Some(new_form) = new.canonical_form() else { return };
-        let old = diff::Side { form: &old_form, references: &old.references };
-        let new = diff::Side { form: &new_form, references: &new.references };
+        let old = diff::DiffSide { form: &old_form, references: &old.references };
+        let new = diff::DiffSide { form: &new_form, references: &new.references };
         self.entry.changes = diff::diff_between(&old, &new).unwrap_or_default();
     }
 
@@ -178,7 +175,7 @@ struct LocatedViolation {
 }
 
 /// Repeats the comparison to find a violation's direction and place. If that fails, it is reported without them.
-fn locate_violation(work: &Work, violation: &Explained) -> Option<LocatedViolation> {
+fn locate_violation(work: &ComparisonInput, violation: &Explained) -> Option<LocatedViolation> {
     let version = violation.version?;
     // If the registry's rules for this format are unknown, Confluent's serve to find the place.
     let profile = if work.profile.judges(work.schema_type) { work.profile } else { &CONFLUENT_7_9 };
@@ -202,12 +199,12 @@ fn locate_violation(work: &Work, violation: &Explained) -> Option<LocatedViolati
     None
 }
 
-fn diff_lines(work: &Work) -> Option<Vec<String>> {
+fn diff_lines(work: &ComparisonInput) -> Option<Vec<String>> {
     let latest = work.history.numbers().pop()?;
     diff::diff_since_version(&work.history, latest, work.schema_type, &work.text, &work.references)
 }
 
-fn changes_only_references(work: &Work) -> Option<bool> {
+fn changes_only_references(work: &ComparisonInput) -> Option<bool> {
     if work.history.changed_references(&work.references).is_empty() {
         return Some(false);
     }

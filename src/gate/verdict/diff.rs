@@ -7,19 +7,19 @@ use serde_json::Value;
 use crate::api::SchemaType;
 use crate::compat::diff::Content;
 use crate::reconcile::history::History;
-use crate::reconcile::history::references::Named;
+use crate::reconcile::history::references::NamedReference;
 use crate::schema::{CanonicalForm, Version};
 
 const MAX_LINES: usize = 50;
 
 /// One side of a diff.
-pub struct Side<'a> {
+pub struct DiffSide<'a> {
     pub form: &'a CanonicalForm,
-    pub references: &'a [Named],
+    pub references: &'a [NamedReference],
 }
 
 /// Lists the elements that were added (+), removed (-) or changed (~), and the references whose text changed.
-pub fn diff_between(old: &Side<'_>, new: &Side<'_>) -> Option<Vec<String>> {
+pub fn diff_between(old: &DiffSide<'_>, new: &DiffSide<'_>) -> Option<Vec<String>> {
     let before = old.comparable_content(new)?;
     let after = new.comparable_content(old)?;
     let changes = before.changes_to(&after);
@@ -48,26 +48,26 @@ pub fn diff_since_version(
     version: Version,
     schema_type: SchemaType,
     text: &str,
-    references: &[Named],
+    references: &[NamedReference],
 ) -> Option<Vec<String>> {
     let old = history.stored(version)?;
     let old_form = CanonicalForm::read(old.schema_type, &old.text).ok()?;
     let new_form = CanonicalForm::read(schema_type, text).ok()?;
     diff_between(
-        &Side { form: &old_form, references: history.references(version) },
-        &Side { form: &new_form, references },
+        &DiffSide { form: &old_form, references: history.references(version) },
+        &DiffSide { form: &new_form, references },
     )
 }
 
-impl Side<'_> {
-    fn reference_named(&self, name: &str) -> Option<&Named> {
+impl DiffSide<'_> {
+    fn reference_named(&self, name: &str) -> Option<&NamedReference> {
         self.references.iter().find(|named| named.name == name)
     }
 
     /// Returns the elements to compare with `other`.
     ///
     /// An Avro type that only this side references is inlined, so that moving it to a file of its own is no change.
-    fn comparable_content(&self, other: &Side<'_>) -> Option<Content> {
+    fn comparable_content(&self, other: &DiffSide<'_>) -> Option<Content> {
         let mut definitions = HashMap::new();
         for reference in self.references {
             if reference.stored.schema_type != SchemaType::Avro || other.reference_named(&reference.name).is_some() {

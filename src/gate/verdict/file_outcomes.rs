@@ -2,10 +2,8 @@
 //!
 //! Also warns of outdated generated files, and of entries in registrar.yaml that match nothing.
 //!
-//! `head` is the working tree, and the *base* is the revision that it is compared with. A *project* is a registrar.yaml
-//! with the schema files that it includes. A *plain* file is a schema in its own file, such as an `.avsc`. The
-//! `generate` command turns a project's plain files into manifests. An up-to-date one is `Covered` by its source, and
-//! only an outdated one has `Role::Generated`.
+//! The `generate` command turns a project's plain files into manifests. An up-to-date one is `Covered` by its source,
+//! and only an outdated one has `Role::Generated`.
 
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, HashMap, HashSet};

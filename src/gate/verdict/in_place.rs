@@ -1,8 +1,6 @@
 //! Compares a changed text that got no verdict with the text that the base has at the same place. No IO.
 //!
 //! This is the fallback for a schema in a file that the check cannot turn into resources, such as a disabled template.
-//!
-//! The *base* is the revision that the change is compared with.
 
 use crate::api::{Level, Reason};
 use crate::codes;
@@ -10,11 +8,11 @@ use crate::compat::model::profile::Profile;
 use crate::compat::verdicts::Answer;
 use crate::gate::report::Diagnostic;
 use crate::reconcile::history::History;
-use crate::reconcile::schema::evaluate::Work;
+use crate::reconcile::schema::evaluate::ComparisonInput;
 use crate::reconcile::schema::observed::Explained;
 use crate::registry::Stored;
 use crate::repository::coverage::texts::UnjudgedText;
-use crate::repository::formats::embedded::{EmbeddedText, Owner};
+use crate::repository::formats::embedded::{EmbeddedText, EnclosingResource};
 use crate::repository::formats::outline::{OriginalText, SchemaFile};
 use crate::repository::formats::pinpoint::Location;
 use crate::repository::paths;
@@ -29,7 +27,7 @@ pub struct InPlaceComparison<'a> {
     pub renders: bool,
 }
 
-enum Outcome {
+enum InPlaceVerdict {
     New,
     Compatible,
     Incompatible(Explained),
@@ -40,19 +38,21 @@ enum Outcome {
 pub fn finding_for_text(text: &UnjudgedText, file_content: &str, comparison: &InPlaceComparison<'_>) -> Diagnostic {
     let (declared_level, break_is_error) = match text.current.owner {
         // Only a text that is known to be in a Schema resource can fail the check.
-        Owner::NestedSchema(level) => (level, true),
-        Owner::TemplatedSchema(level) => (level, comparison.renders),
-        Owner::Unknown => (None, false),
+        EnclosingResource::NestedSchema(level) => (level, true),
+        EnclosingResource::TemplatedSchema(level) => (level, comparison.renders),
+        EnclosingResource::Unknown => (None, false),
     };
     let level = declared_level.unwrap_or(comparison.default_level);
     let location = location_of(text, file_content);
 
     let result = match compare(text, level, comparison.profile) {
-        Outcome::Incompatible(violation) if break_is_error => return rejection(violation, level, location),
-        Outcome::Incompatible(violation) => format!("it is not {level} compatible: {}", violation.message),
-        Outcome::Compatible => format!("it is {level} compatible, but its real level and its consumers are not known"),
-        Outcome::New => "the base has no text at this place".to_owned(),
-        Outcome::NotComparable => "it cannot be compared as it is written".to_owned(),
+        InPlaceVerdict::Incompatible(violation) if break_is_error => return rejection(violation, level, location),
+        InPlaceVerdict::Incompatible(violation) => format!("it is not {level} compatible: {}", violation.message),
+        InPlaceVerdict::Compatible => {
+            format!("it is {level} compatible, but its real level and its consumers are not known")
+        }
+        InPlaceVerdict::New => "the base has no text at this place".to_owned(),
+        InPlaceVerdict::NotComparable => "it cannot be compared as it is written".to_owned(),
     };
     let message = format!("this schema text changed, but got no verdict; {result}; {}", comparison.advice);
     Diagnostic::warning(codes::FILE_SKIPPED, message, location)
@@ -72,8 +72,8 @@ fn rejection(violation: Explained, level: Level, location: Location) -> Diagnost
     Diagnostic { hint: violation.hint, ..Diagnostic::error(code, message, location) }
 }
 
-fn compare(text: &UnjudgedText, level: Level, profile: &'static Profile) -> Outcome {
-    let Some(earlier) = &text.earlier else { return Outcome::New };
+fn compare(text: &UnjudgedText, level: Level, profile: &'static Profile) -> InPlaceVerdict {
+    let Some(earlier) = &text.earlier else { return InPlaceVerdict::New };
     let EmbeddedText { schema_type, text, .. } = &text.current;
     // Present the earlier text as a subject's only version. Its subject and id are placeholders.
     let stored = Stored {
@@ -85,7 +85,7 @@ fn compare(text: &UnjudgedText, level: Level, profile: &'static Profile) -> Outc
         references: Vec::new(),
         properties: Default::default(),
     };
-    let work = Work {
+    let work = ComparisonInput {
         schema_type: *schema_type,
         text: text.as_str().into(),
         references: Vec::new(),
@@ -97,8 +97,8 @@ fn compare(text: &UnjudgedText, level: Level, profile: &'static Profile) -> Outc
     };
     let evaluation = work.evaluate();
     match (evaluation.answer, evaluation.violations.into_iter().next()) {
-        (Answer::Compatible, _) => Outcome::Compatible,
-        (Answer::Incompatible, Some(violation)) => Outcome::Incompatible(violation),
-        _ => Outcome::NotComparable,
+        (Answer::Compatible, _) => InPlaceVerdict::Compatible,
+        (Answer::Incompatible, Some(violation)) => InPlaceVerdict::Incompatible(violation),
+        _ => InPlaceVerdict::NotComparable,
     }
 }

@@ -1,7 +1,4 @@
 //! Explains why a Schema's text is invalid, and finds the position of the error. No IO.
-//!
-//! A `Snapshot` is a Schema's text with the texts of its references. A `Profile` is the rules of one registry release.
-//! A *plain* file is a schema in its own file, such as an `.avsc`.
 
 use crate::api::SchemaType;
 use crate::compat::formats::Unreadable;
@@ -11,7 +8,7 @@ use crate::reconcile::common::input_error::InputError;
 use crate::reconcile::history::references::borrowed;
 use crate::repository::formats::json_links::{Link, Links};
 use crate::repository::formats::pinpoint;
-use crate::repository::formats::position::{Lines, Position};
+use crate::repository::formats::position::{LineIndex, Position};
 use crate::repository::resources::catalog::Snapshot;
 use crate::schema::json::uri;
 use crate::schema::json_text::Json;
@@ -182,7 +179,7 @@ fn refers_to_own_file(link: &Link, links: &Links, snapshot: &Snapshot) -> bool {
 fn error_offset(snapshot: &Snapshot, profile: &Profile) -> Option<usize> {
     let text = &*snapshot.stored.text;
     let references = borrowed(&snapshot.references);
-    let offset_at = |line, column| Lines::of(text).offset_of(Position { line, column });
+    let offset_at = |line, column| LineIndex::of(text).offset_of(Position { line, column });
     match snapshot.stored.schema_type {
         SchemaType::Protobuf => match protobuf::parse(text, &references, Reading::New).err()? {
             protobuf::ParseError::Reference { name, .. } => text.find(&name),

@@ -1,12 +1,9 @@
 //! Gives each resource its entry in the report: validates it, and compares it with the registry or the base.
 //!
 //! Resources are checked by *deployment set*. A set has its own resources, and a *catalog* in which their references
-//! and settings are looked up. An *incidental* file is a plain schema file beside manifests that no project includes.
+//! and settings are looked up.
 //!
 //! The first set is the *main* one. Further sets hold what cannot join it, such as a second overlay's copy of a Schema.
-//! `head` is the working tree, and the *base* is the revision that it is compared with. A `PlacedSchema` (`placed`) is
-//! a Schema with its subject and the catalog of resources around it. A resource is *reported* if it gets an entry in
-//! the report, and is not only read as context for others.
 
 use std::collections::{HashMap, HashSet};
 use std::rc::Rc;
@@ -27,15 +24,15 @@ use crate::codes;
 use crate::gate::counterexample::SearchBudget;
 use crate::gate::progress::progress_bar;
 use crate::gate::remote::RegistryConnection;
-use crate::gate::report::{Action, Entry};
-use crate::policy::Scope;
+use crate::gate::report::{Action, ReportEntry};
+use crate::policy::PolicyScope;
 use crate::reconcile::ObjectKey;
 use crate::reconcile::connection::CHECK_ACCESS;
 use crate::reconcile::env::GivenPolicies;
 use crate::registry::Stored;
 use crate::repository::error::CommandError;
 use crate::repository::formats::validate::Validator;
-use crate::repository::past::merge::Counterparts;
+use crate::repository::past::merge::ResourceMatcher;
 use crate::repository::past::revision::{PlacedSchema, Revision};
 use crate::repository::past::schema_past::SchemaPast;
 use crate::repository::resources::catalog::Catalog;
@@ -51,7 +48,7 @@ pub struct Judge<'a> {
     /// The index of each Schema in `head`.
     positions: HashMap<ResourceId, usize>,
     /// The policies of each Schema in `head`. Empty if they are not judged.
-    scopes: &'a [Scope],
+    scopes: &'a [PolicyScope],
     /// Built once a first version violates a policy.
     unchanged: Option<UnchangedSchemas<'a>>,
     validator: Validator,
@@ -72,7 +69,7 @@ impl<'a> Judge<'a> {
     }
 
     /// Enables the policy checks. `scopes` has an entry for each Schema in `head`.
-    pub fn with_policies(self, scopes: &'a [Scope]) -> Judge<'a> {
+    pub fn with_policies(self, scopes: &'a [PolicyScope]) -> Judge<'a> {
         Judge { scopes, ..self }
     }
 
@@ -86,7 +83,7 @@ impl<'a> Judge<'a> {
         self.head.schemas.get(*self.positions.get(&resource.id)?)
     }
 
-    fn policy_scope(&self, resource: &Resource) -> Option<&'a Scope> {
+    fn policy_scope(&self, resource: &Resource) -> Option<&'a PolicyScope> {
         self.scopes.get(*self.positions.get(&resource.id)?)
     }
 
@@ -138,7 +135,7 @@ impl<'a> Judge<'a> {
     fn latest_version_for(
         &self,
         consumer: &Resource,
-        entry: &Entry,
+        entry: &ReportEntry,
         rejected: &HashSet<ResourceId>,
     ) -> Option<LatestVersion> {
         let (catalog, schema) = self.schema_read_by(consumer, entry)?;
@@ -159,7 +156,7 @@ impl<'a> Judge<'a> {
     }
 
     /// Finds the Schema of a consumer's subject, with its catalog. A resource takes precedence over an incidental file.
-    fn schema_read_by(&self, consumer: &Resource, entry: &Entry) -> Option<(&'a Catalog, &'a Rc<Resource>)> {
+    fn schema_read_by(&self, consumer: &Resource, entry: &ReportEntry) -> Option<(&'a Catalog, &'a Rc<Resource>)> {
         let subject = entry.subject.as_ref()?;
         let main = &*self.head.sets.first()?.catalog;
         let reported = self
@@ -205,7 +202,7 @@ impl<'a> Judge<'a> {
     }
 
     /// Judges a valid Schema by its level, and returns the work that its policies need.
-    fn review_schema(&mut self, resource: &Rc<Resource>, entry: &mut Entry) -> Option<OfflineReview<'a>> {
+    fn review_schema(&mut self, resource: &Rc<Resource>, entry: &mut ReportEntry) -> Option<OfflineReview<'a>> {
         if entry.action != Action::Valid {
             return None;
         }
@@ -291,12 +288,12 @@ impl<'a> Judge<'a> {
                 resource,
                 entry,
                 is_plan,
-                remote.session.connection.may_hide_subjects(),
+                remote.session.connection.absence_may_be_a_denial(),
             );
             // `apply` creates no subject for an Avro type that is only used inside other records. The operator
             // does, if a manifest was generated for it.
             if entry.action == Action::Create && resource.source.is_only_inlined && !self.has_generated_file(resource) {
-                *entry = Entry { action: Action::Unchanged, ..preflight::empty_entry(&set.catalog, resource) };
+                *entry = ReportEntry { action: Action::Unchanged, ..preflight::empty_entry(&set.catalog, resource) };
             }
         }
 
@@ -329,10 +326,10 @@ impl<'a> Judge<'a> {
             let Some(scope) = self.policy_scope(resource) else { continue };
             let latest = self.past_of(resource).and_then(|past| past.versions().last());
             // If the registry lacks the subject, policies compare with the base's version instead.
-            let stand_in = policies::stand_in(placed, latest);
+            let previous_version_in_git = policies::previous_version_in_git(placed, latest);
             by_schema.insert(
                 resource.key.clone(),
-                GivenPolicies { scope: scope.clone(), stand_in, content: content_of(placed, scope) },
+                GivenPolicies { scope: scope.clone(), previous_version_in_git, content: content_of(placed, scope) },
             );
         }
         by_schema
@@ -345,7 +342,7 @@ impl<'a> Judge<'a> {
     fn compare_unregistered_with_base(
         &mut self,
         resource: &Rc<Resource>,
-        entry: &mut Entry,
+        entry: &mut ReportEntry,
         is_plan: bool,
         may_be_hidden: bool,
     ) {
@@ -405,7 +402,7 @@ impl<'a> Judge<'a> {
     fn preflight(&mut self, set: &DeploymentSet, resources: &[Rc<Resource>]) -> CheckedResources {
         let mut checked = preflight::check_resources(&mut self.validator, &set.catalog, resources);
         let Some((base, _)) = self.base else { return checked };
-        let before = Counterparts::new(&base.inventory.resources);
+        let before = ResourceMatcher::new(&base.inventory.resources);
         let catalogs = base.catalogs_by_resource();
         for (resource, entry) in checked.iter_mut().filter(|(resource, _)| resource.source.role != Role::Incidental) {
             let Some(old) = before.counterpart_of(resource).cloned() else { continue };

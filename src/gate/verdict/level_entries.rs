@@ -3,9 +3,9 @@
 use crate::api::{Reason, SchemaRegistry};
 use crate::codes;
 use crate::gate::remote::RegistryConnection;
-use crate::gate::report::{Action, Entry};
+use crate::gate::report::{Action, ReportEntry};
 use crate::reconcile::dry_run::loaded::connect_only;
-use crate::reconcile::levels::plan::Outcome;
+use crate::reconcile::levels::plan::SubjectOutcome;
 use crate::reconcile::levels::summary::Summary;
 use crate::reconcile::levels::sweep::Sweep;
 use crate::reconcile::settings::LevelChange;
@@ -26,7 +26,7 @@ pub struct LevelEntries<'a> {
 impl LevelEntries<'_> {
     /// Lists in a registry resource's `entry` the levels that would change, and warns of those that would not. Returns
     /// the digests of the settings that the subjects have inherited so far.
-    pub async fn plan(&self, resource: &Resource, entry: &mut Entry) -> Result<Vec<String>, CommandError> {
+    pub async fn plan(&self, resource: &Resource, entry: &mut ReportEntry) -> Result<Vec<String>, CommandError> {
         let location = || resource.document.locate_field("/spec/levels");
         let (summary, changes) = match self.sweep(resource, Vec::new(), RunSettings::DRY_RUN).await {
             Ok(swept) => swept,
@@ -78,7 +78,7 @@ impl LevelEntries<'_> {
         let mut sweep = Sweep::new(connection, env);
         sweep.declared = declarations_for(resource, self.catalog);
         let swept = sweep.run(inherited, |subject, outcome| {
-            if let Outcome::Planned(change) = outcome {
+            if let SubjectOutcome::Planned(change) = outcome {
                 changes.push((subject.to_owned(), *change));
             }
         });

@@ -1,8 +1,6 @@
 //! Runs the operator's reconcile as a dry run against a registry, and turns each status into a report entry.
 //!
-//! The *base* is the revision that the change is compared with. A `Catalog` holds the resources among which references
-//! and settings are looked up. `checked` pairs each resource with its entry in the report. An entry with
-//! `Action::Valid` has passed validation, and has no verdict yet.
+//! An entry with `Action::Valid` has passed validation, and has no verdict yet.
 
 use std::collections::HashMap;
 use std::rc::Rc;
@@ -21,14 +19,14 @@ use crate::codes::SUBJECT_NOT_MANAGED;
 use crate::gate::counterexample::SearchBudget;
 use crate::gate::progress::progress_bar;
 use crate::gate::remote::RegistryConnection;
-use crate::gate::report::{Action, Entry};
+use crate::gate::report::{Action, ReportEntry};
 use crate::reconcile::common::conditions::Verdict;
 use crate::reconcile::common::object::{ObjectKey, key_of};
 use crate::reconcile::connection::CHECK_ACCESS;
 use crate::reconcile::connection::registry_id::RegistryId;
 use crate::reconcile::consumer::impact_messages;
 use crate::reconcile::dry_run::one_shot::{self, Manifests, Planned, Predictions};
-use crate::reconcile::dry_run::prediction::{Expected, Prediction};
+use crate::reconcile::dry_run::prediction::{ExpectedAction, Prediction};
 use crate::reconcile::env::GivenPolicies;
 use crate::reconcile::history::references::borrowed;
 use crate::reconcile::schema::observed::Explained;
@@ -89,9 +87,9 @@ pub async fn review_against_registry(
     let has_compared = predictions.values().any(|prediction| prediction.compared.is_some());
     let mut notes = Vec::from_iter(note_on_denied_check(&predictions));
     let is_absent = |prediction: &Prediction| {
-        prediction.expected == Expected::Create || prediction.verdict.reason == Reason::ReferenceNotFound
+        prediction.expected == ExpectedAction::Create || prediction.verdict.reason == Reason::ReferenceNotFound
     };
-    if remote.session.connection.may_hide_subjects() && predictions.values().any(is_absent) {
+    if remote.session.connection.absence_may_be_a_denial() && predictions.values().any(is_absent) {
         notes.push(CHECK_ACCESS.to_owned());
     }
     if base.is_none() && !all_have_status && has_compared {
@@ -161,7 +159,7 @@ pub fn report_predictions(catalog: &Catalog, checked: &mut CheckedResources, pre
 pub async fn report_global_settings(
     catalog: &Catalog,
     resource: &Rc<Resource>,
-    entry: &mut Entry,
+    entry: &mut ReportEntry,
     remote: &RegistryConnection,
 ) -> Result<(), CommandError> {
     let Some(registry) = resource.registry() else { return Ok(()) };
@@ -280,11 +278,11 @@ async fn record_revert(
 fn report_planned_outcome(prediction: Prediction, details: &mut EntryDetails<'_>) {
     let Verdict { reason, message, .. } = &prediction.verdict;
     let action = match prediction.expected {
-        Expected::Unchanged => Action::Unchanged,
-        Expected::Create => Action::Create,
-        Expected::Update => Action::Update,
-        Expected::Incompatible | Expected::Invalid | Expected::Blocked => Action::Rejected,
-        Expected::Unknown => Action::Unknown,
+        ExpectedAction::Unchanged => Action::Unchanged,
+        ExpectedAction::Create => Action::Create,
+        ExpectedAction::Update => Action::Update,
+        ExpectedAction::Incompatible | ExpectedAction::Invalid | ExpectedAction::Blocked => Action::Rejected,
+        ExpectedAction::Unknown => Action::Unknown,
     };
     let is_blocked_by_consumers =
         action == Action::Rejected && matches!(reason, Reason::BreaksConsumers | Reason::WaitingForConsumers);
@@ -372,8 +370,8 @@ fn remote_advice(catalog: &Catalog, resource: &Rc<Resource>) -> Option<AdviceSta
     if is_acknowledged { None } else { Some(advice) }
 }
 
-fn report_consumer(prediction: &Prediction, catalog: &Catalog, resource: &Rc<Resource>, entry: &mut Entry) {
-    if prediction.expected != Expected::Unchanged {
+fn report_consumer(prediction: &Prediction, catalog: &Catalog, resource: &Rc<Resource>, entry: &mut ReportEntry) {
+    if prediction.expected != ExpectedAction::Unchanged {
         consumer_entries::report_not_ready(
             catalog,
             resource,
@@ -381,7 +379,7 @@ fn report_consumer(prediction: &Prediction, catalog: &Catalog, resource: &Rc<Res
             entry,
         );
     }
-    if prediction.expected == Expected::Unknown {
+    if prediction.expected == ExpectedAction::Unknown {
         entry.action = Action::Unknown;
     }
     // Drop SubjectNotManaged, because the subject's Schema may be in another repository.
@@ -390,7 +388,7 @@ fn report_consumer(prediction: &Prediction, catalog: &Catalog, resource: &Rc<Res
 }
 
 /// Reports the violations under the closest known rules, for a change that the registry cannot check in advance.
-fn report_estimate(work: &crate::reconcile::schema::evaluate::Work, details: &mut EntryDetails<'_>) {
+fn report_estimate(work: &crate::reconcile::schema::evaluate::ComparisonInput, details: &mut EntryDetails<'_>) {
     let violations = work.evaluate().violations;
     if !violations.is_empty() {
         details.entry.summary = format!(
@@ -406,7 +404,7 @@ fn report_estimate(work: &crate::reconcile::schema::evaluate::Work, details: &mu
 /// In a dry run, a pending write is an obstacle too, and becomes the prediction of an update.
 async fn predict_global(
     spec: &SchemaRegistrySpec,
-    entry: &mut Entry,
+    entry: &mut ReportEntry,
     remote: &RegistryConnection,
 ) -> Result<Option<Prediction>, CommandError> {
     if spec.global.is_none() {

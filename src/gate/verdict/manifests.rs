@@ -1,8 +1,4 @@
 //! Turns the checked resources into the input of the operator's dry run. No IO.
-//!
-//! A registry resource *binds* a Schema if its rules apply to it. That includes a ClusterSchemaRegistry with the same
-//! URL as the resource that the Schema names. A *plain* file is a schema in its own file, such as an `.avsc`. A
-//! resource is *reported* if it gets an entry in the report, and is not only read as context for others.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -19,7 +15,7 @@ use crate::gate::report::Action;
 use crate::reconcile::dry_run::manifests::Manifests;
 use crate::reconcile::{ObjectKey, key_of};
 use crate::repository::resources::catalog::Catalog;
-use crate::repository::resources::resource::{Object, Resource, Role};
+use crate::repository::resources::resource::{Resource, Role, TypedResource};
 
 /// The valid resources, with the registry resources that bind them.
 pub fn valid_manifests(catalog: &Catalog, checked: &CheckedResources, remote: &RegistryConnection) -> Manifests {
@@ -31,10 +27,10 @@ pub fn valid_manifests(catalog: &Catalog, checked: &CheckedResources, remote: &R
         // Drop the annotations, so that a paused resource is checked as if it were resumed.
         let metadata = object_metadata(&resource.key);
         match &resource.object {
-            Object::Schema(schema) => all.schemas.push(Schema { metadata, ..*schema.clone() }),
-            Object::Config(config) => all.configs.push(SubjectConfig { metadata, ..*config.clone() }),
-            Object::Consumer(..) => all.consumers.extend(effective_consumer(catalog, resource)),
-            Object::ConfigMap(config_map) => all.config_maps.push(ConfigMap { metadata, ..*config_map.clone() }),
+            TypedResource::Schema(schema) => all.schemas.push(Schema { metadata, ..*schema.clone() }),
+            TypedResource::Config(config) => all.configs.push(SubjectConfig { metadata, ..*config.clone() }),
+            TypedResource::Consumer(..) => all.consumers.extend(effective_consumer(catalog, resource)),
+            TypedResource::ConfigMap(config_map) => all.config_maps.push(ConfigMap { metadata, ..*config_map.clone() }),
             _ => {}
         }
         if let Some(key) = resource.registry_key() {

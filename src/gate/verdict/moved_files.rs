@@ -5,7 +5,7 @@
 use super::producers::is_referenced;
 use crate::api::Reason;
 use crate::codes;
-use crate::gate::report::{Action, Diagnostic, Entry};
+use crate::gate::report::{Action, Diagnostic, ReportEntry};
 use crate::reconcile::producer::running_builds::is_import_path;
 use crate::repository::past::revision::{PlacedSchema, Revision};
 use crate::repository::paths;
@@ -17,7 +17,7 @@ pub fn may_have_left_a_rule(placed: &PlacedSchema) -> bool {
 }
 
 /// `old` is the same file in an earlier revision. Only an entry that would create its subject is rejected.
-pub fn reject_if_it_left_its_rule(old: &PlacedSchema, new: &PlacedSchema, head: &Revision, entry: &mut Entry) {
+pub fn reject_if_it_left_its_rule(old: &PlacedSchema, new: &PlacedSchema, head: &Revision, entry: &mut ReportEntry) {
     let (before, now) = (&old.resource.source, &new.resource.source);
     let (Some(old_project), Some(old_file)) = (&before.project, &before.plain) else { return };
     let (Some(project), Some(file)) = (&now.project, &now.plain) else { return };

@@ -3,16 +3,15 @@
 //! An override names one change by the fingerprints of the new and the old schema. The usual fingerprint includes the
 //! version numbers of references, which only a registry knows. A *content fingerprint* covers their texts instead.
 //!
-//! `Work` is the input of a comparison: the new text and the earlier versions. A *project* is a registrar.yaml with the
-//! schema files that it includes.
+//! `ComparisonInput` is the input of a comparison: the new text and the earlier versions.
 
 use super::preflight::overrides_foreign_level;
 use crate::api::{Level, Override, SchemaSpec};
 use crate::compat::assess::Versions;
-use crate::gate::report::{Edit, Entry, OverrideOffer};
+use crate::gate::report::{Edit, OverrideOffer, ReportEntry};
 use crate::reconcile::history::references::borrowed;
 use crate::reconcile::schema::contract;
-use crate::reconcile::schema::evaluate::Work;
+use crate::reconcile::schema::evaluate::ComparisonInput;
 use crate::repository::past::levels::config_resources;
 use crate::repository::past::revision::PlacedSchema;
 use crate::repository::paths;
@@ -34,7 +33,7 @@ fn canonical_form(snapshot: &Snapshot) -> Option<CanonicalForm> {
 }
 
 /// The content fingerprints of the candidate and the latest version of a comparison.
-fn content_fingerprints(work: &Work) -> Option<Fingerprints> {
+fn content_fingerprints(work: &ComparisonInput) -> Option<Fingerprints> {
     let latest = work.history.stored(work.history.numbers().pop()?)?;
     let latest_references = borrowed(work.history.references(latest.version));
     let new = CanonicalForm::content_fingerprint(work.schema_type, &work.text, &borrowed(&work.references))?;
@@ -43,7 +42,7 @@ fn content_fingerprints(work: &Work) -> Option<Fingerprints> {
 }
 
 /// Returns the content fingerprints, if either schema has references.
-pub fn fingerprints_with_references(work: &Work) -> Option<Fingerprints> {
+pub fn fingerprints_with_references(work: &ComparisonInput) -> Option<Fingerprints> {
     let latest = work.history.numbers().pop()?;
     if work.references.is_empty() && work.history.references(latest).is_empty() {
         return None;
@@ -52,7 +51,7 @@ pub fn fingerprints_with_references(work: &Work) -> Option<Fingerprints> {
 }
 
 /// Returns the fingerprints that an override for this change has to name.
-pub fn fingerprints_of_change(new: &Snapshot, old: &Snapshot, work: &Work) -> Option<Fingerprints> {
+pub fn fingerprints_of_change(new: &Snapshot, old: &Snapshot, work: &ComparisonInput) -> Option<Fingerprints> {
     if let Some(fingerprints) = fingerprints_with_references(work) {
         return Some(fingerprints);
     }
@@ -62,7 +61,12 @@ pub fn fingerprints_of_change(new: &Snapshot, old: &Snapshot, work: &Work) -> Op
 }
 
 /// Whether an override names this change. None if only the registry can tell.
-pub fn override_names_change(request: &Override, new: &Snapshot, old: &Snapshot, work: &Work) -> Option<bool> {
+pub fn override_names_change(
+    request: &Override,
+    new: &Snapshot,
+    old: &Snapshot,
+    work: &ComparisonInput,
+) -> Option<bool> {
     if Fingerprint::is_by_content(&request.fingerprint) {
         let (of_new, of_old) = content_fingerprints(work)?;
         return Some(of_new == request.fingerprint && of_old == request.replaces_fingerprint);
@@ -103,7 +107,7 @@ pub fn build_override_offer(
 }
 
 /// Says so if the operator would deny the override. The block stays, because scripts read its fingerprints.
-pub fn mark_if_denied(PlacedSchema { catalog, resource, subject, .. }: &PlacedSchema, entry: &mut Entry) {
+pub fn mark_if_denied(PlacedSchema { catalog, resource, subject, .. }: &PlacedSchema, entry: &mut ReportEntry) {
     let Some(offer) = &mut entry.offer else { return };
     let has_foreign_level = entry.is_incompatible && overrides_foreign_level(catalog, resource, subject);
     if has_foreign_level || catalog.denies_override(resource, subject) {
@@ -114,7 +118,7 @@ pub fn mark_if_denied(PlacedSchema { catalog, resource, subject, .. }: &PlacedSc
 }
 
 /// Points the hint for the policy LENIENT to registrar.yaml, if that would give the subject its SubjectConfig.
-pub fn name_key_for_policy(placed: &PlacedSchema, entry: &mut Entry) {
+pub fn name_key_for_policy(placed: &PlacedSchema, entry: &mut ReportEntry) {
     let source = &placed.resource.source;
     if !entry.is_incompatible || source.plain.is_none() || source.role == Role::Incidental {
         return;

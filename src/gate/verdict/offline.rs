@@ -2,27 +2,25 @@
 //!
 //! The operator's engine compares the texts, `rules` decides the verdict, and this module records it in the report.
 //!
-//! The *base* is the revision that the change is compared with. A `PlacedSchema` (`placed`) is a Schema with its
-//! subject and the catalog of resources around it. Its *predecessor* is the same Schema in the base, and a `Snapshot`
-//! is its text with those of its references. Lists of versions are oldest first.
+//! Lists of versions are oldest first.
 
 use super::details::{EntryDetails, location_in_text, location_of_reason};
 use super::drafts;
 use super::reverts::{self, AcceptedTexts};
-use super::rules::{self, EarlierVersions, Facts, Obstacle, OverrideEffect, Verdict};
+use super::rules::{self, EarlierVersions, Facts, NoVerdictReason, OverrideEffect, Verdict};
 use super::{consumer_impact, invalid, offer, preflight};
 use crate::api::{Level, ReadyWhen, Reason, Schema};
 use crate::codes;
 use crate::compat::model::profile::Profile;
 use crate::compat::verdicts::Answer;
 use crate::gate::counterexample::SearchBudget;
-use crate::gate::report::{Action, Entry};
+use crate::gate::report::{Action, ReportEntry};
 use crate::reconcile::common::messages::advice_status;
 use crate::reconcile::common::naming::is_key;
-use crate::reconcile::consumer::impact::Affected;
+use crate::reconcile::consumer::impact::AffectedConsumer;
 use crate::reconcile::history::{History, next_group};
 use crate::reconcile::schema::contract;
-use crate::reconcile::schema::evaluate::Work;
+use crate::reconcile::schema::evaluate::ComparisonInput;
 use crate::reconcile::schema::observed::Evaluation;
 use crate::reconcile::schema::overrides::FOREIGN_LEVEL;
 use crate::reconcile::schema::report::advice::acknowledges;
@@ -30,7 +28,7 @@ use crate::registry::Comparison;
 use crate::repository::past::levels;
 use crate::repository::past::lineage::Version;
 use crate::repository::past::revision::{PlacedSchema, is_new_version, is_same_version};
-use crate::repository::past::schema_past::{Past, SchemaPast};
+use crate::repository::past::schema_past::{EarlierSubject, SchemaPast};
 use crate::repository::resources::catalog::Snapshot;
 use crate::schema::Reading;
 
@@ -62,7 +60,7 @@ pub enum Compatibility {
 /// One run of the engine.
 struct EngineResult<'a> {
     latest: Option<&'a Version>,
-    work: Work,
+    work: ComparisonInput,
     evaluation: Evaluation,
 }
 
@@ -71,7 +69,7 @@ pub fn review_schema(
     placed: &PlacedSchema,
     past: Option<&SchemaPast>,
     assumptions: Assumptions,
-    entry: &mut Entry,
+    entry: &mut ReportEntry,
     searches: &mut SearchBudget,
 ) {
     let PlacedSchema { catalog, resource, .. } = placed;
@@ -150,7 +148,7 @@ impl<'a> SchemaReview<'a> {
         !is_newly_declared && self.placed.has_subject_of(&latest.snapshot)
     }
 
-    fn decide_and_record(&self, entry: &mut Entry, searches: &mut SearchBudget) {
+    fn decide_and_record(&self, entry: &mut ReportEntry, searches: &mut SearchBudget) {
         let PlacedSchema { catalog, resource, .. } = self.placed;
         if self.is_unchanged() {
             (entry.action, entry.summary) = if self.is_registered() {
@@ -257,13 +255,13 @@ impl<'a> SchemaReview<'a> {
         let is_held = |old: &Version| {
             let verdicts =
                 consumer_impact::judge_change_for_consumers(self.placed, None, &old.snapshot, &self.snapshot);
-            verdicts.affected.iter().any(Affected::blocks)
+            verdicts.affected.iter().any(AffectedConsumer::blocks)
         };
         (evaluation.answer == Answer::Compatible && !latest.is_some_and(is_held))
             || self.override_effect(latest, &work) == OverrideEffect::Granted
     }
 
-    fn warn_of_earlier_version(&self, earlier: Option<&Version>, level: Level, entry: &mut Entry) {
+    fn warn_of_earlier_version(&self, earlier: Option<&Version>, level: Level, entry: &mut ReportEntry) {
         let Some(Version { label, .. }) = earlier else { return };
         let message = format!(
             "this returns to the version in {label}, but going back is not {level} compatible; the newer version \
@@ -277,7 +275,7 @@ impl<'a> SchemaReview<'a> {
     }
 
     /// Warns if the change conflicts with a reverted text. Only the registry knows whether that is still the latest.
-    fn warn_of_reverted_text(&self, accepted: Option<&AcceptedTexts>, entry: &mut Entry) {
+    fn warn_of_reverted_text(&self, accepted: Option<&AcceptedTexts>, entry: &mut ReportEntry) {
         let Some(reverted) = accepted.and_then(AcceptedTexts::reverted) else { return };
         let Compatibility::Incompatible { first_violation } =
             self.compatibility_with(std::slice::from_ref(reverted), None)
@@ -295,14 +293,14 @@ impl<'a> SchemaReview<'a> {
     fn earlier_version_facts(&self) -> EarlierVersions<'a> {
         let Some(SchemaPast { past, predecessors, .. }) = self.past else { return EarlierVersions::NoBase };
         match past {
-            Past::Versions(_) => EarlierVersions::Version,
-            Past::Unknown(why) => EarlierVersions::Unknown(why),
-            Past::Absent if predecessors.is_empty() => EarlierVersions::Nothing,
-            Past::Absent => EarlierVersions::InvalidText,
+            EarlierSubject::Versions(_) => EarlierVersions::Version,
+            EarlierSubject::Unknown(why) => EarlierVersions::Unknown(why),
+            EarlierSubject::Absent if predecessors.is_empty() => EarlierVersions::Nothing,
+            EarlierSubject::Absent => EarlierVersions::InvalidText,
         }
     }
 
-    fn override_effect(&self, latest: Option<&Version>, work: &Work) -> OverrideEffect {
+    fn override_effect(&self, latest: Option<&Version>, work: &ComparisonInput) -> OverrideEffect {
         let PlacedSchema { catalog, resource, subject, .. } = self.placed;
         let Some(request) = &self.schema.spec.breaking_change else { return OverrideEffect::Absent };
         let Some(old) = latest else { return OverrideEffect::Absent };
@@ -315,7 +313,7 @@ impl<'a> SchemaReview<'a> {
     }
 
     /// Sets an entry's action and summary, and adds the error of a verdict that has no violations.
-    fn record_verdict(&self, verdict: Verdict<'_>, work: &Work, entry: &mut Entry) {
+    fn record_verdict(&self, verdict: Verdict<'_>, work: &ComparisonInput, entry: &mut ReportEntry) {
         let PlacedSchema { catalog, resource, .. } = self.placed;
         let level = work.level;
         if matches!(verdict, Verdict::Incompatible | Verdict::Overridden) {
@@ -363,7 +361,7 @@ impl<'a> SchemaReview<'a> {
         (Action::Create, summary)
     }
 
-    fn offer_override(&self, old: &Version, work: &Work, entry: &mut Entry) {
+    fn offer_override(&self, old: &Version, work: &ComparisonInput, entry: &mut ReportEntry) {
         let fingerprints = offer::fingerprints_of_change(&self.snapshot, &old.snapshot, work);
         entry.offer = fingerprints
             .and_then(|pair| offer::build_override_offer(&self.placed.resource, &self.placed.subject, pair));
@@ -374,7 +372,7 @@ impl<'a> SchemaReview<'a> {
         &self,
         latest: Option<&Version>,
         override_effect: OverrideEffect,
-        work: &Work,
+        work: &ComparisonInput,
         details: &mut EntryDetails<'_>,
     ) {
         let latest = latest.filter(|old| self.placed.has_subject_of(&old.snapshot));
@@ -422,7 +420,7 @@ impl<'a> SchemaReview<'a> {
     /// Warns of each draft that a rejected change breaks, and returns the other versions. None without such a draft.
     ///
     /// A [draft](drafts) is an old text in git that the base's latest text breaks too, so both cannot be registered.
-    fn leave_out_drafts(&self, result: &EngineResult<'_>, entry: &mut Entry) -> Option<Vec<Version>> {
+    fn leave_out_drafts(&self, result: &EngineResult<'_>, entry: &mut ReportEntry) -> Option<Vec<Version>> {
         let level = result.work.level;
         if result.evaluation.answer != Answer::Incompatible || !level.is_transitive() {
             return None;
@@ -469,7 +467,7 @@ impl<'a> SchemaReview<'a> {
     /// Evaluates at each level, and stops at the first that the change does not pass.
     fn evaluate_levels<'v>(&self, versions: &'v [Version], levels: Vec<Level>) -> EngineResult<'v> {
         let Snapshot { stored, references, .. } = self.snapshot.clone();
-        let mut work = Work {
+        let mut work = ComparisonInput {
             is_key: is_key(self.schema, &stored.subject),
             schema_type: stored.schema_type,
             text: stored.text,
@@ -519,14 +517,14 @@ fn declared_metadata(schema: &Schema) -> Option<serde_json::Value> {
     contract::declared(&schema.spec).remove("metadata")
 }
 
-fn describe_obstacle(obstacle: Obstacle<'_>, profile: &Profile) -> String {
+fn describe_obstacle(obstacle: NoVerdictReason<'_>, profile: &Profile) -> String {
     let cause = match obstacle {
-        Obstacle::IncompleteBase(why) => return why.to_owned(),
-        Obstacle::ExternalReference(name) => format!("only the registry has the text of reference {name:?}"),
-        Obstacle::OverrideFingerprints => {
+        NoVerdictReason::IncompleteBase(why) => return why.to_owned(),
+        NoVerdictReason::ExternalReference(name) => format!("only the registry has the text of reference {name:?}"),
+        NoVerdictReason::OverrideFingerprints => {
             "the fingerprints in spec.override depend on referenced version numbers".to_owned()
         }
-        Obstacle::UnknownRules => format!("the rules of {} give no verdict for this change", profile.name),
+        NoVerdictReason::UnknownRules => format!("the rules of {} give no verdict for this change", profile.name),
     };
     format!("{cause}; check it with --registry")
 }

@@ -1,11 +1,4 @@
 //! Collects the input of the policies for each Schema, and adds their violations to its report entry.
-//!
-//! A Schema's [`Scope`] has the policies of the working tree and the *former* ones of the base. A *trap* is something
-//! in a first version that makes later changes hard, and only gets advice.
-//!
-//! The *base* is the revision that the change is compared with. A `PlacedSchema` (`placed`) is a Schema with its
-//! subject and the catalog of resources around it. An *incidental* file is a schema file beside manifests that nothing
-//! declares.
 
 use std::cell::RefCell;
 use std::collections::HashMap;
@@ -15,14 +8,14 @@ use super::details::{EntryDetails, location_in_text};
 use super::offline::Assumptions;
 use crate::api::{AdviceStatus, Enforcement, Level, Reason, SchemaPolicy, SchemaType, ViolatedRule, recorded};
 use crate::codes;
-use crate::gate::report::{Action, Diagnostic, Entry, Severity};
-use crate::policy::{self, Import, Past, PolicyReview, PolicySet, Precedent, Scope, next_tags};
+use crate::gate::report::{Action, Diagnostic, ReportEntry, Severity};
+use crate::policy::{self, Import, PolicyReview, PolicyScope, PolicySet, Precedent, PriorVersions, next_tags};
 use crate::reconcile::common::naming::is_key;
 use crate::reconcile::has_reason;
 use crate::reconcile::history::for_policies::policy_version;
 use crate::reconcile::schema::contract;
 use crate::reconcile::schema::report::advice::acknowledges;
-use crate::reconcile::schema::report::policies::{trap_advice, violation_advice};
+use crate::reconcile::schema::report::policies::{first_version_entry, violation_advice};
 use crate::registry::Comparison;
 use crate::repository::error::CommandError;
 use crate::repository::past::levels;
@@ -51,7 +44,7 @@ impl<'a> Policies<'a> {
     }
 
     /// The policies that may apply to a Schema. A plain file beside its resource is not deployed, and has none.
-    pub fn scope_of(&self, placed: &PlacedSchema, past: Option<&SchemaPast>) -> Result<Scope, CommandError> {
+    pub fn scope_of(&self, placed: &PlacedSchema, past: Option<&SchemaPast>) -> Result<PolicyScope, CommandError> {
         self.scope_with(placed, past, None)
     }
 
@@ -61,17 +54,17 @@ impl<'a> Policies<'a> {
         placed: &PlacedSchema,
         past: Option<&SchemaPast>,
         extra_set: Option<PolicySet>,
-    ) -> Result<Scope, CommandError> {
+    ) -> Result<PolicyScope, CommandError> {
         let PlacedSchema { resource, catalog, subject, .. } = placed;
-        let Some(schema) = resource.schema() else { return Ok(Scope::default()) };
+        let Some(schema) = resource.schema() else { return Ok(PolicyScope::default()) };
         if resource.source.role == Role::Incidental {
-            return Ok(Scope::default());
+            return Ok(PolicyScope::default());
         }
 
         let sets: Vec<_> = self.head.of_schema(resource, catalog)?.into_iter().chain(extra_set.clone()).collect();
         let predecessor = past.and_then(|past| past.predecessors.first());
         let former_sets = self.former_sets(placed, predecessor);
-        let mut scope = Scope { sets, former_sets, is_key: is_key(schema, subject), ..Scope::default() };
+        let mut scope = PolicyScope { sets, former_sets, is_key: is_key(schema, subject), ..PolicyScope::default() };
         if !scope.has_policies() {
             return Ok(scope);
         }
@@ -160,7 +153,7 @@ pub fn rejections(deployed: &Resource) -> Vec<ViolatedRule> {
 }
 
 /// Returns the base's `latest` version, for policies to compare with if the registry lacks the subject.
-pub fn stand_in(placed: &PlacedSchema, latest: Option<&Version>) -> Option<policy::Version> {
+pub fn previous_version_in_git(placed: &PlacedSchema, latest: Option<&Version>) -> Option<policy::Version> {
     latest.filter(|old| placed.has_subject_of(&old.snapshot)).map(|old| earlier_version(old, None))
 }
 
@@ -189,7 +182,7 @@ fn earlier_version(old: &Version, before: Option<&policy::Version>) -> policy::V
 }
 
 /// The past of a Schema's subject, from its versions in a base, oldest first.
-pub fn past_of(placed: &PlacedSchema, versions: &[Version], other_latest_versions: &[Version]) -> Past {
+pub fn past_of(placed: &PlacedSchema, versions: &[Version], other_latest_versions: &[Version]) -> PriorVersions {
     let own = |old: &&Version| placed.has_subject_of(&old.snapshot);
     let mut all = Vec::new();
     for old in versions.iter().filter(own) {
@@ -197,11 +190,11 @@ pub fn past_of(placed: &PlacedSchema, versions: &[Version], other_latest_version
     }
     // If the base declares the subject several times, any of those texts may be the latest.
     let rivals = other_latest_versions.iter().filter(own).map(|rival| earlier_version(rival, None)).collect();
-    Past { previous: all.pop(), rivals, older: all.into_iter().rev().collect(), ..Past::default() }
+    PriorVersions { previous: all.pop(), rivals, older: all.into_iter().rev().collect(), ..PriorVersions::default() }
 }
 
 /// Like [`past_of`], and also finds the older versions to which `candidate` returns.
-fn past_with_precedents(placed: &PlacedSchema, candidate: &Snapshot, history: &SchemaPast) -> Past {
+fn past_with_precedents(placed: &PlacedSchema, candidate: &Snapshot, history: &SchemaPast) -> PriorVersions {
     let mut past = past_of(placed, history.versions(), &history.other_latest_versions);
     let oldest_first = history.versions().iter().filter(|old| placed.has_subject_of(&old.snapshot));
     for (old, version) in oldest_first.zip(past.older.iter().rev()) {
@@ -214,19 +207,19 @@ fn past_with_precedents(placed: &PlacedSchema, candidate: &Snapshot, history: &S
 
 /// Whether the policies need all versions of a Schema. A rule on tags does if the Schema declares metadata, because
 /// that replaces the tags that it would inherit from any earlier version.
-pub fn needs_history(placed: &PlacedSchema, scope: &Scope) -> bool {
+pub fn needs_history(placed: &PlacedSchema, scope: &PolicyScope) -> bool {
     let has_metadata = placed.resource.schema().is_some_and(|schema| schema.spec.metadata.is_some());
     (has_metadata && scope.has_tags_rule()) || scope.needs_all_versions()
 }
 
 /// Everything that judging one Schema without a registry needs. It can be sent to another thread.
 pub struct OfflineReview<'a> {
-    scope: &'a Scope,
+    scope: &'a PolicyScope,
     candidate: policy::Version,
     /// None without a base. Any violation may then be an old one, and so is only a warning.
-    past: Option<Past>,
+    past: Option<PriorVersions>,
     /// The levels under which a first version gets advice.
-    levels_for_traps: Vec<Level>,
+    levels_for_advice: Vec<Level>,
 }
 
 impl<'a> OfflineReview<'a> {
@@ -234,12 +227,12 @@ impl<'a> OfflineReview<'a> {
     pub fn new(
         placed: &PlacedSchema,
         past: Option<&SchemaPast>,
-        scope: &'a Scope,
+        scope: &'a PolicyScope,
         assumptions: Assumptions,
-        entry: &Entry,
+        entry: &ReportEntry,
     ) -> Option<OfflineReview<'a>> {
         let is_first_version = past.is_some_and(|history| {
-            matches!(history.past, schema_past::Past::Absent) && history.predecessors.is_empty()
+            matches!(history.past, schema_past::EarlierSubject::Absent) && history.predecessors.is_empty()
         });
         let is_valid = matches!(entry.action, Action::Create | Action::Update | Action::Valid) || entry.is_incompatible;
         let needs_review = is_valid && (is_first_version || scope.has_policies());
@@ -250,12 +243,12 @@ impl<'a> OfflineReview<'a> {
         let snapshot = placed.snapshot()?;
         let past = past.map(|past| past_with_precedents(placed, &snapshot, past));
         let candidate = as_version(placed, &snapshot, past.as_ref().and_then(|past| past.previous.as_ref()));
-        let mut levels_for_traps = Vec::new();
+        let mut levels_for_advice = Vec::new();
         if is_first_version && gets_advice(placed, candidate.schema_type, scope, assumptions) {
-            levels_for_traps.extend(levels::levels_to_pass(placed, None, assumptions.level));
-            levels_for_traps.extend(scope.levels());
+            levels_for_advice.extend(levels::levels_to_pass(placed, None, assumptions.level));
+            levels_for_advice.extend(scope.levels());
         }
-        Some(OfflineReview { scope, candidate, past, levels_for_traps })
+        Some(OfflineReview { scope, candidate, past, levels_for_advice })
     }
 
     /// Adds the other subjects that have the same text, if this is a first version that needs them.
@@ -276,14 +269,14 @@ impl<'a> OfflineReview<'a> {
         if !has_base {
             violations.iter_mut().for_each(|violation| violation.enforcement = Enforcement::Warn);
         }
-        let trap = policy::trap(&self.candidate, &self.levels_for_traps);
+        let first_version_advice = policy::first_version_advice(&self.candidate, &self.levels_for_advice);
         let mut versions = past.previous.iter().chain(&past.rivals).chain(&past.older).chain([&self.candidate]);
-        (PolicyReview::new(violations, trap), versions.any(policy::Version::has_unread_import))
+        (PolicyReview::new(violations, first_version_advice), versions.any(policy::Version::has_unread_import))
     }
 }
 
-/// Whether a first version is searched for traps.
-fn gets_advice(placed: &PlacedSchema, schema_type: SchemaType, scope: &Scope, assumptions: Assumptions) -> bool {
+/// Whether a first version is searched for choices that later versions cannot repair.
+fn gets_advice(placed: &PlacedSchema, schema_type: SchemaType, scope: &PolicyScope, assumptions: Assumptions) -> bool {
     let is_strict = || {
         assumptions.profile.judges(schema_type) && !Comparison::of(&levels::subject_settings(placed, None)).is_lenient
     };
@@ -292,7 +285,11 @@ fn gets_advice(placed: &PlacedSchema, schema_type: SchemaType, scope: &Scope, as
 
 impl EntryDetails<'_> {
     /// Adds the violations and the advice. `needs_registry` says that only a registry has some reference's text.
-    pub fn add_policy_review(&mut self, PolicyReview { violations, trap }: &PolicyReview, needs_registry: bool) {
+    pub fn add_policy_review(
+        &mut self,
+        PolicyReview { violations, first_version_advice }: &PolicyReview,
+        needs_registry: bool,
+    ) {
         let known = self.resource.schema().map_or(&[][..], |schema| &schema.spec.acknowledge);
         let is_unacknowledged = |advice: &AdviceStatus| !known.iter().any(|known| acknowledges(known, advice));
         let locate = |offset| location_in_text(self.catalog, self.resource, offset);
@@ -302,17 +299,17 @@ impl EntryDetails<'_> {
             let (code, fix) = if violation.blocks() && violation.problem.is_unchecked && needs_registry {
                 (codes::NOT_CHECKED, "check it with --registry".to_owned())
             } else {
-                (Reason::PolicyViolation.as_str(), violation.fix())
+                (violation.code(), violation.fix())
             };
             let severity = if violation.blocks() { Severity::Error } else { Severity::Warning };
             let finding = Diagnostic::warning(code, violation.message(), locate(violation.problem.offset));
             self.entry.findings.push(Diagnostic { severity, hint: Some(fix), ..finding });
         }
 
-        if let Some(trap) = trap {
-            let advice = trap_advice(trap);
+        if let Some(first_version_advice) = first_version_advice {
+            let advice = first_version_entry(first_version_advice);
             if is_unacknowledged(&advice) {
-                self.entry.warn(&advice.code, advice.message, locate(trap.problem.offset));
+                self.entry.warn(&advice.code, advice.message, locate(first_version_advice.problem.offset));
             }
         }
         self.set_policy_verdict(violations, needs_registry);

@@ -1,23 +1,20 @@
 //! The checks that need neither a registry nor history: CRD validation, subjects, duplicates and access rules.
-//!
-//! A `Catalog` holds the resources among which references and settings are looked up. A *plain* file is a schema in its
-//! own file, such as an `.avsc`. A *project* is a registrar.yaml with the schema files that it includes.
 
 use std::rc::Rc;
 
 use crate::api::Reason;
 use crate::codes;
-use crate::gate::report::{Action, Entry};
+use crate::gate::report::{Action, ReportEntry};
 use crate::reconcile::ObjectKey;
 use crate::reconcile::bindings::access::denial;
 use crate::reconcile::bindings::registries::{Access, may_override};
 use crate::repository::formats::validate::Validator;
 use crate::repository::resources::catalog::Catalog;
-use crate::repository::resources::resource::{Object, Resource, Role};
+use crate::repository::resources::resource::{Resource, Role, TypedResource};
 use crate::schema::{CanonicalForm, Subject};
 
 /// Each of our resources with its result so far.
-pub type CheckedResources = Vec<(Rc<Resource>, Entry)>;
+pub type CheckedResources = Vec<(Rc<Resource>, ReportEntry)>;
 
 /// A reason to reject a resource.
 struct Problem {
@@ -32,7 +29,7 @@ pub fn check_resources(validator: &mut Validator, catalog: &Catalog, resources: 
     ours.map(|resource| (resource.clone(), check_resource(validator, catalog, resource))).collect()
 }
 
-fn check_resource(validator: &mut Validator, catalog: &Catalog, resource: &Resource) -> Entry {
+fn check_resource(validator: &mut Validator, catalog: &Catalog, resource: &Resource) -> ReportEntry {
     let document = &resource.document;
     let mut entry = empty_entry(catalog, resource);
     for (pointer, why) in validator.validate(&document.value) {
@@ -69,16 +66,16 @@ fn why_there_is_no_verdict(catalog: &Catalog, resource: &Resource) -> Option<Str
 }
 
 /// An entry without a result.
-pub fn empty_entry(catalog: &Catalog, resource: &Resource) -> Entry {
+pub fn empty_entry(catalog: &Catalog, resource: &Resource) -> ReportEntry {
     let ObjectKey { namespace, name } = resource.key.clone();
-    Entry {
+    ReportEntry {
         kind: resource.kind.clone(),
         namespace,
         name,
         file: resource.document.file_name().to_owned(),
         subject: catalog.subject_of(resource).and_then(Result::ok),
         is_plain: resource.source.plain.is_some(),
-        ..Entry::default()
+        ..ReportEntry::default()
     }
 }
 
@@ -91,7 +88,7 @@ fn are_deployed_together(one: &Resource, other: &Resource) -> bool {
 }
 
 fn first_problem(catalog: &Catalog, resource: &Resource) -> Option<Problem> {
-    if let Object::Invalid(why) = &resource.object {
+    if let TypedResource::Invalid(why) = &resource.object {
         return Some(Problem { reason: Reason::InvalidResource, message: why.clone(), field: "/metadata" });
     }
     if let Some(duplicate) = duplicate_name(catalog, resource) {

@@ -2,7 +2,7 @@
 //!
 //! A reverted version stays in the registry, and may stay its latest one.
 
-use crate::reconcile::consumer::source::Source;
+use crate::reconcile::consumer::source::ConsumerSchema;
 use crate::repository::past::lineage::Version;
 use crate::repository::past::revision::is_same_version;
 use crate::repository::resources::catalog::Snapshot;
@@ -47,7 +47,7 @@ impl AcceptedTexts {
     pub fn readable_revert(&self, text: &Snapshot) -> Option<&Version> {
         let earlier = self.0.iter().find(|version| is_same_version(&version.snapshot, text))?;
         let newest = &self.0.last()?.snapshot;
-        let source = |snapshot: &Snapshot| Source::stored(&snapshot.stored, snapshot.references.clone());
+        let source = |snapshot: &Snapshot| ConsumerSchema::stored(&snapshot.stored, snapshot.references.clone());
         (self.ends_with(text) || source(newest).reads_data_of(&source(text))).then_some(earlier)
     }
 

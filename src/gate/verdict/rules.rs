@@ -1,8 +1,6 @@
 //! Decides the verdict on one changed Schema, without a registry. Pure.
 //!
 //! The first rule that applies wins.
-//!
-//! The *base* is the revision that the change is compared with. The *engine* is our own compatibility checker.
 
 use crate::api::Level;
 use crate::compat::verdicts::Answer;
@@ -59,12 +57,12 @@ pub enum Verdict<'a> {
     Overridden,
     OverrideDenied,
     Incompatible,
-    NotChecked(Obstacle<'a>),
+    NotChecked(NoVerdictReason<'a>),
 }
 
 /// Why there is no verdict.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub enum Obstacle<'a> {
+pub enum NoVerdictReason<'a> {
     IncompleteBase(&'a str),
     ExternalReference(&'a str),
     OverrideFingerprints,
@@ -78,14 +76,14 @@ const RULES: [Rule; 5] =
     [nothing_to_compare, level_is_none, reference_is_external, change_is_compatible, change_is_incompatible];
 
 pub fn decide<'a>(facts: &Facts<'a>) -> Verdict<'a> {
-    RULES.iter().find_map(|rule| rule(facts)).unwrap_or(Verdict::NotChecked(Obstacle::UnknownRules))
+    RULES.iter().find_map(|rule| rule(facts)).unwrap_or(Verdict::NotChecked(NoVerdictReason::UnknownRules))
 }
 
 /// A first version passes, unless the base may be hiding an earlier one.
 fn nothing_to_compare<'a>(facts: &Facts<'a>) -> Option<Verdict<'a>> {
     match facts.earlier {
         EarlierVersions::NoBase => Some(Verdict::OnlyValidated),
-        EarlierVersions::Unknown(why) => Some(Verdict::NotChecked(Obstacle::IncompleteBase(why))),
+        EarlierVersions::Unknown(why) => Some(Verdict::NotChecked(NoVerdictReason::IncompleteBase(why))),
         EarlierVersions::Nothing => Some(Verdict::New),
         EarlierVersions::InvalidText => Some(Verdict::Repaired),
         EarlierVersions::Version => None,
@@ -99,7 +97,7 @@ fn level_is_none<'a>(facts: &Facts<'a>) -> Option<Verdict<'a>> {
 
 /// The engine compared an incomplete schema, so its answer does not count.
 fn reference_is_external<'a>(facts: &Facts<'a>) -> Option<Verdict<'a>> {
-    facts.external_reference.map(|name| Verdict::NotChecked(Obstacle::ExternalReference(name)))
+    facts.external_reference.map(|name| Verdict::NotChecked(NoVerdictReason::ExternalReference(name)))
 }
 
 fn change_is_compatible<'a>(facts: &Facts<'a>) -> Option<Verdict<'a>> {
@@ -113,13 +111,13 @@ fn change_is_incompatible<'a>(facts: &Facts<'a>) -> Option<Verdict<'a>> {
         OverrideEffect::Absent => Verdict::Incompatible,
         OverrideEffect::Granted => Verdict::Overridden,
         OverrideEffect::Denied => Verdict::OverrideDenied,
-        OverrideEffect::Unknown => Verdict::NotChecked(Obstacle::OverrideFingerprints),
+        OverrideEffect::Unknown => Verdict::NotChecked(NoVerdictReason::OverrideFingerprints),
     })
 }
 
 #[cfg(test)]
 mod tests {
-    use super::Obstacle::*;
+    use super::NoVerdictReason::*;
     use super::Verdict::*;
     use super::*;
 

@@ -1,10 +1,7 @@
 //! Removes the report entries for files that are not deployed. No IO.
 //!
-//! An *incidental* file is a plain schema file next to resources that no project includes. It may be anything, such as
-//! a gRPC definition with external imports. Only a breaking change, or an edit that makes it invalid, is an error.
-//!
-//! `head` is the working tree, and the *base* is the revision that it is compared with. A *project* is a registrar.yaml
-//! with the schema files that it includes.
+//! A schema file that lies beside manifests, and that nothing declares, may be anything, such as a gRPC definition with
+//! external imports. Only a breaking change, or an edit that makes it invalid, is an error.
 
 use std::collections::HashMap;
 use std::path::PathBuf;
@@ -13,7 +10,7 @@ use std::rc::Rc;
 use super::judge::Judge;
 use super::preflight::CheckedResources;
 use crate::compat::model::profile::CONFLUENT_8_3;
-use crate::gate::report::{Action, Entry, Severity};
+use crate::gate::report::{Action, ReportEntry, Severity};
 use crate::repository::inventory::Inventory;
 use crate::repository::past::revision::Revision;
 use crate::repository::resources::catalog::Snapshot;
@@ -77,7 +74,7 @@ impl<'a> DeclaredTexts<'a> {
 
     /// Whether a file has the text of a Schema that exists in the base. It must also share its subject, be new,
     /// or have had the same text in the base.
-    fn is_copy(&self, file: &Resource, entry: &Entry, in_base: Option<&Snapshot>) -> bool {
+    fn is_copy(&self, file: &Resource, entry: &ReportEntry, in_base: Option<&Snapshot>) -> bool {
         let Some(originals) = self.base_versions.get(schema_text(file)) else { return false };
         originals.iter().any(|original| {
             entry.subject.as_ref() == Some(&original.stored.subject)
@@ -109,7 +106,7 @@ fn schema_text(resource: &Resource) -> &str {
 
 /// Whether an entry has nothing to report, and is for outdated generated output or for a resource that only the base
 /// has.
-fn is_redundant(head: &Revision, resource: &Resource, entry: &Entry) -> bool {
+fn is_redundant(head: &Revision, resource: &Resource, entry: &ReportEntry) -> bool {
     // A second Schema of the subject is the file that this manifest was generated from, and has its own entry.
     let has_source = resource.source.role == Role::Generated
         && entry.subject.as_ref().is_some_and(|subject| head.schemas_of_subject(subject).count() > 1);

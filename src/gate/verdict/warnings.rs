@@ -1,9 +1,5 @@
 //! Warns of changes that break nothing by themselves, but that a reviewer has to see: a looser level, a new subject for
 //! an existing file, or a deletion. No IO.
-//!
-//! `head` is the working tree, and the *base* is the revision that it is compared with. A `PlacedSchema` (`placed`) is
-//! a Schema with its subject and the catalog of resources around it. Its `past` has its versions in the base, oldest
-//! first, and its *predecessors*: the same Schema in the base, possibly under another name or path.
 
 use std::collections::HashSet;
 use std::rc::Rc;
@@ -14,7 +10,7 @@ use super::producers::is_referenced;
 use super::{deployment, details};
 use crate::api::{DeletionPolicy, Level, LevelEntry};
 use crate::codes;
-use crate::gate::report::{Action, Diagnostic, Entry, Report};
+use crate::gate::report::{Action, Diagnostic, Report, ReportEntry};
 use crate::reconcile::common::force::ForceMark;
 use crate::reconcile::producer::running_builds::is_import_path;
 use crate::reconcile::settings::level::{list_changes, list_loosenings_by_entries};
@@ -22,14 +18,19 @@ use crate::registry::Comparison;
 use crate::repository::formats::variables;
 use crate::repository::inventory::FileState;
 use crate::repository::past::levels;
-use crate::repository::past::merge::Counterparts;
+use crate::repository::past::merge::ResourceMatcher;
 use crate::repository::past::revision::{PlacedSchema, Revision};
 use crate::repository::past::schema_past::SchemaPast;
 use crate::repository::resources::flux;
-use crate::repository::resources::resource::{Object, Resource, ResourceId, Role};
+use crate::repository::resources::resource::{Resource, ResourceId, Role, TypedResource};
 
 /// Adds the warnings about a Schema's level and subject.
-pub fn add_schema_warnings(placed: &PlacedSchema, past: &SchemaPast, assumptions: Assumptions, entry: &mut Entry) {
+pub fn add_schema_warnings(
+    placed: &PlacedSchema,
+    past: &SchemaPast,
+    assumptions: Assumptions,
+    entry: &mut ReportEntry,
+) {
     warn_of_loosened_level(placed, past, assumptions, entry);
     warn_of_retained_level(placed, past, assumptions, entry);
     if let Some(old) = past.predecessors.first() {
@@ -43,7 +44,7 @@ pub fn add_schema_warnings(placed: &PlacedSchema, past: &SchemaPast, assumptions
     warn_of_shared_subject(placed, past, assumptions, entry);
 }
 
-fn warn_of_loosened_level(placed: &PlacedSchema, past: &SchemaPast, assumptions: Assumptions, entry: &mut Entry) {
+fn warn_of_loosened_level(placed: &PlacedSchema, past: &SchemaPast, assumptions: Assumptions, entry: &mut ReportEntry) {
     if past.versions().is_empty() {
         return;
     }
@@ -80,7 +81,7 @@ fn declares_level_alike(old: &PlacedSchema, new: &PlacedSchema) -> bool {
         && levels::subject_configs_for(old).len() == levels::subject_configs_for(new).len()
 }
 
-fn warn_of_read_only_subject(placed: &PlacedSchema, entry: &mut Entry) {
+fn warn_of_read_only_subject(placed: &PlacedSchema, entry: &mut ReportEntry) {
     if matches!(entry.action, Action::Create | Action::Update)
         && let Some((resource, mode)) = levels::read_only_mode(placed)
     {
@@ -93,7 +94,7 @@ fn warn_of_read_only_subject(placed: &PlacedSchema, entry: &mut Entry) {
 }
 
 /// Warns of the loosenings that the registry has shown. That replaces a warning that was based on the files alone.
-pub fn warn_of_loosenings(resource: &Resource, entry: &mut Entry) {
+pub fn warn_of_loosenings(resource: &Resource, entry: &mut ReportEntry) {
     let has_warning = entry.findings.iter().any(|finding| finding.code == codes::LEVEL_LOOSENED);
     if entry.loosenings.is_empty() || (has_warning && resource.schema().is_some()) {
         return;
@@ -112,7 +113,7 @@ pub fn warn_of_loosenings(resource: &Resource, entry: &mut Entry) {
     subjects.into_iter().for_each(|subjects| warn(format!("this loosens the level of {subjects}"), field));
 }
 
-fn warn_of_retained_level(placed: &PlacedSchema, past: &SchemaPast, assumptions: Assumptions, entry: &mut Entry) {
+fn warn_of_retained_level(placed: &PlacedSchema, past: &SchemaPast, assumptions: Assumptions, entry: &mut ReportEntry) {
     let Some(old) = past.predecessors.first() else { return };
     let Some(level) = levels::undeclared_level(placed, old, assumptions.level) else { return };
     let message = levels::retained_message(placed, level);
@@ -120,7 +121,7 @@ fn warn_of_retained_level(placed: &PlacedSchema, past: &SchemaPast, assumptions:
 }
 
 /// Warns if LENIENT is no longer declared, as after a git revert. Nothing resets that setting.
-pub fn warn_of_retained_policy(old: &PlacedSchema, new: &PlacedSchema, entry: &mut Entry) {
+pub fn warn_of_retained_policy(old: &PlacedSchema, new: &PlacedSchema, entry: &mut ReportEntry) {
     let is_declared = levels::subject_configs_for(new).iter().any(|config| config.compatibility_policy.is_some());
     if !is_declared && Comparison::of(&levels::subject_settings(new, Some(old))).is_lenient {
         let message = "compatibilityPolicy: LENIENT is no longer declared, but the registry keeps it; to end it, declare \
@@ -129,7 +130,7 @@ pub fn warn_of_retained_policy(old: &PlacedSchema, new: &PlacedSchema, entry: &m
     }
 }
 
-fn warn_of_unknown_level(placed: &PlacedSchema, entry: &mut Entry) {
+fn warn_of_unknown_level(placed: &PlacedSchema, entry: &mut ReportEntry) {
     if entry.action != Action::Update {
         return;
     }
@@ -142,7 +143,7 @@ fn warn_of_unknown_level(placed: &PlacedSchema, entry: &mut Entry) {
     entry.warn(codes::FILE_SKIPPED, message.to_owned(), resource.document.locate_field(field));
 }
 
-fn warn_of_changed_subject(placed: &PlacedSchema, past: &SchemaPast, entry: &mut Entry) {
+fn warn_of_changed_subject(placed: &PlacedSchema, past: &SchemaPast, entry: &mut ReportEntry) {
     let Some(old) = past.predecessors.first() else { return };
     if keeps_subject(placed, past) {
         return;
@@ -173,7 +174,7 @@ fn keeps_subject(placed: &PlacedSchema, past: &SchemaPast) -> bool {
 }
 
 /// Warns if a new Schema is incompatible with another file that declares the same subject.
-fn warn_of_shared_subject(placed: &PlacedSchema, past: &SchemaPast, assumptions: Assumptions, entry: &mut Entry) {
+fn warn_of_shared_subject(placed: &PlacedSchema, past: &SchemaPast, assumptions: Assumptions, entry: &mut ReportEntry) {
     if !past.versions().is_empty() || past.others.is_empty() {
         return;
     }
@@ -195,8 +196,8 @@ fn warn_of_shared_subject(placed: &PlacedSchema, past: &SchemaPast, assumptions:
 /// The level that a SubjectConfig or a registry resource sets, and its field.
 fn declared_level(resource: &Resource) -> Option<(Level, &'static str)> {
     match &resource.object {
-        Object::Config(config) => Some((config.spec.compatibility?, "/spec/compatibility")),
-        Object::Registry(registry) => {
+        TypedResource::Config(config) => Some((config.spec.compatibility?, "/spec/compatibility")),
+        TypedResource::Registry(registry) => {
             Some((registry.spec.global.as_ref()?.compatibility?, "/spec/global/compatibility"))
         }
         _ => None,
@@ -204,7 +205,7 @@ fn declared_level(resource: &Resource) -> Option<(Level, &'static str)> {
 }
 
 /// Warns of each new or edited entry of `spec.levels` with `loosen`. The files do not show the levels that it replaces.
-fn warn_of_loosening_entries(resource: &Resource, in_base: &Resource, entry: &mut Entry) {
+fn warn_of_loosening_entries(resource: &Resource, in_base: &Resource, entry: &mut ReportEntry) {
     let (Some(new), Some(old)) = (resource.registry(), in_base.registry()) else { return };
     for (index, declared) in new.spec.levels.iter().enumerate() {
         // The first match wins, so an entry also gains subjects when one that stood before it goes.
@@ -227,7 +228,7 @@ fn warn_of_loosening_entries(resource: &Resource, in_base: &Resource, entry: &mu
 }
 
 /// Warns if a SubjectConfig or a registry resource loosens its level.
-pub fn add_setting_warnings(resource: &Resource, in_base: &Resource, entry: &mut Entry) {
+pub fn add_setting_warnings(resource: &Resource, in_base: &Resource, entry: &mut ReportEntry) {
     warn_of_loosening_entries(resource, in_base, entry);
     let Some((new, field)) = declared_level(resource) else { return };
     let assumed = (new == Level::None && resource.registry().is_some()).then_some(Level::Backward);
@@ -295,7 +296,7 @@ pub fn flux_patch_warnings(
 /// Returns an entry for each resource that the change removes, and notes on the Schemas that it renames.
 pub fn removed_resources(base: &Revision, head: &Revision, pasts: &[SchemaPast]) -> (CheckedResources, Vec<String>) {
     let continued = continued_schemas(head, pasts);
-    let in_head = Counterparts::new(&head.inventory.resources);
+    let in_head = ResourceMatcher::new(&head.inventory.resources);
 
     let mut removed = CheckedResources::new();
     let mut notes = Vec::new();
@@ -355,7 +356,7 @@ fn note_on_rename(old: &Resource, subject: &str, policy: DeletionPolicy) -> Opti
 }
 
 /// Says whether the subject of a removed Schema is deleted or stays.
-fn add_effect_of_removal(old: &Resource, subject: &str, policy: DeletionPolicy, entry: &mut Entry) {
+fn add_effect_of_removal(old: &Resource, subject: &str, policy: DeletionPolicy, entry: &mut ReportEntry) {
     if policy != DeletionPolicy::Retain {
         let message = format!(
             "when this Schema is pruned, subject {subject:?} will be deleted ({policy:?}); to keep it, set deletionPolicy: Retain in an earlier commit"

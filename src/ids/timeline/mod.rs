@@ -16,10 +16,10 @@ use std::collections::BTreeSet;
 use k8s_openapi::jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
-use super::account::Issued;
-use super::known::{Known, LastSeen, Recorded, Source};
+use super::account::HighestIssuedIds;
+use super::known::{IdRecord, LastSeen, RecordSource, RecordedSchema};
 use super::set::{Id, IdSet};
-use super::snapshot::{Held, Snapshot};
+use super::snapshot::{IdHolder, Snapshot};
 
 /// What a backup says about the ids of earlier ones. It is `summary.ledger` in the file.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -58,14 +58,14 @@ pub struct Facts {
     /// Whether a context was in IMPORT mode.
     pub is_importing: bool,
     /// The highest id that each context had issued: its *counter*.
-    pub issued: Issued,
+    pub issued: HighestIssuedIds,
     /// None in a backup of release 0.3.0.
     pub declarations: Option<Declarations>,
 }
 
 /// What the series knows about an id.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Fate {
+pub enum IdHistory {
     /// No later backup lacks it.
     Held,
     /// An evident loss took it: ids were reissued, the counter fell, or a restore followed. `at` is the first backup
@@ -84,10 +84,10 @@ pub enum Fate {
 #[derive(Clone, Debug)]
 pub struct Record {
     /// The id, the hashes of its schema, and one version that had it.
-    pub held: Held,
+    pub held: IdHolder,
     /// The position of the newest backup that holds it.
     pub seen_in: usize,
-    pub fate: Fate,
+    pub fate: IdHistory,
     /// Whether every backup that holds it contradicts earlier ones.
     is_disputed: bool,
     /// Whether its absence only warns.
@@ -97,20 +97,20 @@ pub struct Record {
 }
 
 impl Record {
-    pub fn known(&self) -> Known<'_> {
-        let Held { meaning, subject, version, schema_type, is_live, .. } = &self.held;
-        Known {
+    pub fn known(&self) -> IdRecord<'_> {
+        let IdHolder { meaning, subject, version, schema_type, is_live, .. } = &self.held;
+        IdRecord {
             id: self.held.id(),
             subject,
             version: *version,
             other_subjects: &self.held.other_subjects,
             schema_type: *schema_type,
-            recorded: Recorded::Meaning(*meaning),
-            source: if self.is_outlived { Source::OutlivedBackup } else { Source::Backup },
+            recorded: RecordedSchema::Meaning(*meaning),
+            source: if self.is_outlived { RecordSource::OutlivedBackup } else { RecordSource::Backup },
             last_seen: match self.fate {
-                Fate::Held if *is_live => LastSeen::Live,
-                Fate::Held => LastSeen::SoftDeleted,
-                Fate::Deleted if self.is_unlisted => LastSeen::Unlisted,
+                IdHistory::Held if *is_live => LastSeen::Live,
+                IdHistory::Held => LastSeen::SoftDeleted,
+                IdHistory::Deleted if self.is_unlisted => LastSeen::Unlisted,
                 _ => LastSeen::Gone,
             },
         }
@@ -118,26 +118,26 @@ impl Record {
 
     /// Whether it is deleted, but must not be issued again.
     pub fn is_unlisted(&self) -> bool {
-        self.fate == Fate::Deleted && self.is_unlisted
+        self.fate == IdHistory::Deleted && self.is_unlisted
     }
 
     /// The position of the first backup that lacks it.
     pub fn gone_at(&self) -> Option<usize> {
         match self.fate {
-            Fate::Lost { at } | Fate::Missing { at } => Some(at),
-            Fate::Held | Fate::Deleted => None,
+            IdHistory::Lost { at } | IdHistory::Missing { at } => Some(at),
+            IdHistory::Held | IdHistory::Deleted => None,
         }
     }
 
     /// Whether a backup that lacks it has lost something.
     fn counts(&self) -> bool {
-        self.fate != Fate::Deleted && !self.is_disputed && !self.is_outlived
+        self.fate != IdHistory::Deleted && !self.is_disputed && !self.is_outlived
     }
 }
 
 /// The registry resource for which the operator reads a series.
 #[derive(Clone, Debug)]
-pub struct Owner {
+pub struct SeriesOwner {
     /// The [`Facts::writer`] of this resource's backups.
     pub writer: String,
     /// Whether it has the accept-identity annotation, which backups of release 0.3.0 do not record.
@@ -148,7 +148,7 @@ pub struct Owner {
 #[derive(Clone, Debug, Default)]
 pub struct Timeline {
     /// None for the command line.
-    owner: Option<Owner>,
+    owner: Option<SeriesOwner>,
     backups: Vec<Facts>,
     records: Vec<Record>,
     /// The high ids that restores have imported to move the counter past the lost ids.
@@ -165,7 +165,7 @@ pub struct Timeline {
 impl Timeline {
     /// Creates the operator's timeline. Unlike the default one, it ignores foreign backups once it has its own, and
     /// lets ids be outlived, so that an upgrade does not stop a registry that is in use.
-    pub fn for_operator(owner: Owner) -> Timeline {
+    pub fn for_operator(owner: SeriesOwner) -> Timeline {
         Timeline { owner: Some(owner), ..Timeline::default() }
     }
 
@@ -177,7 +177,7 @@ impl Timeline {
     /// The Unix time just after the newest backup that holds an outlived id. Each new backup records it again, because
     /// the backups from which it was derived may be pruned.
     pub fn outlived_millis(&self) -> Option<i64> {
-        let outlived = self.records.iter().filter(|record| record.is_outlived && record.fate != Fate::Deleted);
+        let outlived = self.records.iter().filter(|record| record.is_outlived && record.fate != IdHistory::Deleted);
         outlived.map(|record| self.backups[record.seen_in].taken_at.as_millisecond() + 1).max()
     }
 
@@ -205,7 +205,7 @@ impl Timeline {
 
     /// The position of the newest backup that contradicts the base, as long as nobody has chosen between them.
     pub fn contested_by(&self) -> Option<usize> {
-        let disputed = self.records.iter().filter(|record| record.is_disputed && record.fate != Fate::Deleted);
+        let disputed = self.records.iter().filter(|record| record.is_disputed && record.fate != IdHistory::Deleted);
         disputed.map(|record| record.seen_in).max()
     }
 
@@ -215,14 +215,14 @@ impl Timeline {
     }
 
     /// The ids that a registry has to account for.
-    pub fn known(&self) -> impl Iterator<Item = Known<'_>> {
-        self.records().filter(|record| record.fate != Fate::Deleted || record.is_unlisted).map(Record::known)
+    pub fn known(&self) -> impl Iterator<Item = IdRecord<'_>> {
+        self.records().filter(|record| record.fate != IdHistory::Deleted || record.is_unlisted).map(Record::known)
     }
 
     /// The ids that an evident loss took.
     pub fn lost_ids(&self) -> IdSet {
         self.records()
-            .filter(|record| matches!(record.fate, Fate::Lost { .. }))
+            .filter(|record| matches!(record.fate, IdHistory::Lost { .. }))
             .map(|record| record.held.id())
             .collect()
     }
@@ -230,21 +230,22 @@ impl Timeline {
     /// The ids that are gone on purpose, and that no other schema has taken since.
     pub fn deleted_ids(&self) -> IdSet {
         let in_use: IdSet =
-            self.records().filter(|record| record.fate != Fate::Deleted).map(|record| record.held.id()).collect();
+            self.records().filter(|record| record.fate != IdHistory::Deleted).map(|record| record.held.id()).collect();
         self.records().map(|record| record.held.id()).filter(|id| !in_use.contains(*id)).collect()
     }
 
     /// The ids that the next backup declares as deleted. It repeats earlier ones, because the backup that declared them
     /// may be pruned. An id that was issued again since, and is `gone` now, must not be among them.
     pub fn next_deleted_ids(&self, newly_deleted: &IdSet, gone: &IdSet) -> IdSet {
-        let earlier = self.records.iter().filter(|record| record.fate == Fate::Deleted).map(|record| record.held.id());
+        let earlier =
+            self.records.iter().filter(|record| record.fate == IdHistory::Deleted).map(|record| record.held.id());
         earlier.filter(|id| !gone.contains(*id)).collect::<IdSet>().union(newly_deleted)
     }
 
     /// The highest ids of all backups of the current epoch. Messages may also carry the ids of one that a restore
     /// skips.
-    pub fn issued(&self) -> Issued {
-        let mut issued = Issued::default();
+    pub fn issued(&self) -> HighestIssuedIds {
+        let mut issued = HighestIssuedIds::default();
         for facts in self.backups.iter().filter(|facts| facts.taken_at.as_millisecond() >= self.since_millis) {
             for (context, number) in &facts.issued.0 {
                 issued.raise(Id { context, number: *number });

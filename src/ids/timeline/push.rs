@@ -1,15 +1,9 @@
 //! Adds the next backup to a [`Timeline`]: what became of each earlier id, and whether the backup is the new base.
 //!
-//! - The *base* is the backup that a restore should return to.
-//! - An id is *disputed* if only backups that contradict earlier ones hold it. It is not restored.
-//! - An id is *outlived* if it disappeared before the operator tracked it. Its absence warns, but blocks no write.
-//! - A *placeholder* is a schema that a restore imports to raise the *counter*, the highest issued id.
-//! - An *epoch* starts when a user accepts a loss. Earlier backups then stop counting.
-//! - `owner` is the registry resource for which the operator reads the backups, and None for the command line. The
-//!   backups of other registry resources are *foreign*.
+//! `owner` is the registry resource for which the operator reads the backups, and None for the command line.
 
-use super::{Facts, Fate, Record, Timeline};
-use crate::ids::account::{Observation, Served, State, account};
+use super::{Facts, IdHistory, Record, Timeline};
+use crate::ids::account::{IdAnswer, IdState, Observation, account};
 use crate::ids::snapshot::Snapshot;
 
 /// How a backup differs from those before it.
@@ -106,7 +100,7 @@ impl Timeline {
     }
 
     /// Returns the state of each record in the newest backup, in the order of the records.
-    fn states(&self, snapshot: &Snapshot) -> Vec<State> {
+    fn states(&self, snapshot: &Snapshot) -> Vec<IdState> {
         let facts = self.newest();
         let is_restored = self.restored_at == Some(self.backups.len() - 1);
 
@@ -115,19 +109,19 @@ impl Timeline {
             let known = if is_restored { record.known().after_loss() } else { record.known() };
             let served = match snapshot.serves(&known) {
                 // A partial backup does not prove that an id is gone.
-                Served::Nothing if facts.is_partial => Served::Unreadable,
+                IdAnswer::Nothing if facts.is_partial => IdAnswer::Unreadable,
                 served => served,
             };
             let is_declared_deleted =
                 facts.declarations.as_ref().is_some_and(|declared| declared.deleted_ids.contains(known.id));
-            let is_given_up = is_declared_deleted || record.fate == Fate::Deleted;
+            let is_given_up = is_declared_deleted || record.fate == IdHistory::Deleted;
             observations.push(Observation { known, served, is_given_up, is_transient: false });
         }
         account(&observations, &facts.issued).into_iter().map(|entry| entry.state).collect()
     }
 
     /// Summarizes how the newest backup differs from the earlier ones.
-    fn changes(&self, states: &[State], snapshot: &Snapshot) -> Changes {
+    fn changes(&self, states: &[IdState], snapshot: &Snapshot) -> Changes {
         let mut has_present_id = false;
         let mut has_reissued_id = false;
         let mut missing = Vec::new();
@@ -136,10 +130,10 @@ impl Timeline {
                 continue;
             }
             match state {
-                State::Present => has_present_id = true,
-                State::Reissued => has_reissued_id = true,
-                State::Missing => missing.push(record),
-                State::Deleted | State::Unlisted | State::Unknown => {}
+                IdState::Present => has_present_id = true,
+                IdState::Reissued => has_reissued_id = true,
+                IdState::Missing => missing.push(record),
+                IdState::Deleted | IdState::Unlisted | IdState::Unknown => {}
             }
         }
 
@@ -147,7 +141,7 @@ impl Timeline {
             || (self.owner.is_none() && missing.iter().any(|record| self.is_of_another_registry(record)));
         let has_counter_fallen = missing.iter().any(|record| self.newest().issued.fell_below(record.held.id()));
         let is_emptied = !has_present_id && snapshot.held.len() < missing.len();
-        let already_known = states.iter().filter(|state| **state == State::Present).count();
+        let already_known = states.iter().filter(|state| **state == IdState::Present).count();
         Changes {
             contradicts,
             shows_loss: contradicts || has_counter_fallen || is_emptied,
@@ -194,7 +188,7 @@ impl Timeline {
     }
 
     /// Updates each record with its state in the newest backup.
-    fn update_fates(&mut self, states: &[State], changes: &Changes, outlives: bool) {
+    fn update_fates(&mut self, states: &[IdState], changes: &Changes, outlives: bool) {
         let position = self.backups.len() - 1;
         let is_restored = self.restored_at == Some(position);
         let declarations = self.backups[position].declarations.as_ref();
@@ -203,16 +197,18 @@ impl Timeline {
             // A user has chosen between the contradicting backups by restoring the earlier ones.
             let is_dispute_settled = record.is_disputed && is_restored && !changes.contradicts;
             record.fate = match state {
-                State::Present => Fate::Held,
-                State::Deleted | State::Unlisted => Fate::Deleted,
-                State::Unknown => record.fate,
-                State::Reissued if is_dispute_settled => Fate::Deleted,
-                State::Reissued | State::Missing => match record.fate {
-                    Fate::Held if changes.shows_loss || is_restored => Fate::Lost { at: position },
-                    Fate::Held => Fate::Missing { at: position },
+                IdState::Present => IdHistory::Held,
+                IdState::Deleted | IdState::Unlisted => IdHistory::Deleted,
+                IdState::Unknown => record.fate,
+                IdState::Reissued if is_dispute_settled => IdHistory::Deleted,
+                IdState::Reissued | IdState::Missing => match record.fate {
+                    IdHistory::Held if changes.shows_loss || is_restored => IdHistory::Lost { at: position },
+                    IdHistory::Held => IdHistory::Missing { at: position },
                     // The signs of a loss are gone, although nobody has restored since (None sorts first). So the
                     // counter had only seemed to fall.
-                    Fate::Lost { at } if !changes.shows_loss && self.restored_at < Some(at) => Fate::Missing { at },
+                    IdHistory::Lost { at } if !changes.shows_loss && self.restored_at < Some(at) => {
+                        IdHistory::Missing { at }
+                    }
                     unchanged => unchanged,
                 },
             };
@@ -221,7 +217,7 @@ impl Timeline {
                 record.is_disputed = false;
                 // The restore skipped the backup that holds it, so a later restore asks before it brings the id back.
                 if let Some(at) = record.gone_at() {
-                    record.fate = Fate::Missing { at };
+                    record.fate = IdHistory::Missing { at };
                 }
             }
             if outlives && record.gone_at().is_some() {
@@ -251,7 +247,7 @@ impl Timeline {
         self.records.reserve(snapshot.held.len());
         for (held, is_disputed) in snapshot.held.into_iter().zip(disputed) {
             let record =
-                Record { held, seen_in, fate: Fate::Held, is_disputed, is_outlived: false, is_unlisted: false };
+                Record { held, seen_in, fate: IdHistory::Held, is_disputed, is_outlived: false, is_unlisted: false };
             self.records.push(record);
         }
         self.records.shrink_to_fit();
@@ -260,7 +256,7 @@ impl Timeline {
     /// Whether the newest backup is of the whole registry, and not from during a loss or a restore.
     fn can_be_base(&self, changes: &Changes) -> bool {
         let lacks_lost_id =
-            self.records.iter().any(|record| record.counts() && matches!(record.fate, Fate::Lost { .. }));
+            self.records.iter().any(|record| record.counts() && matches!(record.fate, IdHistory::Lost { .. }));
         !self.newest().is_partial && !lacks_lost_id && !self.is_being_restored(changes)
     }
 

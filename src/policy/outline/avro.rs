@@ -2,7 +2,7 @@
 
 use std::collections::{HashMap, HashSet};
 
-use super::item::{Document, Item, Kind, Outline, Root, Size, TOP, documents, has_text, inline_tags};
+use super::item::{Document, Item, ItemKind, Outline, Root, Size, TOP, documents, has_text, inline_tags};
 use crate::policy::version::Version;
 use crate::schema::avro::Primitive;
 use crate::schema::json_text::{Json, Value};
@@ -142,7 +142,7 @@ impl<'a> Definition<'a> {
         let aliases = self.json.get("aliases").and_then(Json::as_list).unwrap_or_default().iter().take(MAX_ALIASES);
         let aliases = aliases.filter_map(|alias| alias.as_text()?.rsplit('.').next());
         Item {
-            kind: if self.json.get_text("type") == Some("enum") { Kind::Enum } else { Kind::Record },
+            kind: if self.json.get_text("type") == Some("enum") { ItemKind::Enum } else { ItemKind::Record },
             path: self.full_name.clone(),
             type_names: Some(
                 [name].into_iter().chain(aliases).chain(is_top.then_some(TOP)).map(str::to_owned).collect(),
@@ -161,7 +161,7 @@ fn field_item(record: &Item, json: &Json<'_>) -> Item {
     let name = json.get_text("name").unwrap_or_default();
     let branches = json.get("type").and_then(Json::as_list).unwrap_or_default();
     Item {
-        kind: Kind::Field,
+        kind: ItemKind::Field,
         path: [&record.path, ".", name].concat(),
         type_names: record.type_names.clone(),
         import: record.import,

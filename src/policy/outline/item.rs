@@ -24,7 +24,7 @@ pub struct Root {
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-pub enum Kind {
+pub enum ItemKind {
     Record,
     Message,
     Enum,
@@ -40,7 +40,7 @@ pub enum Kind {
 /// A type or a field.
 #[derive(Clone, Default)]
 pub struct Item {
-    pub kind: Kind,
+    pub kind: ItemKind,
     /// The full name, or a JSON pointer.
     pub path: String,
     /// Avro and Protobuf: the names, without a namespace, that its type may have had in an earlier version.
@@ -66,7 +66,7 @@ pub struct Item {
 
 impl Item {
     pub fn is_field(&self) -> bool {
-        matches!(self.kind, Kind::Field | Kind::Property)
+        matches!(self.kind, ItemKind::Field | ItemKind::Property)
     }
 
     /// Whether any data has it.
@@ -83,16 +83,16 @@ impl Item {
     /// Its name in messages, such as `field "Order.total"`.
     pub fn describe(&self) -> String {
         match self.kind {
-            Kind::Record => format!("record {:?}", self.name),
-            Kind::Message => format!("message {:?}", self.name),
-            Kind::Enum => format!("enum {:?}", self.name),
-            Kind::Field => {
+            ItemKind::Record => format!("record {:?}", self.name),
+            ItemKind::Message => format!("message {:?}", self.name),
+            ItemKind::Enum => format!("enum {:?}", self.name),
+            ItemKind::Field => {
                 let owner = self.path.rsplit('.').nth(1).map(|owner| format!("{owner}.")).unwrap_or_default();
                 format!("field {:?}", owner + &self.name)
             }
-            Kind::Object => self.describe_in_json("object"),
-            Kind::Property => self.describe_in_json("property"),
-            Kind::Schema => "the schema".to_owned(),
+            ItemKind::Object => self.describe_in_json("object"),
+            ItemKind::Property => self.describe_in_json("property"),
+            ItemKind::Schema => "the schema".to_owned(),
         }
     }
 

@@ -4,10 +4,10 @@
 
 mod avro;
 mod item;
-mod json;
-mod protobuf;
+pub(super) mod json;
+pub(super) mod protobuf;
 
-pub use item::{Item, Kind, Outline};
+pub use item::{Item, ItemKind, Outline, documents};
 
 use super::version::Version;
 use crate::api::SchemaType;

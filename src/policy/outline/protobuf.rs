@@ -3,7 +3,7 @@
 use std::collections::HashSet;
 use std::ops::Range;
 
-use super::item::{Item, Kind, Outline, Root, Size};
+use super::item::{Item, ItemKind, Outline, Root, Size};
 use crate::policy::version::Version;
 use crate::schema::Reading;
 use crate::schema::protobuf::annotations::{Comments, FieldMeta};
@@ -15,7 +15,7 @@ pub fn outline(version: &Version) -> Result<Outline, String> {
         version.imports.iter().enumerate().filter(|(_, import)| import.text.is_some()).map(|(at, _)| Some(at));
     let files = [schema.main()].into_iter().chain(schema.references()).zip([None].into_iter().chain(imports));
     let sources: Vec<_> =
-        files.map(|(file, import)| Source { file, import, comments: Comments::of(&file.text) }).collect();
+        files.map(|(file, import)| ProtoFile { file, import, comments: Comments::of(&file.text) }).collect();
     let (mut outline, mut size) = (Outline::default(), Size::default());
     for definition in used_types(&schema).into_iter().map(|id| schema.get(id)) {
         let source = &sources[definition.file];
@@ -56,7 +56,7 @@ fn used_types(schema: &Schema) -> Vec<TypeId> {
     all
 }
 
-fn message_of(definition: &Definition) -> Option<&Message> {
+pub fn message_of(definition: &Definition) -> Option<&Message> {
     if let Body::Message(message) = &definition.body { Some(message) } else { None }
 }
 
@@ -64,18 +64,18 @@ fn fields_of(message: &Message) -> impl Iterator<Item = &Field> {
     message.all_fields().chain(message.groups.iter().flat_map(|group| &group.fields))
 }
 
-fn full_name(file: &File, definition: &Definition) -> String {
+pub fn full_name(file: &File, definition: &Definition) -> String {
     let separator = if file.package.is_empty() { "" } else { "." };
     [&file.package, separator, &definition.local_name].concat()
 }
 
-struct Source<'a> {
+struct ProtoFile<'a> {
     file: &'a File,
     import: Option<usize>,
     comments: Comments<'a>,
 }
 
-impl Source<'_> {
+impl ProtoFile<'_> {
     /// The operator reads an import from the registry, which may have dropped its comments. So none are required there.
     fn is_documented(&self, declaration: &Range<usize>) -> bool {
         self.import.is_some() || self.comments.describe(declaration)
@@ -83,7 +83,7 @@ impl Source<'_> {
 
     fn type_item(&self, definition: &Definition) -> Item {
         Item {
-            kind: if message_of(definition).is_some() { Kind::Message } else { Kind::Enum },
+            kind: if message_of(definition).is_some() { ItemKind::Message } else { ItemKind::Enum },
             path: full_name(self.file, definition),
             type_names: Some([definition.local_name.to_string()].into()),
             import: self.import,
@@ -99,7 +99,7 @@ impl Source<'_> {
     fn field_item(&self, owner: &Item, field: &Field) -> Item {
         let FieldMeta { has_doc, tags } = FieldMeta::of(&self.file.text[field.span.clone()]);
         Item {
-            kind: Kind::Field,
+            kind: ItemKind::Field,
             path: [&owner.path, ".", &field.name].concat().trim_start_matches('.').to_owned(),
             type_names: owner.type_names.clone(),
             import: self.import,

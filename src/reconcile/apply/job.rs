@@ -4,22 +4,23 @@ use std::sync::Arc;
 
 use crate::api::{AdviceStatus, ManagedKind, Reason, Schema, SubjectConfig};
 use crate::reconcile::dry_run::manifests::{MemoryStore, store};
-use crate::reconcile::dry_run::prediction::{Expected, Prediction};
-use crate::reconcile::producer::obstacle::Obstacle;
-use crate::reconcile::schema::drive::Outcome;
+use crate::reconcile::dry_run::prediction::{ExpectedAction, Prediction};
+use crate::reconcile::producer::obstacle::LookupProblem;
+use crate::reconcile::schema::drive::SchemaOutcome;
 use crate::reconcile::schema::report::status::{applied_from, status};
 use crate::reconcile::schema::{self, SchemaState};
 use crate::reconcile::subject_config::state::ConfigState;
 use crate::reconcile::{
-    Env, Managed, ObjectKey, ObjectState, Progress, RegistryFailure, Result, Truth, Verdict, key_of, subject_config,
+    ConditionStatus, Env, Managed, ObjectKey, ObjectState, Progress, RegistryFailure, Result, Verdict, key_of,
+    subject_config,
 };
 use crate::schema::Version;
 
 /// What became of one resource that the plan would change.
-pub struct Applied {
+pub struct ApplyResult {
     pub kind: ManagedKind,
     pub key: ObjectKey,
-    pub ending: Ending,
+    pub ending: JobOutcome,
 }
 
 /// What the last reconcile of a Schema says about its registered version. It is empty for other kinds.
@@ -28,12 +29,12 @@ pub struct Registration {
     pub version_and_id: Option<(i64, i64)>,
     pub advice: Vec<AdviceStatus>,
     /// Why producers may not find the version. None if that is not known.
-    pub(crate) obstacles: Option<Vec<Obstacle>>,
+    pub(crate) obstacles: Option<Vec<LookupProblem>>,
     /// Whether the account may not set the declared level.
     pub(crate) is_level_denied: bool,
 }
 
-pub enum Ending {
+pub enum JobOutcome {
     InSync(Registration),
     /// The registry rejected it, or kept failing.
     Failed(Box<Prediction>),
@@ -57,7 +58,7 @@ pub enum Stage {
 
 impl Stage {
     fn of(verdict: &Verdict) -> Stage {
-        if verdict.ready == Truth::True {
+        if verdict.ready == ConditionStatus::True {
             return Stage::InSync;
         }
         match verdict.reason {
@@ -97,16 +98,16 @@ impl<K: Managed, S: Default> Job<K, S> {
         self.problem.as_ref().map(|problem| problem.verdict.reason)
     }
 
-    pub fn into_applied(self) -> Applied {
+    pub fn into_applied(self) -> ApplyResult {
         let ending = match (self.stage, self.problem) {
-            (Stage::InSync, _) => Ending::InSync(self.registration),
-            (Stage::Failed, Some(problem)) => Ending::Failed(problem),
+            (Stage::InSync, _) => JobOutcome::InSync(self.registration),
+            (Stage::Failed, Some(problem)) => JobOutcome::Failed(problem),
             (Stage::Retrying, Some(problem)) => {
-                Ending::Failed(Box::new(Prediction { expected: Expected::Unknown, ..*problem }))
+                JobOutcome::Failed(Box::new(Prediction { expected: ExpectedAction::Unknown, ..*problem }))
             }
-            (_, problem) => Ending::Left(problem.map(|problem| problem.verdict.message)),
+            (_, problem) => JobOutcome::Left(problem.map(|problem| problem.verdict.message)),
         };
-        Applied { kind: K::KIND, key: key_of(&self.object), ending }
+        ApplyResult { kind: K::KIND, key: key_of(&self.object), ending }
     }
 
     fn record(&mut self, result: Prediction) {
@@ -168,7 +169,7 @@ impl Job<Schema, SchemaState> {
 ///
 /// For example, the plan saw version 3 and our write became version 5, so we have replaced a version 4 unseen.
 /// No registry can make a write depend on the latest version, so this race can only be detected afterwards.
-async fn expect_no_version_between(schema: &Schema, outcome: &Outcome, env: &Env) -> Result<()> {
+async fn expect_no_version_between(schema: &Schema, outcome: &SchemaOutcome, env: &Env) -> Result<()> {
     let observed = &outcome.observed;
     if outcome.registered.is_none() {
         return Ok(());

@@ -1,9 +1,6 @@
 //! Carries out a dry run's plan with the operator's loop, without an API server.
 //!
 //! This stands in for the controller: it keeps the statuses in memory, and reconciles each resource until it settles.
-//!
-//! A resource has *settled* once it is in sync or has failed. An *override* registers an incompatible version by
-//! lowering the subject's level for a moment.
 
 mod job;
 
@@ -15,13 +12,13 @@ use std::time::Duration;
 use futures::{StreamExt, stream};
 use tokio::time::Instant;
 
-pub use self::job::{Applied, Ending, Registration};
+pub use self::job::{ApplyResult, JobOutcome, Registration};
 use self::job::{Job, Stage};
 use crate::api::{ManagedKind, Reason, Schema, SubjectConfig};
-use crate::reconcile::dry_run::loaded::{Duplicate, Loaded, load};
+use crate::reconcile::dry_run::loaded::{Duplicate, LoadedResources, load};
 use crate::reconcile::dry_run::manifests::{Manifests, MemoryStore, store};
 use crate::reconcile::dry_run::one_shot::{CONCURRENCY, Planned};
-use crate::reconcile::dry_run::prediction::Expected;
+use crate::reconcile::dry_run::prediction::ExpectedAction;
 use crate::reconcile::schema::SchemaState;
 use crate::reconcile::settings::{Tracker, global};
 use crate::reconcile::subject_config::state::ConfigState;
@@ -50,7 +47,7 @@ impl Run {
     pub async fn prepare(mut manifests: Manifests, planned: Planned, secrets: Objects) -> Result<Run, Duplicate> {
         let Planned { configs: planned_configs, schemas, predictions, .. } = planned;
         let is_unchanged = |kind, key| {
-            predictions.get(&(kind, key)).is_some_and(|prediction| prediction.expected == Expected::Unchanged)
+            predictions.get(&(kind, key)).is_some_and(|prediction| prediction.expected == ExpectedAction::Unchanged)
         };
         let latest = |schema: &Schema| schema.status.as_ref().and_then(|status| status.latest_version);
         // The latest version that the plan saw, or 0 for an empty subject. It reveals other clients' writes since then.
@@ -61,7 +58,7 @@ impl Run {
 
         manifests.schemas = schemas;
         let adjust = |env, _: &Manifests| Env { run: RunSettings::APPLY, planned_on, ..env };
-        let Loaded { env, objects, configs, schemas, .. } = load(manifests, secrets, adjust).await?;
+        let LoadedResources { env, objects, configs, schemas, .. } = load(manifests, secrets, adjust).await?;
 
         let mut run = Run { env, objects, configs: Vec::new(), schemas: Vec::new() };
         for (config, as_planned) in configs.into_iter().zip(planned_configs) {
@@ -103,7 +100,7 @@ impl Run {
     /// Reconciles until every resource has settled, or one has failed. Calls `progress` for each that has settled.
     ///
     /// If `interrupt` completes first, it stops as soon as no override is holding a level lowered.
-    pub async fn converge(mut self, progress: &dyn Fn(), interrupt: impl Future<Output = ()>) -> Vec<Applied> {
+    pub async fn converge(mut self, progress: &dyn Fn(), interrupt: impl Future<Output = ()>) -> Vec<ApplyResult> {
         let env = self.env.clone();
         let interrupted = async {
             interrupt.await;

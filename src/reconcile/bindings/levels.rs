@@ -35,12 +35,12 @@ impl std::fmt::Display for Declarer {
 pub struct ConfigLevel {
     pub key: ObjectKey,
     pub level: Level,
-    pub standing: Standing,
+    pub standing: ConfigRole,
 }
 
 /// Whether a SubjectConfig owns its subject. Of several for one subject, the oldest does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Standing {
+pub enum ConfigRole {
     /// It owns the subject.
     Owner,
     /// Another SubjectConfig owns the subject.
@@ -60,15 +60,15 @@ pub struct DeclaredLevels {
 /// Combines a Schema's `spec.compatibility` with its SubjectConfigs. The Schema can tighten their level, never loosen it.
 pub fn declared_levels(schema: &ObjectKey, schema_level: Option<Level>, configs: &[ConfigLevel]) -> DeclaredLevels {
     let declaration = |config: &ConfigLevel| (config.level, Declarer::Config(config.key.clone()));
-    let of_owners = configs.iter().filter(|config| config.standing == Standing::Owner).map(declaration);
+    let of_owners = configs.iter().filter(|config| config.standing == ConfigRole::Owner).map(declaration);
     let mut by_precedence = of_owners.chain(schema_level.map(|level| (level, Declarer::Schema)));
     let written = by_precedence.next();
 
     let only_tightening = configs.iter().filter(|config| match config.standing {
-        Standing::Owner => false,
+        ConfigRole::Owner => false,
         // An older SubjectConfig elsewhere must not lift the level that the Schema's own team has declared.
-        Standing::Rival => config.key.namespace == schema.namespace,
-        Standing::Unknown => true,
+        ConfigRole::Rival => config.key.namespace == schema.namespace,
+        ConfigRole::Unknown => true,
     });
     DeclaredLevels { written, required: by_precedence.chain(only_tightening.map(declaration)).collect() }
 }
@@ -77,7 +77,7 @@ pub fn declared_levels(schema: &ObjectKey, schema_level: Option<Level>, configs:
 mod tests {
     use rstest::rstest;
 
-    use super::Standing::*;
+    use super::ConfigRole::*;
     use super::*;
     use crate::api::Level::{Forward, Full};
 
@@ -90,7 +90,7 @@ mod tests {
     #[case::unknown_only_tightens(Some(Forward), Some(("platform", Unknown)), Some(Forward), &[Full])]
     fn levels_beside_a_subject_config_with_full(
         #[case] own: Option<Level>,
-        #[case] config: Option<(&str, Standing)>,
+        #[case] config: Option<(&str, ConfigRole)>,
         #[case] written: Option<Level>,
         #[case] required: &[Level],
     ) {

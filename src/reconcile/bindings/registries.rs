@@ -1,7 +1,7 @@
-//! Finds a Schema's *bindings*: the registry resources whose rules apply to it, and what they allow.
+//! Finds the registry resources whose rules apply to a Schema, and what they allow.
 //!
 //! A Schema names one registry resource, but others may point to the same registry. For example, a tenant's
-//! SchemaRegistry may have the URL of a ClusterSchemaRegistry. That one then *governs* it: its rules apply too.
+//! SchemaRegistry may have the URL of a ClusterSchemaRegistry.
 
 use std::borrow::Cow;
 
@@ -9,7 +9,7 @@ use super::access::{self, Denied};
 use super::request::Request;
 use crate::api::{AccessRule, Management, Role, SchemaRegistry};
 use crate::matching::Namespace;
-use crate::policy::{Origin, PolicySet};
+use crate::policy::{PolicyOrigin, PolicySet};
 use crate::reconcile::connection::registry_id::{Address, RegistryId};
 use crate::reconcile::{ObjectKey, context_of, key_of, registry_name};
 
@@ -92,7 +92,7 @@ impl RegistryResource<'_> {
         }
     }
 
-    pub fn policy_set(&self, origin: Origin) -> PolicySet {
+    pub fn policy_set(&self, origin: PolicyOrigin) -> PolicySet {
         let policies = self.object.spec.policies.as_slice().into();
         PolicySet { policies, context: self.context().map(str::to_owned), origin }
     }
@@ -125,9 +125,9 @@ impl<'a> Bindings<'a> {
     }
 
     /// The resources whose access rules and policies apply: the own one, and those that govern it.
-    pub fn sources(&self) -> impl Iterator<Item = (&RegistryResource<'a>, Origin)> {
-        let governing = self.governing().map(|shared| (shared, Origin::Shared));
-        [(&self.own, Origin::Own)].into_iter().chain(governing)
+    pub fn sources(&self) -> impl Iterator<Item = (&RegistryResource<'a>, PolicyOrigin)> {
+        let governing = self.governing().map(|shared| (shared, PolicyOrigin::Shared));
+        [(&self.own, PolicyOrigin::Own)].into_iter().chain(governing)
     }
 
     /// Fails if one of the [`sources`](Self::sources) cannot be decoded.

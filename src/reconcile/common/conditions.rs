@@ -12,19 +12,19 @@ pub(crate) const MAX_MESSAGE: usize = 1024;
 /// The inputs from which Ready and the other conditions are built.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Verdict {
-    pub ready: Truth,
+    pub ready: ConditionStatus,
     pub progress: Progress,
     pub reason: Reason,
     pub message: String,
     /// The Compatible condition, for kinds that have one.
-    pub compatible: Option<(Truth, Reason, String)>,
+    pub compatible: Option<(ConditionStatus, Reason, String)>,
     /// Whether another client registered a newer version.
     pub drifted: bool,
 }
 
 /// The status of a condition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Truth {
+pub enum ConditionStatus {
     True,
     False,
     Unknown,
@@ -50,13 +50,13 @@ impl Progress {
 }
 
 impl Verdict {
-    pub(crate) fn new(ready: Truth, progress: Progress, reason: Reason, message: String) -> Verdict {
+    pub(crate) fn new(ready: ConditionStatus, progress: Progress, reason: Reason, message: String) -> Verdict {
         Verdict { ready, progress, reason, message, compatible: None, drifted: false }
     }
 
     /// Converts a failure into a verdict that is not Ready.
     pub(crate) fn of(failure: &RegistryFailure) -> Verdict {
-        let not_ready = |progress, message| Verdict::new(Truth::False, progress, failure.reason, message);
+        let not_ready = |progress, message| Verdict::new(ConditionStatus::False, progress, failure.reason, message);
         let message = &failure.message;
         match failure.reason {
             Reason::Planned => {
@@ -72,13 +72,13 @@ impl Verdict {
 
 /// The status, reason and message of one condition.
 pub(crate) struct ConditionContent {
-    truth: Truth,
+    truth: ConditionStatus,
     reason: Reason,
     pub message: String,
 }
 
 impl ConditionContent {
-    pub fn new(truth: Truth, reason: Reason, message: String) -> ConditionContent {
+    pub fn new(truth: ConditionStatus, reason: Reason, message: String) -> ConditionContent {
         ConditionContent { truth, reason, message }
     }
 
@@ -113,7 +113,7 @@ pub fn has_reason(conditions: &[Condition], reason: Reason) -> bool {
 
 /// Builds the conditions. An unchanged condition status keeps its `lastTransitionTime`.
 pub fn conditions(verdict: &Verdict, before: &[Condition], generation: i64, now: &Time) -> Vec<Condition> {
-    let build = |condition_type: &str, truth: Truth, reason: Reason, message: &str| {
+    let build = |condition_type: &str, truth: ConditionStatus, reason: Reason, message: &str| {
         let content = ConditionContent::new(truth, reason, one_line(message, MAX_MESSAGE));
         content.into_condition(condition_type, find_condition(before, condition_type), Some(generation), now)
     };
@@ -126,16 +126,16 @@ pub fn conditions(verdict: &Verdict, before: &[Condition], generation: i64, now:
     }
     match verdict.progress {
         Progress::Settled => {}
-        Progress::Reconciling => all.push(build(condition::RECONCILING, Truth::True, reason, message)),
-        Progress::Stalled => all.push(build(condition::STALLED, Truth::True, reason, message)),
+        Progress::Reconciling => all.push(build(condition::RECONCILING, ConditionStatus::True, reason, message)),
+        Progress::Stalled => all.push(build(condition::STALLED, ConditionStatus::True, reason, message)),
         Progress::Overdue => {
-            all.push(build(condition::STALLED, Truth::True, reason, message));
+            all.push(build(condition::STALLED, ConditionStatus::True, reason, message));
             let note = "the wait has lasted too long; the operator keeps trying";
-            all.push(build(condition::DEADLINE_EXCEEDED, Truth::True, reason, note));
+            all.push(build(condition::DEADLINE_EXCEEDED, ConditionStatus::True, reason, note));
         }
     }
     if verdict.drifted {
-        all.push(build(condition::DRIFTED, Truth::True, reason, message));
+        all.push(build(condition::DRIFTED, ConditionStatus::True, reason, message));
     }
     all
 }
@@ -166,20 +166,20 @@ mod tests {
         Time(Timestamp::from_second(second).unwrap())
     }
 
-    fn verdict(ready: Truth, progress: Progress) -> Verdict {
+    fn verdict(ready: ConditionStatus, progress: Progress) -> Verdict {
         let message = "m".to_owned();
         Verdict { ready, progress, reason: Reason::InSync, message, compatible: None, drifted: false }
     }
 
     #[test]
     fn transition_time_changes_only_when_the_condition_status_changes() {
-        let first = conditions(&verdict(Truth::False, Progress::Stalled), &[], 1, &at(1));
-        let second = conditions(&verdict(Truth::False, Progress::Reconciling), &first, 2, &at(2));
+        let first = conditions(&verdict(ConditionStatus::False, Progress::Stalled), &[], 1, &at(1));
+        let second = conditions(&verdict(ConditionStatus::False, Progress::Reconciling), &first, 2, &at(2));
         assert_eq!(find_condition(&second, "Ready").unwrap().last_transition_time, at(1));
         assert_eq!(find_condition(&second, "Ready").unwrap().observed_generation, Some(2));
         assert_eq!(find_condition(&second, "Reconciling").unwrap().last_transition_time, at(2));
         assert!(find_condition(&second, "Stalled").is_none(), "absent unless true");
-        let third = conditions(&verdict(Truth::True, Progress::Settled), &second, 2, &at(3));
+        let third = conditions(&verdict(ConditionStatus::True, Progress::Settled), &second, 2, &at(3));
         assert_eq!(find_condition(&third, "Ready").unwrap().last_transition_time, at(3));
     }
 

@@ -62,7 +62,7 @@ impl Deadline {
 mod tests {
     use super::*;
     use crate::api::Reason;
-    use crate::reconcile::{Truth, conditions};
+    use crate::reconcile::{ConditionStatus, conditions};
 
     /// Reports the same wait at each time, with its extra seconds. Only the conditions connect the reports.
     fn reports(times: &[(i64, u64)]) -> Vec<Progress> {
@@ -71,7 +71,8 @@ mod tests {
         for &(second, extra) in times {
             let now = Time(Timestamp::from_second(second).unwrap());
             let deadline = Deadline::of(&before, Duration::from_secs(600), &now);
-            let waiting = Verdict::new(Truth::False, Progress::Reconciling, Reason::WaitingForConsumers, "m".into());
+            let waiting =
+                Verdict::new(ConditionStatus::False, Progress::Reconciling, Reason::WaitingForConsumers, "m".into());
             let verdict = deadline.apply(waiting, Duration::from_secs(extra), &now);
             before = deadline.record(conditions(&verdict, &before, 1, &now));
             all.push(verdict.progress);

@@ -15,7 +15,7 @@ use crate::schema::Subject;
 
 /// Why a deletion policy was not carried out.
 #[derive(Debug, thiserror::Error)]
-pub enum Obstacle {
+pub enum DeletionError {
     /// The resource does not own the data in the registry, so that data is kept.
     #[error("{0}")]
     Keep(String),
@@ -38,26 +38,26 @@ pub enum Obstacle {
     Unrecorded(String),
 }
 
-impl From<RegistryFailure> for Obstacle {
-    fn from(failure: RegistryFailure) -> Obstacle {
-        Obstacle::Failed(failure)
+impl From<RegistryFailure> for DeletionError {
+    fn from(failure: RegistryFailure) -> DeletionError {
+        DeletionError::Failed(failure)
     }
 }
 
-impl Obstacle {
+impl DeletionError {
     /// The obstacle while a read or a write still has to be confirmed.
-    pub fn waiting(message: &str) -> Obstacle {
-        Obstacle::Failed(RegistryFailure::transient(Reason::AwaitingReadback, message.to_owned()))
+    pub fn waiting(message: &str) -> DeletionError {
+        DeletionError::Failed(RegistryFailure::transient(Reason::AwaitingReadback, message.to_owned()))
     }
 
     /// Whether to give up: remove the finalizer and leave the registry unchanged.
     pub fn is_final(&self, waited: Duration, namespace_is_terminating: bool, timings: &Timings) -> bool {
         match self {
-            Obstacle::Keep(_) => true,
+            DeletionError::Keep(_) => true,
             _ if namespace_is_terminating => waited >= timings.deletion_short_wait,
-            Obstacle::Unable(_) => waited >= timings.deletion_short_wait,
-            Obstacle::Failed(_) | Obstacle::Restoring(_) => waited >= timings.deletion_long_wait,
-            Obstacle::Blocked(_) | Obstacle::Unrecorded(_) => false,
+            DeletionError::Unable(_) => waited >= timings.deletion_short_wait,
+            DeletionError::Failed(_) | DeletionError::Restoring(_) => waited >= timings.deletion_long_wait,
+            DeletionError::Blocked(_) | DeletionError::Unrecorded(_) => false,
         }
     }
 }
@@ -69,15 +69,15 @@ pub async fn open(
     object: &impl Managed,
     subject: &Subject,
     since: Option<Instant>,
-) -> Result<(Session, Writer, SubjectGuard), Obstacle> {
+) -> Result<(Session, Writer, SubjectGuard), DeletionError> {
     let registry_key = key_of(object).registry(object.registry_ref());
     let connection = match env.with_registry(&registry_key, |registry| env.connect(registry)) {
         Some(connection) => connection?,
         None => retired_connection(env, object, &registry_key, since)
-            .ok_or_else(|| Obstacle::Unable(format!("{} does not exist", registry_name(&registry_key))))?,
+            .ok_or_else(|| DeletionError::Unable(format!("{} does not exist", registry_name(&registry_key))))?,
     };
     if connection.management == Management::Observe {
-        return Err(Obstacle::Keep("the registry is a replica or has management: Observe".into()));
+        return Err(DeletionError::Keep("the registry is a replica or has management: Observe".into()));
     }
     let (session, writer) = Session::open(env, connection, Priority::Change).await?;
     let guard = session.lock(subject).await;
@@ -114,22 +114,22 @@ pub async fn open_as_owner<K: Managed>(
     object: &K,
     subject: &Subject,
     since: Option<Instant>,
-) -> Result<(Session, Writer, SubjectGuard), Obstacle> {
+) -> Result<(Session, Writer, SubjectGuard), DeletionError> {
     if let Some(by) = env.paused_by(object, object.registry_ref()) {
-        return Err(Obstacle::Blocked(format!("{by} is paused")));
+        return Err(DeletionError::Blocked(format!("{by} is paused")));
     }
     let registry = key_of(object).registry(object.registry_ref());
-    env.installation.allows(&registry).map_err(|denied| Obstacle::Keep(denied.message))?;
+    env.installation.allows(&registry).map_err(|denied| DeletionError::Keep(denied.message))?;
 
     let (session, writer, guard) = open(env, object, subject, since).await?;
     match env.authorize(&session.connection.resource, object, subject) {
-        Err(denied) if denied.reason == Reason::AccessDenied => return Err(Obstacle::Keep(denied.message)),
+        Err(denied) if denied.reason == Reason::AccessDenied => return Err(DeletionError::Keep(denied.message)),
         result => result?,
     }
 
     let claimants = env.claimants(K::KIND, subject.without_default_context(), &session.registry_id());
     if claimants.iter().any(|key| env.metadata(K::KIND, key).is_some_and(|meta| meta.deletion_timestamp.is_none())) {
-        return Err(Obstacle::Keep(format!("another {:?} claims it", K::KIND)));
+        return Err(DeletionError::Keep(format!("another {:?} claims it", K::KIND)));
     }
     Ok((session, writer, guard))
 }
@@ -139,12 +139,12 @@ mod tests {
     use super::*;
 
     #[rstest::rstest]
-    #[case(Obstacle::Keep(String::new()), Some(0), Some(0))]
-    #[case(Obstacle::Unable(String::new()), Some(20), Some(20))]
+    #[case(DeletionError::Keep(String::new()), Some(0), Some(0))]
+    #[case(DeletionError::Unable(String::new()), Some(20), Some(20))]
     #[case(RegistryFailure::transient(Reason::RegistryUnavailable, String::new()).into(), Some(600), Some(20))]
-    #[case(Obstacle::Blocked(String::new()), None, Some(20))]
+    #[case(DeletionError::Blocked(String::new()), None, Some(20))]
     fn finalizer_is_released_after_the_timeout_of_its_obstacle(
-        #[case] obstacle: Obstacle,
+        #[case] obstacle: DeletionError,
         #[case] alone: Option<u64>,
         #[case] with_namespace: Option<u64>,
     ) {

@@ -1,6 +1,4 @@
 //! Derives the subject of a resource. Pure.
-//!
-//! A *context* is a namespace for subjects in a registry: `orders-value` in context `shop` is `:.shop:orders-value`.
 
 use kube::ResourceExt;
 

@@ -123,12 +123,12 @@ pub fn within_the_hour<'a>(times: impl Iterator<Item = &'a Time>, now: &Time) ->
 
 /// The last written status and its resourceVersion.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Written<S> {
+pub struct WrittenStatus<S> {
     pub(crate) version: u64,
     pub(crate) status: S,
 }
 
-impl<S> Written<S> {
+impl<S> WrittenStatus<S> {
     pub fn status(&self) -> &S {
         &self.status
     }
@@ -138,7 +138,7 @@ impl<S> Written<S> {
 pub fn newest<'a, S>(
     cached: Option<&'a S>,
     resource_version: Option<&str>,
-    written: Option<&'a Written<S>>,
+    written: Option<&'a WrittenStatus<S>>,
 ) -> Option<&'a S> {
     match written {
         Some(written) if parse_resource_version(resource_version) < written.version => Some(&written.status),

@@ -1,12 +1,10 @@
 //! The result of the last comparison of a connection's known ids, as the sets that checks and messages need.
-//!
-//! A schema id is *known* if a Schema's status or a backup records it. It is *gone* if it is missing or reissued.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::ids::account::{Entry, Issued, State};
-use crate::ids::danger::{Danger, danger, danger_of};
-use crate::ids::known::Source;
+use crate::ids::account::{AccountedId, HighestIssuedIds, IdState};
+use crate::ids::danger::{ReissueRisk, danger, danger_of};
+use crate::ids::known::RecordSource;
 use crate::ids::set::{Id, IdSet};
 use crate::ids::snapshot::Snapshot;
 use crate::ids::timeline::{Declarations, Timeline};
@@ -14,7 +12,7 @@ use crate::reconcile::key_of;
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Findings {
-    pub danger: Danger,
+    pub danger: ReissueRisk,
     /// The ids that the registry no longer serves, for no known reason.
     pub missing: IdSet,
     /// The ids that now stand for another schema.
@@ -44,22 +42,22 @@ pub struct Findings {
 
 impl Findings {
     pub fn intact() -> Findings {
-        Findings::of(&[], &Issued::default())
+        Findings::of(&[], &HighestIssuedIds::default())
     }
 
     /// Sorts the known ids into the sets. `issued` has the highest id that each context has issued.
-    pub fn of(entries: &[Entry<'_>], issued: &Issued) -> Findings {
+    pub fn of(entries: &[AccountedId<'_>], issued: &HighestIssuedIds) -> Findings {
         let gone: Vec<_> = entries.iter().filter(|entry| entry.state.is_gone()).copied().collect();
         let mut schemas = BTreeSet::new();
         for entry in &gone {
-            if let Source::Status(schema) = entry.known.source {
+            if let RecordSource::Status(schema) = entry.known.source {
                 schemas.insert(key_of(schema).qualified());
             }
         }
 
-        let own = gone.iter().filter(|entry| !matches!(entry.known.source, Source::OtherStatus));
+        let own = gone.iter().filter(|entry| !matches!(entry.known.source, RecordSource::OtherStatus));
         let mut by_subject = BTreeMap::<_, Vec<_>>::new();
-        for Entry { known, .. } in own {
+        for AccountedId { known, .. } in own {
             for subject in known.subjects() {
                 by_subject.entry(subject).or_default().push(known.id);
             }
@@ -69,16 +67,16 @@ impl Findings {
         let enforced_ids = |state| ids_where(entries, |entry| entry.state == state && !entry.known.only_warns());
         Findings {
             danger: danger(entries, issued),
-            missing: enforced_ids(State::Missing),
-            reissued: enforced_ids(State::Reissued),
-            unreadable: enforced_ids(State::Unknown),
-            deleted: ids_where(entries, |entry| entry.state == State::Deleted && entry.known.is_from_backup()),
-            unlisted: ids_where(entries, |entry| entry.state == State::Unlisted),
-            blocking: ids_where(entries, |entry| danger_of(entry, issued) >= Danger::Unknown),
+            missing: enforced_ids(IdState::Missing),
+            reissued: enforced_ids(IdState::Reissued),
+            unreadable: enforced_ids(IdState::Unknown),
+            deleted: ids_where(entries, |entry| entry.state == IdState::Deleted && entry.known.is_from_backup()),
+            unlisted: ids_where(entries, |entry| entry.state == IdState::Unlisted),
+            blocking: ids_where(entries, |entry| danger_of(entry, issued) >= ReissueRisk::Unknown),
             in_backups: ids_where(&gone, |entry| entry.known.is_from_backup()),
-            in_statuses: ids_where(&gone, |entry| matches!(entry.known.source, Source::Status(_))),
+            in_statuses: ids_where(&gone, |entry| matches!(entry.known.source, RecordSource::Status(_))),
             in_other_statuses: ids_where(&gone, |entry| {
-                matches!(entry.known.source, Source::OtherStatus | Source::Consumer)
+                matches!(entry.known.source, RecordSource::OtherStatus | RecordSource::Consumer)
             }),
             schemas,
             subjects,
@@ -100,7 +98,7 @@ impl Findings {
     /// Returns what the backup of this listing has to record about the ids that were deleted on purpose. `given_up` has
     /// those that were declared deleted.
     pub fn declarations(&self, earlier: &Timeline, given_up: &IdSet, listing: &Snapshot) -> Declarations {
-        let mut listed = Issued::default();
+        let mut listed = HighestIssuedIds::default();
         for id in listing.highest_ids().iter() {
             listed.raise(id);
         }
@@ -121,15 +119,15 @@ impl Findings {
 
     /// Whether no id is gone or unreadable, so that the monitor need not poll for its return.
     pub fn has_nothing_to_follow(&self) -> bool {
-        self.danger == Danger::Safe && self.unreadable.is_empty()
+        self.danger == ReissueRisk::Safe && self.unreadable.is_empty()
     }
 }
 
 /// Returns the ids that the deleted-ids annotation names, although the registry still has them.
-pub fn exempt_in_use(entries: &[Entry<'_>], deleted_ids: &IdSet) -> IdSet {
-    ids_where(entries, |entry| entry.state == State::Present && deleted_ids.contains(entry.known.id))
+pub fn exempt_in_use(entries: &[AccountedId<'_>], deleted_ids: &IdSet) -> IdSet {
+    ids_where(entries, |entry| entry.state == IdState::Present && deleted_ids.contains(entry.known.id))
 }
 
-fn ids_where(entries: &[Entry<'_>], select: impl Fn(&Entry<'_>) -> bool) -> IdSet {
+fn ids_where(entries: &[AccountedId<'_>], select: impl Fn(&AccountedId<'_>) -> bool) -> IdSet {
     entries.iter().filter(|entry| select(entry)).map(|entry| entry.known.id).collect()
 }

@@ -1,7 +1,6 @@
 //! The messages about lost ids, with the commands that restore the ids or declare them deleted.
 //!
-//! Schema ids are recorded in backups and in the statuses of Schemas, and a restore can use either. To *give up* an id
-//! is to list it in the deleted-ids annotation, so that the operator stops expecting it.
+//! Schema ids are recorded in backups and in the statuses of Schemas, and a restore can use either.
 
 use super::findings::Findings;
 use crate::api::{DELETED_IDS_ANNOTATION, SchemaRegistry};

@@ -1,10 +1,7 @@
 //! What a connection remembers about its registry's ids: the backups, the last findings, and any suspension.
 //!
 //! The ledger is in memory. A loss is also recorded in the registry resource's status, from which the ledger reads it
-//! back after a restart. [`crate::ids`] explains the terms.
-//!
-//! A *loss* of schema ids *suspends* the connection: nothing is written. A user accepts a loss by changing the
-//! accept-identity annotation, whose value is called the *epoch*.
+//! back after a restart.
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
@@ -19,7 +16,7 @@ use crate::api::recorded::RecordedLoss;
 use crate::ids::known::Annotations;
 use crate::ids::loss::Loss;
 use crate::ids::meaning::DigestCache;
-use crate::ids::timeline::{Fate, Record, Timeline};
+use crate::ids::timeline::{IdHistory, Record, Timeline};
 use crate::sync::lock;
 
 /// What a connection's backups say about its ids.
@@ -90,7 +87,7 @@ impl Ledger {
     /// Whether the backups may still expect a purged subject to exist.
     pub fn may_expect(&self, subject: &str) -> bool {
         let is_announced = self.state().purged_subjects.contains_key(subject);
-        let is_held = |record: &Record| record.fate == Fate::Held && *record.held.subject == *subject;
+        let is_held = |record: &Record| record.fate == IdHistory::Held && *record.held.subject == *subject;
         match &*self.backups.borrow() {
             Backups::NotConfigured | Backups::Unreadable(_) => false,
             Backups::Unread => true,

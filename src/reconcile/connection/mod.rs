@@ -1,10 +1,7 @@
 //! The connection of one registry resource: client, limits, circuit breaker and server info.
 //!
 //! All reconciles that use the registry share it. Each opens a [`session`], reads through [`reads`], and writes through
-//! a [`writer`]. In the operator, a background task, the *monitor*, loads the credentials and probes the registry.
-//!
-//! A *probe* detects the product, its release and its global settings: the *server info*. A connection is *suspended*,
-//! and nothing is written, while the registry is loading its storage or seems to have lost schema ids.
+//! a [`writer`]. In the operator, a background task loads the credentials and probes the registry.
 
 mod absences;
 pub mod backup_report;
@@ -22,6 +19,7 @@ pub mod reads;
 pub mod registry_id;
 pub mod session;
 pub mod shared_check;
+mod shared_read;
 pub mod subject_lock;
 pub mod subject_views;
 pub mod suspension;
@@ -40,8 +38,9 @@ use self::backup_report::BackupReport;
 use self::deleted_secret::DeletedSecret;
 use self::ledger::{Backups, Ledger};
 use self::parent_configs::ParentConfigs;
-use self::registry_id::Reported;
+use self::registry_id::ReportedIdentity;
 use self::shared_check::SharedCheck;
+use self::shared_read::SharedRead;
 use self::subject_views::SubjectViews;
 use self::suspension::Suspension;
 use self::version_cache::VersionCache;
@@ -68,7 +67,7 @@ pub const CHECK_ACCESS: &str =
     "this registry also answers \"not found\" if the account may not read a subject, so check that right first";
 
 /// The number, id and fingerprint of each subject's latest version.
-pub type Listing = HashMap<String, (i64, i64, Fingerprint)>;
+pub type LatestVersions = HashMap<String, (i64, i64, Fingerprint)>;
 
 /// A connection to one registry.
 pub struct Connection {
@@ -105,7 +104,7 @@ pub struct Connection {
     /// The last reads of the global and context configs that subjects inherit.
     parent_configs: ParentConfigs,
     /// One bulk read of the latest versions, and its time. After a restart it confirms the Schemas that are in sync.
-    pub listing: tokio::sync::OnceCell<(Instant, Listing)>,
+    pub listing: tokio::sync::OnceCell<(Instant, LatestVersions)>,
     /// Whether a drift check has begun. From then on, reconciles read the registry instead of the cached `listing`.
     pub is_swept: std::sync::atomic::AtomicBool,
     pub backup: Mutex<BackupReport>,
@@ -115,16 +114,17 @@ pub struct Connection {
     pub allows_link_local: bool,
     /// The data-loss check that concurrent writes share, by context.
     shared_checks: Mutex<HashMap<String, std::sync::Weak<SharedCheck>>>,
+    is_loading: SharedRead<Result<bool>>,
     max_in_flight: usize,
     /// The product that `spec.implementation` declares, or `Auto`.
     implementation: ImplementationChoice,
-    state: Mutex<State>,
+    state: Mutex<ConnectionState>,
     /// Becomes true when the first probe ends, or the connection closes.
     probed: watch::Sender<bool>,
 }
 
 #[derive(Default)]
-struct State {
+struct ConnectionState {
     breaker: Breaker,
     server: Option<Arc<ServerInfo>>,
     /// Whether the registry is an Apicurio that ignores the header which selects a group.
@@ -175,6 +175,7 @@ impl Connection {
             ledger: Ledger::new(if spec.backup.is_some() { Backups::Unread } else { Backups::NotConfigured }),
             allows_link_local: allow_link_local,
             shared_checks: Mutex::default(),
+            is_loading: SharedRead::new(),
             max_in_flight,
             implementation: spec.implementation,
             state: Mutex::default(),
@@ -426,14 +427,18 @@ impl Connection {
     }
 
     /// What the registry has said about its identity. None until a probe has succeeded.
-    pub fn reported(&self) -> Option<Reported> {
+    pub fn reported(&self) -> Option<ReportedIdentity> {
         let state = self.state();
         let server = state.server.as_ref()?;
         let may_be_cloud = server.dialect().quirks.may_be_cloud;
-        Some(Reported { cluster_id: server.cluster_id.clone(), ignores_group: state.ignores_group, may_be_cloud })
+        Some(ReportedIdentity {
+            cluster_id: server.cluster_id.clone(),
+            ignores_group: state.ignores_group,
+            may_be_cloud,
+        })
     }
 
-    fn state(&self) -> std::sync::MutexGuard<'_, State> {
+    fn state(&self) -> std::sync::MutexGuard<'_, ConnectionState> {
         lock(&self.state)
     }
 }

@@ -13,28 +13,28 @@ use crate::reconcile::{Connection, ObjectKey, Result, key_of};
 use crate::sync::lock;
 
 pub struct Connections {
-    open: Mutex<HashMap<ObjectKey, Entry>>,
+    open: Mutex<HashMap<ObjectKey, PoolEntry>>,
     /// The connections of recently deleted registry resources, which finalizers may still use.
-    retired: Arc<Mutex<HashMap<ObjectKey, Retired>>>,
+    retired: Arc<Mutex<HashMap<ObjectKey, RetiredConnection>>>,
     allow_link_local: bool,
     monitor: Box<Monitor>,
 }
 
 /// The connection of a deleted resource, and the time of that deletion.
-type Retired = (Arc<Connection>, Instant);
+type RetiredConnection = (Arc<Connection>, Instant);
 
 /// Creates a connection's background task. It must probe the registry, and is aborted when the connection closes.
 type Monitor = dyn Fn(Arc<Connection>, SchemaRegistrySpec) -> BoxFuture<'static, ()> + Send + Sync;
 
 /// A connection with its spec revision and monitor task.
-struct Entry {
+struct PoolEntry {
     uid: Option<String>,
     generation: Option<i64>,
     connection: Arc<Connection>,
     task: Option<tokio::task::AbortHandle>,
 }
 
-impl Drop for Entry {
+impl Drop for PoolEntry {
     fn drop(&mut self) {
         if let Some(task) = &self.task {
             task.abort();
@@ -56,7 +56,7 @@ impl Connections {
     pub fn only(connection: Connection) -> Connections {
         let pool = Connections::new(false, |other, _| Box::pin(async move { other.close() }));
         let key = connection.registry.clone();
-        let entry = Entry {
+        let entry = PoolEntry {
             uid: connection.resource.uid(),
             // No edit of the spec replaces it.
             generation: Some(i64::MAX),
@@ -97,7 +97,7 @@ impl Connections {
 
         let monitor = (self.monitor)(connection.clone(), resource.spec.clone());
         let task = tokio::spawn(monitor).abort_handle();
-        open.insert(key, Entry { uid, generation, connection: connection.clone(), task: Some(task) });
+        open.insert(key, PoolEntry { uid, generation, connection: connection.clone(), task: Some(task) });
 
         Ok(connection)
     }
@@ -115,7 +115,7 @@ impl Connections {
         });
     }
 
-    pub fn retired(&self, key: &ObjectKey) -> Option<Retired> {
+    pub fn retired(&self, key: &ObjectKey) -> Option<RetiredConnection> {
         lock(&self.retired).get(key).cloned()
     }
 
@@ -142,7 +142,7 @@ impl Connections {
         self.lock().values().map(|entry| entry.connection.clone()).collect()
     }
 
-    fn lock(&self) -> std::sync::MutexGuard<'_, HashMap<ObjectKey, Entry>> {
+    fn lock(&self) -> std::sync::MutexGuard<'_, HashMap<ObjectKey, PoolEntry>> {
         lock(&self.open)
     }
 }

@@ -1,15 +1,15 @@
 //! Every read of a registry. Each result is recorded in the circuit breaker.
 //!
-//! `track` does the recording. A *level* is a compatibility level. [`Stored`] is a version as reconciles use it, and
-//! [`Archived`] is a version as backups hold it.
+//! `track` does the recording. [`Stored`] is a version as reconciles use it, and [`ArchivedVersion`] is a version as
+//! backups hold it.
 
 use std::collections::BTreeSet;
 
 use crate::api::{Level, Mode};
 use crate::ids::set::Id;
 use crate::reconcile::{Connection, Result, context_of};
-use crate::registry::admin::{Scope, Section, level_of, mode_of};
-use crate::registry::archive::model::{Archived, VersionKey};
+use crate::registry::admin::{Section, SettingsScope, level_of, mode_of};
+use crate::registry::archive::model::{ArchivedVersion, VersionKey};
 use crate::registry::archive::reader::Reader;
 use crate::registry::contract::Contract;
 use crate::registry::features::{Contexts, Contracts};
@@ -36,7 +36,6 @@ macro_rules! tracked {
 
 impl Connection {
     tracked! {
-        version(subject: &Subject, version: Version) -> Option<Stored>;
         versions(subject: &Subject) -> Vec<Version>;
         versions_with_deleted(subject: &Subject) -> Vec<i64>;
         highest_version(subject: &Subject) -> Option<i64>;
@@ -44,7 +43,7 @@ impl Connection {
         referrers(subject: &Subject, latest: Version) -> Option<Referrers>;
         mode(subject: &Subject) -> Mode;
         effective_settings(subject: &Subject) -> Settings;
-        read_settings(section: Section, scope: Scope<'_>, inherit: bool) -> Settings;
+        read_settings(section: Section, scope: SettingsScope<'_>, inherit: bool) -> Settings;
         is_known_to_store_rules(rule_type: &str) -> bool;
         subjects() -> Option<BTreeSet<String>>;
         all_versions() -> Vec<Stored>;
@@ -54,13 +53,31 @@ impl Connection {
         // The listing only saves requests. If it fails, the subject is read instead.
         let list_subjects = async { Box::pin(self.subjects()).await.unwrap_or(None) };
         if self.absences.lacks(subject, list_subjects).await {
+            self.confirm_absence(subject).await?;
             return Ok(None);
         }
         let latest = self.track(self.client.latest(subject).await)?;
         if latest.is_none() {
+            self.confirm_absence(subject).await?;
             self.absences.record_miss();
         }
         Ok(latest)
+    }
+
+    pub async fn version(&self, subject: &Subject, version: Version) -> Result<Option<Stored>> {
+        let stored = self.track(self.client.version(subject, version).await)?;
+        if stored.is_none() {
+            self.confirm_absence(subject).await?;
+        }
+        Ok(stored)
+    }
+
+    /// Fails if the registry has answered "not found" only because this account may not read the subject.
+    pub async fn confirm_absence(&self, subject: &Subject) -> Result<()> {
+        if !self.may_hide_subjects() || self.absence_may_be_a_denial() {
+            return Ok(());
+        }
+        self.track(Box::pin(self.client.expect_read_access(subject)).await)
     }
 
     /// Like [`track`](Self::track), but returns the client's error for callers that match on it.
@@ -83,7 +100,8 @@ impl Connection {
 
     /// Whether the registry is still loading its storage. Most products need no request, so only errors are recorded.
     pub async fn is_loading(&self) -> Result<bool> {
-        self.client.is_loading().await.or_else(|error| self.track(Err(error)))
+        let read = async { self.client.is_loading().await.or_else(|error| self.track(Err(error))) };
+        self.is_loading.get(Box::pin(read)).await
     }
 
     pub(crate) async fn lookup(
@@ -118,18 +136,18 @@ impl Connection {
 
     /// The subject that this one is an alias of. An alias that is not a valid subject name counts as none.
     pub async fn alias_target(&self, subject: &Subject) -> Result<Option<Subject>> {
-        let settings = self.read_settings(Section::Config, Scope::Subject(subject), OWN_ONLY).await?;
+        let settings = self.read_settings(Section::Config, SettingsScope::Subject(subject), OWN_ONLY).await?;
         let alias = settings.get("alias").and_then(|alias| alias.as_str()).filter(|alias| !alias.is_empty());
         Ok(alias.and_then(|alias| Subject::parse(&subject.qualify(alias)).ok()))
     }
 
     /// A version, even a soft-deleted one.
     pub async fn version_even_if_deleted(&self, subject: &Subject, number: i64) -> Result<Option<Stored>> {
-        Ok(self.archived(subject, number).await?.and_then(Archived::into_stored))
+        Ok(self.archived(subject, number).await?.and_then(ArchivedVersion::into_stored))
     }
 
     /// Like [`version_even_if_deleted`](Self::version_even_if_deleted), with the version's contract.
-    pub async fn archived(&self, subject: &Subject, number: i64) -> Result<Option<Archived>> {
+    pub async fn archived(&self, subject: &Subject, number: i64) -> Result<Option<ArchivedVersion>> {
         let reader = self.reader();
         match self.track(reader.version(subject, number).await)? {
             // Apicurio may have it as a disabled version, which its native API serves.
@@ -142,12 +160,12 @@ impl Connection {
 
     /// The schema that has the id of `wanted`. HTTP 403 counts as not found, because a registry with ACLs may return it
     /// for an unknown id.
-    pub async fn schema_by_id(&self, wanted: &Archived) -> Result<Option<Archived>> {
+    pub async fn schema_by_id(&self, wanted: &ArchivedVersion) -> Result<Option<ArchivedVersion>> {
         Ok(self.track_unless_forbidden(self.reader().by_id(wanted).await)?.flatten())
     }
 
     /// The schema that has the id of `wanted`, from Apicurio's native API.
-    pub async fn content_by_id(&self, wanted: Archived) -> Result<Option<Archived>> {
+    pub async fn content_by_id(&self, wanted: ArchivedVersion) -> Result<Option<ArchivedVersion>> {
         self.track(self.reader().content(wanted).await)
     }
 
@@ -169,7 +187,7 @@ impl Connection {
     }
 
     /// A scope's effective settings; None if the account may not read them.
-    pub async fn inherited(&self, section: Section, scope: Scope<'_>) -> Result<Option<Settings>> {
+    pub async fn inherited(&self, section: Section, scope: SettingsScope<'_>) -> Result<Option<Settings>> {
         let settings = self.track_unless_forbidden(self.client.read_settings(section, scope, WITH_INHERITED).await)?;
         Ok(settings.filter(|settings| !settings.is_empty()))
     }
@@ -225,7 +243,7 @@ impl Connection {
 
     /// Reads the config or the mode of a context. Returns None if the account may not read it.
     async fn read_context_section(&self, context: &str, section: Section) -> Result<Option<Settings>, RegistryError> {
-        match self.client.read_settings(section, Scope::Context(context), WITH_INHERITED).await {
+        match self.client.read_settings(section, SettingsScope::Context(context), WITH_INHERITED).await {
             Err(RegistryError::Forbidden { .. }) => Ok(None),
             result => result.map(Some),
         }
@@ -273,6 +291,11 @@ impl Connection {
     /// Whether "not found" may mean that this account has no access.
     pub fn may_hide_subjects(&self) -> bool {
         self.resource.spec.has_account() && self.capabilities().not_found_may_be_forbidden
+    }
+
+    /// Whether that remains possible for a subject that was read by its name.
+    pub fn absence_may_be_a_denial(&self) -> bool {
+        self.may_hide_subjects() && !self.client.dialect().quirks.invalid_version_shows_access
     }
 
     /// The request counters by method, path and outcome.

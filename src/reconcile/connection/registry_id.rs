@@ -3,8 +3,7 @@
 //! Ownership, access rules and data-loss checks all compare [`RegistryId`]s. In doubt, a ClusterSchemaRegistry's rules
 //! apply: only its owner can declare that a server has several tenants.
 //!
-//! A ClusterSchemaRegistry *governs* a namespaced SchemaRegistry that points to the same registry: its rules apply
-//! there too. A *tenant* is a separate registry on a common server: an Apicurio group or a Confluent Cloud environment.
+//! A *tenant* is a separate registry on a common server: an Apicurio group or a Confluent Cloud environment.
 
 use std::collections::BTreeSet;
 
@@ -21,7 +20,7 @@ const CLUSTER_HEADER: &str = "target-sr-cluster";
 
 /// The facts that a registry has reported about itself.
 #[derive(Clone, Debug, Default)]
-pub struct Reported {
+pub struct ReportedIdentity {
     pub cluster_id: Option<String>,
     /// Apicurio in group-concat mode takes the group from the subject instead of the header.
     pub ignores_group: bool,
@@ -52,7 +51,7 @@ pub struct Address {
 }
 
 impl Address {
-    pub fn of(spec: &SchemaRegistrySpec, reported: Reported) -> Address {
+    pub fn of(spec: &SchemaRegistrySpec, reported: ReportedIdentity) -> Address {
         let header = |name: &str| spec.headers.iter().find(|header| header.name.eq_ignore_ascii_case(name));
         let literal =
             |name: &str| Some(header(name)?.value.as_ref()?.trim().to_owned()).filter(|value| !value.is_empty());
@@ -83,12 +82,12 @@ impl Address {
         let spec = &registry.spec;
         match registry.status.as_ref().and_then(|status| status.identity.as_ref()) {
             Some(url) if url.contains("://") => {
-                Address { last_server: server(url), ..Address::of(spec, Reported::default()) }
+                Address { last_server: server(url), ..Address::of(spec, ReportedIdentity::default()) }
             }
             Some(id) if spec.identity.is_none() => {
-                Address::of(spec, Reported { cluster_id: Some(id.clone()), ..Reported::default() })
+                Address::of(spec, ReportedIdentity { cluster_id: Some(id.clone()), ..ReportedIdentity::default() })
             }
-            _ => Address::of(spec, Reported::default()),
+            _ => Address::of(spec, ReportedIdentity::default()),
         }
     }
 

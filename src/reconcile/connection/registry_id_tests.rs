@@ -8,7 +8,7 @@ const APICURIO: &str = "http://a:8080/apis/ccompat/v7";
 /// Builds an address from a spec. The extra keys `clusterId`, `cloud` and `ignoresGroup` stand for probe results.
 fn address(mut spec: Value) -> Address {
     spec.as_object_mut().unwrap().entry("urls").or_insert(json!(["http://a:8080"]));
-    let reported = Reported {
+    let reported = ReportedIdentity {
         cluster_id: spec["clusterId"].as_str().map(Into::into),
         ignores_group: spec["ignoresGroup"] == true,
         may_be_cloud: spec["cloud"] == true,

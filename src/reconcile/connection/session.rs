@@ -12,9 +12,9 @@ use super::subject_lock::SubjectGuard;
 use crate::api::{Reason, VerdictChoice};
 use crate::reconcile::common::messages::without_values;
 use crate::reconcile::{Claim, Connection, Env, Managed, ObjectState, RegistryFailure, Result, Writer, key_of};
-use crate::registry::admin::{Scope, Section};
+use crate::registry::admin::{Section, SettingsScope};
 use crate::registry::products::Quirks;
-use crate::registry::profile::Chosen;
+use crate::registry::profile::ChosenProfile;
 use crate::registry::settings::Settings;
 use crate::registry::{Permit, Priority, ServerInfo};
 use crate::schema::Subject;
@@ -50,14 +50,14 @@ impl Session {
     pub(crate) async fn parent_config(&self, subject: &Subject) -> Result<Option<Settings>> {
         let connection = &self.connection;
         let context = if connection.has_contexts() { subject.context() } else { None };
-        let read = connection.inherited(Section::Config, context.map_or(Scope::Global, Scope::Context));
+        let read = connection.inherited(Section::Config, context.map_or(SettingsScope::Global, SettingsScope::Context));
         // A run that writes needs a read from after this session began. A dry run can reuse any earlier read.
         let since = self.env.run.carries_out_plans.then_some(self.began);
         connection.parent_configs.get(context, since, Box::pin(read)).await
     }
 
     /// The compatibility rules of this registry's product and release.
-    pub fn profile(&self) -> Chosen {
+    pub fn profile(&self) -> ChosenProfile {
         self.server.dialect().profile
     }
 

@@ -3,16 +3,15 @@
 //! A loss of ids is only suspected at first, because a registry node may lag. If it lasts for the confirmation time,
 //! the connection stays suspended until no id blocks writes and the restore has finished, or a user accepts the loss.
 //!
-//! A suspension stops writes, and usually reads. *Known ids* are the schema ids that Schema statuses and backups record.
-//! In a *loss*, as after a wipe, the registry has given such an id to another schema, or may do so.
+//! A suspension stops writes, and usually reads.
 
 use tokio::time::Instant;
 
 use super::findings::Findings;
 use super::id_messages;
 use crate::api::{Reason, SchemaRegistry};
-use crate::ids::account::Entry;
-use crate::ids::danger::Danger;
+use crate::ids::account::AccountedId;
+use crate::ids::danger::ReissueRisk;
 use crate::ids::loss::Loss;
 use crate::reconcile::{RegistryFailure, Timings, key_of};
 
@@ -29,7 +28,7 @@ pub enum Suspension {
 
 /// The result of comparing all known ids with a registry.
 pub struct IdComparison<'a> {
-    pub entries: &'a [Entry<'a>],
+    pub entries: &'a [AccountedId<'a>],
     pub findings: &'a Findings,
     /// The value of the accept-identity annotation. A user accepts a loss by changing it.
     pub epoch: Option<&'a str>,
@@ -71,7 +70,7 @@ impl Suspension {
         timings: &Timings,
     ) -> Option<Self> {
         let Findings { danger, blocking, is_restoring, .. } = found.findings;
-        let is_loss = *danger == Danger::Loss;
+        let is_loss = *danger == ReissueRisk::Loss;
         match current {
             None | Some(Suspension::Loading) if is_loss => Some(Suspension::Suspect { since: now }),
             None | Some(Suspension::Loading) => None,
@@ -98,22 +97,22 @@ mod tests {
 
     use super::*;
 
-    fn findings(danger: Danger, blocking: &str) -> Findings {
+    fn findings(danger: ReissueRisk, blocking: &str) -> Findings {
         Findings { danger, blocking: blocking.parse().unwrap(), ..Findings::intact() }
     }
 
     #[rstest]
     #[case::intact("", Findings::intact(), 0, "")]
-    #[case::missing_ids_stop_nobody("", findings(Danger::IdsMissing, ""), 0, "")]
-    #[case::loss_is_suspected_first("", findings(Danger::Loss, "3"), 99, "Suspect")]
-    #[case::node_may_still_lag("Suspect", findings(Danger::Loss, "3"), 9, "Suspect")]
-    #[case::loss_is_confirmed("Suspect", findings(Danger::Loss, "3"), 10, "Lost")]
+    #[case::missing_ids_stop_nobody("", findings(ReissueRisk::IdsMissing, ""), 0, "")]
+    #[case::loss_is_suspected_first("", findings(ReissueRisk::Loss, "3"), 99, "Suspect")]
+    #[case::node_may_still_lag("Suspect", findings(ReissueRisk::Loss, "3"), 9, "Suspect")]
+    #[case::loss_is_confirmed("Suspect", findings(ReissueRisk::Loss, "3"), 10, "Lost")]
     #[case::restore_began_at_once_and_was_interrupted("Suspect", Findings { is_restoring: true, ..Findings::intact() }, 10, "Lost")]
     #[case::node_has_caught_up("Suspect", Findings::intact(), 10, "")]
-    #[case::awaited_id_is_only_reserved("Lost", findings(Danger::IdsMissing, "3"), 99, "Lost")]
-    #[case::highest_id_is_unreadable("Lost", findings(Danger::Unknown, "3"), 99, "Lost")]
+    #[case::awaited_id_is_only_reserved("Lost", findings(ReissueRisk::IdsMissing, "3"), 99, "Lost")]
+    #[case::highest_id_is_unreadable("Lost", findings(ReissueRisk::Unknown, "3"), 99, "Lost")]
     #[case::restore_is_running("Lost", Findings { is_restoring: true, ..Findings::intact() }, 99, "Lost")]
-    #[case::only_ids_of_backups_are_missing("Lost", findings(Danger::IdsMissing, ""), 99, "")]
+    #[case::only_ids_of_backups_are_missing("Lost", findings(ReissueRisk::IdsMissing, ""), 99, "")]
     fn a_confirmed_loss_suspends_until_no_id_blocks(
         #[case] current: &str,
         #[case] findings: Findings,

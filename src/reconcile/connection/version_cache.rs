@@ -26,13 +26,13 @@ pub struct VersionCache {
 
 #[derive(Debug, Default)]
 struct ReadVersions {
-    entries: HashMap<(Subject, Version), Entry>,
+    entries: HashMap<(Subject, Version), CachedVersion>,
     /// The bytes of text added since the entries were last cleared.
     bytes: usize,
 }
 
 #[derive(Debug)]
-struct Entry {
+struct CachedVersion {
     read_at: Instant,
     stored: Stored,
 }
@@ -64,7 +64,7 @@ impl VersionCache {
             *cache = ReadVersions::default();
         }
         cache.bytes += stored.text.len();
-        let entry = Entry { read_at: Instant::now(), stored: stored.clone() };
+        let entry = CachedVersion { read_at: Instant::now(), stored: stored.clone() };
         cache.entries.insert((subject.clone(), stored.version), entry);
     }
 }

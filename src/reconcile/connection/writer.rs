@@ -1,10 +1,8 @@
 //! All writes to a registry.
 //!
 //! Opening a session also creates one [`Writer`], which a reconcile passes only to its apply step. The observe step
-//! gets only the session, which cannot write.
-//!
-//! A write is preceded by a *data-loss check*: that the registry still has the schema ids that statuses and backups
-//! record. A wiped registry would give those ids to other schemas.
+//! gets only the session, which cannot write. Before a write, the writer checks that the registry still has the known
+//! ids, because a wiped registry would give them to other schemas.
 
 use std::sync::Arc;
 
@@ -14,7 +12,7 @@ use super::id_check::{evidence, guard};
 use super::shared_check::SharedCheck;
 use crate::api::{Management, Reason};
 use crate::reconcile::{Connection, Env, RegistryFailure, Result};
-use crate::registry::admin::{Scope, Section, Written};
+use crate::registry::admin::{Section, SettingsScope, WriteResult};
 use crate::registry::archive::model::{GLOBAL, id_space};
 use crate::registry::import::write::{Answer, Write};
 use crate::registry::settings::Settings;
@@ -90,11 +88,11 @@ impl Writer {
     /// Merges `settings` into a section, or removes the section if there are none.
     pub async fn settings(
         &mut self,
-        (section, scope): (Section, Scope<'_>),
+        (section, scope): (Section, SettingsScope<'_>),
         settings: Option<&Settings>,
         guard: Guard,
-    ) -> Result<Written> {
-        let subject = if let Scope::Subject(subject) = scope { Some(subject) } else { None };
+    ) -> Result<WriteResult> {
+        let subject = if let SettingsScope::Subject(subject) = scope { Some(subject) } else { None };
         self.check_write(guard, subject).await?;
         let result = match settings {
             Some(settings) => self.connection.client.put_settings(section, scope, settings).await,
@@ -103,7 +101,7 @@ impl Writer {
         self.record_outcome(subject, result)
     }
 
-    pub async fn delete(&mut self, subject: &Subject, is_permanent: bool) -> Result<Written> {
+    pub async fn delete(&mut self, subject: &Subject, is_permanent: bool) -> Result<WriteResult> {
         self.check_write(Guard::Required, Some(subject)).await?;
         if is_permanent {
             self.announce_purge(subject);
@@ -151,13 +149,17 @@ impl Writer {
     }
 
     /// Records a write's result in the breaker. A write that failed or got no answer may still be applied later.
-    fn record_outcome(&self, subject: Option<&Subject>, result: Result<Written, RegistryError>) -> Result<Written> {
+    fn record_outcome(
+        &self,
+        subject: Option<&Subject>,
+        result: Result<WriteResult, RegistryError>,
+    ) -> Result<WriteResult> {
         self.connection.record(&result);
         let written = match result {
-            Err(RegistryError::OutcomeUnknown { why, .. }) => Written::Failed(why.to_string()),
+            Err(RegistryError::OutcomeUnknown { why, .. }) => WriteResult::Failed(why.to_string()),
             result => result.map_err(|error| self.connection.describe(&error))?,
         };
-        if let (Written::Failed(_), Some(subject)) = (&written, subject) {
+        if let (WriteResult::Failed(_), Some(subject)) = (&written, subject) {
             self.env.late_writes.expect(subject.as_str(), self.connection.timings.late_write_window);
         }
         Ok(written)

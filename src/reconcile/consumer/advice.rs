@@ -3,7 +3,7 @@
 use super::readability::advice;
 use crate::api::{AdviceStatus, Follow, ReferenceStatus, SchemaConsumerSpec};
 use crate::codes::{PINNED_VERSION_NOT_PORTABLE, REFERENCE_BEHIND, REFERENCE_NOT_PROTECTED};
-use crate::reconcile::schema::references::{Declared, pinned_version};
+use crate::reconcile::schema::references::{DeclaredReference, pinned_version};
 
 /// The codes of [`of_spec`].
 pub const OF_SPEC: [&str; 2] = [REFERENCE_NOT_PROTECTED, PINNED_VERSION_NOT_PORTABLE];
@@ -40,7 +40,7 @@ fn pinned(field: &str, number: i64, remedy: &str) -> AdviceStatus {
 }
 
 /// The advice for a reference that does not use the newest version.
-pub fn reference_behind(declared: &Declared, used: &ReferenceStatus) -> Option<AdviceStatus> {
+pub fn reference_behind(declared: &DeclaredReference, used: &ReferenceStatus) -> Option<AdviceStatus> {
     let ReferenceStatus { name, subject, version, .. } = used;
     let newer =
         declared.current().ok().filter(|current| current > version && declared.follow == Follow::OnOwnChange)?;

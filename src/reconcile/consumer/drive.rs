@@ -5,16 +5,18 @@ use std::sync::{Arc, Weak};
 use tokio::time::Instant;
 
 use super::fault::Fault;
-use super::observed::{Checked, Observed, ObservedRollout, Reading};
+use super::observed::{ConsumerCheck, Observed, ObservedRollout, SubjectReading};
 use super::readability::Writer;
 use super::reader::{self, IfPending, Resolver, Text};
-use super::subject::Reuse;
+use super::subject::CacheUse;
 use super::{advice, owner, pods, readability, subject};
 use crate::api::{Reason, SchemaConsumer, SchemaConsumerStatus};
 use crate::reconcile::common::messages::without_values;
 use crate::reconcile::connection::id_check::transient::is_transient;
 use crate::reconcile::connection::id_check::{evidence, guard};
-use crate::reconcile::{Connection, Env, ObjectState, RegistryFailure, Session, Timings, Written, key_of, newest};
+use crate::reconcile::{
+    Connection, Env, ObjectState, RegistryFailure, Session, Timings, WrittenStatus, key_of, newest,
+};
 use crate::registry::Priority;
 use crate::registry::archive::model::id_space;
 use crate::schema::{Fingerprint, Subject};
@@ -22,7 +24,7 @@ use crate::schema::{Fingerprint, Subject};
 /// The in-memory state of one consumer between reconciles.
 #[derive(Debug, Default)]
 pub struct ConsumerState {
-    pub written: Option<Written<SchemaConsumerStatus>>,
+    pub written: Option<WrittenStatus<SchemaConsumerStatus>>,
     /// When the verdict in status became outdated. Cleared once a new verdict is written.
     pub outdated_since: Option<Instant>,
     /// The connection that gave or confirmed the verdict.
@@ -59,7 +61,7 @@ pub async fn drive(
     let mut rollout = if is_followed { ObservedRollout::Unassessed } else { ObservedRollout::NotFollowed };
     let result = async {
         if let Some(by) = paused_by {
-            return Ok(Checked::Paused(by));
+            return Ok(ConsumerCheck::Paused(by));
         }
         let subject = subject.clone().map_err(Fault::InvalidSubject)?;
         let text = reader::text(consumer, env).await?;
@@ -97,7 +99,7 @@ pub async fn drive(
         age: state
             .generation_age(generation, before.observed_generation, Instant::now())
             .filter(|_| env.run.watches_resources),
-        result: result.unwrap_or_else(|fault| Checked::Failed(fault, lasted)),
+        result: result.unwrap_or_else(|fault| ConsumerCheck::Failed(fault, lasted)),
     };
     (before, observed)
 }
@@ -108,10 +110,10 @@ async fn check(
     (before, alias_of): (&SchemaConsumerStatus, &mut Option<String>),
     env: &Arc<Env>,
     state: &mut ObjectState<ConsumerState>,
-) -> Result<Checked, Fault> {
+) -> Result<ConsumerCheck, Fault> {
     let (key, reference) = (key_of(consumer), &consumer.spec.registry_ref);
     let Some(registry) = env.registry(&key.namespace, reference) else {
-        return Ok(Checked::RegistryNotFound { missed_for: state.missed_for(Instant::now(), env.run) });
+        return Ok(ConsumerCheck::RegistryNotFound { missed_for: state.missed_for(Instant::now(), env.run) });
     };
     state.missed_since = None;
     let registry = registry.0.as_ref().map_err(|invalid| {
@@ -131,14 +133,14 @@ async fn check(
     };
     if is_same && state.outdated_since.is_none() && is_confirmed().await {
         state.connection = Arc::downgrade(&connection);
-        return Ok(Checked::AsBefore);
+        return Ok(ConsumerCheck::AsBefore);
     }
     let priority = if is_same { Priority::Drift } else { Priority::Change };
     let (session, _) = Session::open(env, connection.clone(), priority).await?;
     // The Schema's status says nothing about older versions.
     let may_rely_on_owner = is_new && consumer.spec.version.or(consumer.spec.oldest_version).is_none();
     let reported = may_rely_on_owner.then(|| owner::find(consumer, before, env)?.reported).flatten();
-    let reuse = Reuse { since: state.outdated_since, reported };
+    let reuse = CacheUse { since: state.outdated_since, reported };
     let result = async {
         // Reading an alias fails, so only then is the subject's config read.
         if alias_of.is_none() {
@@ -160,7 +162,7 @@ async fn check(
             state.connection = Arc::downgrade(&connection);
             // `outdated_since` is cleared once the verdict is written to status.
             state.outdated_since.get_or_insert_with(Instant::now);
-            Ok(Checked::Read(Box::new(reading)))
+            Ok(ConsumerCheck::Read(Box::new(reading)))
         }
         Err(fault) => {
             // The retry must read the registry again instead of reusing the cached read that has just failed.
@@ -175,8 +177,8 @@ async fn read(
     (subject, text): (&Subject, Option<Text>),
     before: &SchemaConsumerStatus,
     session: &Session,
-    reuse: Reuse,
-) -> Result<Reading, Fault> {
+    reuse: CacheUse,
+) -> Result<SubjectReading, Fault> {
     let epoch = evidence::annotations(&session.connection, &session.env).epoch.unwrap_or_default();
     let read = match subject::read(&consumer.spec, subject, session, reuse).await {
         Err(fault @ Fault::Registry(_)) => return Err(fault),
@@ -228,7 +230,7 @@ async fn read(
     if pods::are_followed(consumer, &session.env) {
         fields = session.blocking(move || inputs.0.declared_fields()).await.flatten();
     }
-    Ok(Reading { latest, epoch, level, versions, references, readability, fields })
+    Ok(SubjectReading { latest, epoch, level, versions, references, readability, fields })
 }
 
 fn is_subject_transient(consumer: &SchemaConsumer, subject: &Subject, env: &Env) -> bool {

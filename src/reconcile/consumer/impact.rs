@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use super::fault::Gap;
 use super::readability::parse_reader;
-use super::rollout::Awaited;
-use super::source::Source;
+use super::rollout::RolloutDelay;
+use super::source::ConsumerSchema;
 use crate::api::{Enforcement, SchemaConsumerSpec, WhenUnsure};
 use crate::compat::consumer::{Addition, Effect, FieldKeys, PartialReader, Problem, breaks, first_addition, problems};
 use crate::compat::formats::Parsed;
@@ -35,7 +35,7 @@ pub struct Consumer {
 pub enum Pods {
     /// It reads with the declared text: the consumer names no pods, or they are rolled out.
     AsDeclared,
-    Awaited(Awaited),
+    Awaited(RolloutDelay),
     /// The consumer names pods, but has no valid text to compare them with.
     Unassessed,
 }
@@ -65,7 +65,7 @@ impl Consumer {
 
 /// A consumer that a change breaks, or may break.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Affected {
+pub struct AffectedConsumer {
     pub consumer: Consumer,
     pub harm: Harm,
 }
@@ -75,7 +75,7 @@ pub enum Harm {
     Breaks {
         worst: Problem,
         other_fields: Vec<String>,
-        outdated: Outdated,
+        outdated: OutdatedPart,
     },
     MayBreak(Problem),
     /// The consumer cannot be evaluated, so it counts as a reader of everything.
@@ -85,7 +85,7 @@ pub enum Harm {
     },
     /// The declared text can read the change, but pods of another text may still run.
     NotRolledOut {
-        awaited: Awaited,
+        awaited: RolloutDelay,
         loss: Loss,
     },
     /// The consumer held a change, and is gone although nobody was seen to delete it.
@@ -108,7 +108,7 @@ pub enum Loss {
 
 /// The part of a broken consumer that its team has to update.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Outdated {
+pub enum OutdatedPart {
     Text,
     /// It reads with a registered version.
     Version,
@@ -124,15 +124,15 @@ pub enum Outdated {
 #[derive(Clone, Debug, Default)]
 pub struct Predecessors {
     /// None if it is gone, or its references are.
-    pub latest: Option<Source>,
+    pub latest: Option<ConsumerSchema>,
     /// What the Schema's producers still write, if it is soft-deleted or another client's version is newer.
-    pub applied: Option<Source>,
+    pub applied: Option<ConsumerSchema>,
 }
 
 /// A new version and its predecessors, parsed once for all consumers.
-pub struct Change<'a> {
-    latest: Option<&'a Source>,
-    candidate: &'a Source,
+pub struct ParsedChange<'a> {
+    latest: Option<&'a ConsumerSchema>,
+    candidate: &'a ConsumerSchema,
     /// Empty if the latest version cannot be analysed.
     earlier: Vec<Parsed>,
     next: Option<Parsed>,
@@ -141,10 +141,10 @@ pub struct Change<'a> {
     addition: OnceCell<Option<Addition>>,
 }
 
-impl<'a> Change<'a> {
-    pub fn new(Predecessors { latest, applied }: &'a Predecessors, candidate: &'a Source) -> Change<'a> {
+impl<'a> ParsedChange<'a> {
+    pub fn new(Predecessors { latest, applied }: &'a Predecessors, candidate: &'a ConsumerSchema) -> ParsedChange<'a> {
         let earlier = [latest, applied].into_iter().map_while(|source| source.as_ref()?.parse().ok()).collect();
-        Change {
+        ParsedChange {
             latest: latest.as_ref(),
             candidate,
             earlier,
@@ -199,7 +199,7 @@ impl<'a> Change<'a> {
     }
 
     /// Checks the change against one consumer. None if the consumer is not affected.
-    pub fn judge(&self, consumer: Consumer, reader: Result<&Source, Gap>) -> Option<Affected> {
+    pub fn judge(&self, consumer: Consumer, reader: Result<&ConsumerSchema, Gap>) -> Option<AffectedConsumer> {
         let of_text = match reader.and_then(|reader| self.harm_to(reader)) {
             Ok(harm) => harm,
             Err(gap) => Some(Harm::Unevaluated { gap, loss: self.loss_for(&consumer) }),
@@ -208,16 +208,16 @@ impl<'a> Change<'a> {
             Some(harm) if harm.is_reason_to_hold(&consumer) => harm,
             of_text => self.harm_to_running_pods(&consumer).or(of_text)?,
         };
-        Some(Affected { consumer, harm })
+        Some(AffectedConsumer { consumer, harm })
     }
 
     /// Checks the change against a recorded holder that no longer exists. None if it would not hold this change.
-    pub fn judge_missing(&self, consumer: Consumer) -> Option<Affected> {
+    pub fn judge_missing(&self, consumer: Consumer) -> Option<AffectedConsumer> {
         let loss = self.loss_for(&consumer);
-        (loss != Loss::Nothing).then_some(Affected { consumer, harm: Harm::Missing(loss) })
+        (loss != Loss::Nothing).then_some(AffectedConsumer { consumer, harm: Harm::Missing(loss) })
     }
 
-    fn harm_to(&self, reader: &Source) -> Result<Option<Harm>, Gap> {
+    fn harm_to(&self, reader: &ConsumerSchema) -> Result<Option<Harm>, Gap> {
         let mut found = self.new_problems(reader)?.into_iter();
         let Some(worst) = found.next() else { return Ok(None) };
         if worst.effect == Effect::Unknown {
@@ -238,7 +238,7 @@ impl<'a> Change<'a> {
     }
 
     /// The problems that the change adds, worst first. Without a predecessor to compare with, every problem counts.
-    fn new_problems(&self, reader: &Source) -> Result<Vec<Problem>, Gap> {
+    fn new_problems(&self, reader: &ConsumerSchema) -> Result<Vec<Problem>, Gap> {
         let has_new_format = reader.schema_type == self.candidate.schema_type
             && self.latest.is_some_and(|latest| latest.schema_type != reader.schema_type);
         let latest = self.latest.filter(|_| !has_new_format);
@@ -252,22 +252,22 @@ impl<'a> Change<'a> {
         Ok(all)
     }
 
-    fn outdated_part(&self, reader: &Source) -> Outdated {
+    fn outdated_part(&self, reader: &ConsumerSchema) -> OutdatedPart {
         if reader.reading == Reading::Stored {
-            return Outdated::Version;
+            return OutdatedPart::Version;
         }
         // A direct reference comes after the indirect ones that it needs.
         let newer = reader.references.iter().rev().find_map(|own| {
             let version = self.candidate.referenced_version(&own.stored.subject)?;
             let (name, subject) = (own.name.clone(), own.stored.subject.clone());
-            (version > own.stored.version).then_some(Outdated::Reference { name, subject, version })
+            (version > own.stored.version).then_some(OutdatedPart::Reference { name, subject, version })
         });
-        newer.unwrap_or(Outdated::Text)
+        newer.unwrap_or(OutdatedPart::Text)
     }
 }
 
 /// Orders consumers for a report: blocking ones first, and broken ones before those without a verdict.
-pub fn sort(all: &mut [Affected]) {
+pub fn sort(all: &mut [AffectedConsumer]) {
     all.sort_by_cached_key(|affected| (!affected.blocks(), !affected.is_broken(), affected.consumer.key.clone()));
 }
 
@@ -281,10 +281,10 @@ impl Harm {
     }
 }
 
-impl Affected {
+impl AffectedConsumer {
     /// A consumer of a change that cannot be analysed.
-    pub fn unanalysed(consumer: Consumer) -> Affected {
-        Affected { consumer, harm: Harm::Unevaluated { gap: Gap::OF_CHANGE, loss: Loss::Unknown } }
+    pub fn unanalysed(consumer: Consumer) -> AffectedConsumer {
+        AffectedConsumer { consumer, harm: Harm::Unevaluated { gap: Gap::OF_CHANGE, loss: Loss::Unknown } }
     }
 
     pub fn is_broken(&self) -> bool {

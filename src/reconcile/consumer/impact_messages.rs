@@ -1,6 +1,6 @@
 //! Tells a producer and a consumer what a change does to that consumer. Pure.
 
-use super::impact::{Affected, Consumer, Harm, Loss, Outdated};
+use super::impact::{AffectedConsumer, Consumer, Harm, Loss, OutdatedPart};
 use super::readability::{advice, field_name};
 use crate::api::{AdviceStatus, BrokenConsumer, Reason, WaitingChange};
 use crate::codes::{BREAKS_CONSUMER, CONSUMER_NOT_CHECKED, MAY_BREAK_CONSUMER};
@@ -17,7 +17,7 @@ impl Consumer {
     }
 }
 
-impl Affected {
+impl AffectedConsumer {
     /// What happens to the consumer, as the rest of a sentence that starts with its name. `version` names the new
     /// version.
     pub fn describe(&self, version: &str) -> String {
@@ -107,15 +107,15 @@ impl Affected {
         let action = match &self.harm {
             Harm::NotRolledOut { awaited, .. } => return awaited.to_string(),
             Harm::Missing(_) => "wait for the Schema to see this consumer".to_owned(),
-            Harm::Breaks { worst, outdated: Outdated::Text, .. } | Harm::MayBreak(worst) => {
+            Harm::Breaks { worst, outdated: OutdatedPart::Text, .. } | Harm::MayBreak(worst) => {
                 format!("update the application and this resource: {}", worst.consumer_fix())
             }
-            Harm::Breaks { outdated: Outdated::Version, .. } => {
+            Harm::Breaks { outdated: OutdatedPart::Version, .. } => {
                 "update the application, and put the new schema in spec.schema instead of spec.version, because it has \
                  no number yet"
                     .to_owned()
             }
-            Harm::Breaks { worst, outdated: Outdated::Reference { name, subject, version }, .. } => format!(
+            Harm::Breaks { worst, outdated: OutdatedPart::Reference { name, subject, version }, .. } => format!(
                 "update the application and this resource: {}; for the shared type, give reference {name:?} only \
                  the fields subject: {subject:?} and version: {version} besides its name",
                 worst.consumer_fix()

@@ -13,22 +13,28 @@ const PAID: &str = r#"{"type": "enum", "name": "State", "symbols": ["UNKNOWN", "
 const SETTLED: &str = r#"{"type": "enum", "name": "State", "symbols": ["UNKNOWN", "SETTLED"], "default": "UNKNOWN"}"#;
 
 /// An Avro record with these optional fields. Text with a brace is taken as it is.
-fn source(fields: &str) -> Source {
+fn source(fields: &str) -> ConsumerSchema {
     let field = |name| format!(r#"{{"name": "{name}", "type": "string", "default": ""}}"#);
     let all: Vec<_> = fields.split(' ').map(field).collect();
     let record = format!(r#"{{"type": "record", "name": "Order", "fields": [{}]}}"#, all.join(", "));
     let text = if fields.contains('{') { fields } else { &record };
     let schema_type = if fields.starts_with("syntax") { SchemaType::Protobuf } else { SchemaType::Avro };
-    Source { schema_type, text: text.into(), references: Vec::new(), reading: Reading::New }
+    ConsumerSchema { schema_type, text: text.into(), references: Vec::new(), reading: Reading::New }
 }
 
 /// `versions` are the latest one and the last applied one.
-fn judged(versions: &[&str], candidate: &str, reader: Result<&str, Gap>, enforcement: Enforcement) -> Option<Affected> {
+fn judged(
+    versions: &[&str],
+    candidate: &str,
+    reader: Result<&str, Gap>,
+    enforcement: Enforcement,
+) -> Option<AffectedConsumer> {
     let mut versions = versions.iter().copied().map(source);
     let predecessors = Predecessors { latest: versions.next(), applied: versions.next() };
     let key = ObjectKey { namespace: "billing".into(), name: "invoicing".into() };
     let consumer = Consumer { contact: Some("#billing".into()), ..Consumer::new(key, None, enforcement) };
-    Change::new(&predecessors, &source(candidate)).judge(consumer, reader.map(source).as_ref().map_err(|gap| *gap))
+    ParsedChange::new(&predecessors, &source(candidate))
+        .judge(consumer, reader.map(source).as_ref().map_err(|gap| *gap))
 }
 
 #[rstest]
@@ -89,42 +95,42 @@ fn consumer_that_is_not_rolled_out_holds_what_could_break_an_unknown_reader(
     #[case] expected: Option<&str>,
 ) {
     let source = |text: &str| match text.contains("properties") {
-        true => Source { schema_type: SchemaType::Json, ..source(text) },
+        true => ConsumerSchema { schema_type: SchemaType::Json, ..source(text) },
         false => source(text),
     };
     let (predecessors, candidate) = (Predecessors { latest: Some(source(latest)), applied: None }, source(candidate));
     let key = ObjectKey { namespace: "billing".into(), name: "invoicing".into() };
     let hold = |pods: Pods| {
         let consumer = Consumer { pods, has_held, ..Consumer::new(key.clone(), None, Enforcement::Block) };
-        Change::new(&predecessors, &candidate).judge(consumer, Ok(&candidate)).filter(Affected::blocks)
+        ParsedChange::new(&predecessors, &candidate).judge(consumer, Ok(&candidate)).filter(AffectedConsumer::blocks)
     };
 
     assert_eq!(hold(Pods::AsDeclared), None);
-    let message = hold(Pods::Awaited(Awaited::NoPods)).map(|held| held.message(false));
+    let message = hold(Pods::Awaited(RolloutDelay::NoPods)).map(|held| held.message(false));
     assert_eq!(message.is_some(), expected.is_some(), "{message:?}");
     assert!(message.iter().zip(expected).all(|(message, part)| message.contains(part)), "{message:?}");
 }
 
 /// A record with the field `id`, and the field `inner` of this type.
-fn nesting(inner: &str) -> Source {
+fn nesting(inner: &str) -> ConsumerSchema {
     let inner = source(inner).text.replace("Order", "Inner");
     let fields = format!(r#"{{"name": "id", "type": "string"}}, {{"name": "inner", "type": {inner}}}"#);
     source(&format!(r#"{{"type": "record", "name": "Order", "fields": [{fields}]}}"#))
 }
 
-fn proto(body: &str) -> Source {
+fn proto(body: &str) -> ConsumerSchema {
     source(&format!(r#"syntax = "proto3"; message Order {{ {body} }}"#))
 }
 
 /// A JSON object with these string properties, and further keywords.
-fn object(names: &str, keywords: &str) -> Source {
+fn object(names: &str, keywords: &str) -> ConsumerSchema {
     let all: Vec<_> = names.split(' ').map(|name| format!(r#""{name}": {{"type": "string"}}"#)).collect();
     let text = format!(r#"{{{keywords} "type": "object", "properties": {{{}}}}}"#, all.join(", "));
-    Source { schema_type: SchemaType::Json, ..source(&text) }
+    ConsumerSchema { schema_type: SchemaType::Json, ..source(&text) }
 }
 
 /// A record with `id` and more fields than the engine lists problems. `user_id` comes last.
-fn wide() -> Source {
+fn wide() -> ConsumerSchema {
     let names: Vec<_> = (0..200).map(|number| format!("f{number}")).collect();
     source(&format!("id {} user_id", names.join(" ")))
 }
@@ -138,16 +144,16 @@ const ONE_VALUE: &str = "string a = 1; E e = 2; enum E { X = 0; }";
 const TWO_VALUES: &str = "string a = 1; E e = 2; enum E { X = 0; Y = 1; }";
 
 /// Whether a consumer that declares `candidate` holds it for pods that read with `earlier`.
-fn holds_for(earlier: &Source, latest: &Source, candidate: &Source, has_held: bool) -> bool {
+fn holds_for(earlier: &ConsumerSchema, latest: &ConsumerSchema, candidate: &ConsumerSchema, has_held: bool) -> bool {
     let key = ObjectKey { namespace: "billing".into(), name: "invoicing".into() };
     let consumer = Consumer {
-        pods: Pods::Awaited(Awaited::NoPods),
+        pods: Pods::Awaited(RolloutDelay::NoPods),
         earlier_fields: earlier.declared_fields(),
         has_held,
         ..Consumer::new(key, None, Enforcement::Block)
     };
     let predecessors = Predecessors { latest: Some(latest.clone()), applied: None };
-    Change::new(&predecessors, candidate).judge(consumer, Ok(candidate)).is_some_and(|found| found.blocks())
+    ParsedChange::new(&predecessors, candidate).judge(consumer, Ok(candidate)).is_some_and(|found| found.blocks())
 }
 
 #[rstest]
@@ -173,9 +179,9 @@ fn holds_for(earlier: &Source, latest: &Source, candidate: &Source, has_held: bo
 #[case::new_property_for_a_closed_reader(object("a", CLOSED), object("a", ""), object("a b", ""), true)]
 #[case::new_property_that_was_declared(object("a b", ""), object("a", ""), object("a b", ""), true)]
 fn consumer_with_a_record_holds_only_changes_to_the_fields_of_its_earlier_text(
-    #[case] earlier: Source,
-    #[case] latest: Source,
-    #[case] candidate: Source,
+    #[case] earlier: ConsumerSchema,
+    #[case] latest: ConsumerSchema,
+    #[case] candidate: ConsumerSchema,
     #[case] is_held: bool,
 ) {
     assert_eq!([false, true].map(|has_held| holds_for(&earlier, &latest, &candidate, has_held)), [is_held; 2]);

@@ -9,8 +9,8 @@ use super::impact::{Consumer, Pods};
 use super::pods;
 use super::readability::versions_in_data;
 use super::reader::{self, IfPending, Reader, Resolver, Text};
-use super::rollout::Awaited;
-use super::source::Source;
+use super::rollout::RolloutDelay;
+use super::source::ConsumerSchema;
 use crate::api::{Enforcement, Reason, SchemaConsumer, condition, find_condition};
 use crate::compat::consumer::FieldKeys;
 use crate::reconcile::common::deadline::is_waiting;
@@ -22,7 +22,7 @@ use crate::schema::{Subject, Version};
 const CONCURRENCY: usize = 8;
 
 /// A consumer with its schema, or the reason why it has none.
-pub type Loaded = (Consumer, std::result::Result<Reader, Gap>);
+pub type LoadedConsumer = (Consumer, std::result::Result<Reader, Gap>);
 
 /// The result of [`reader::text`].
 type OwnText = std::result::Result<Option<Text>, Fault>;
@@ -38,13 +38,18 @@ pub struct Loader<'a> {
 }
 
 impl<'a> Loader<'a> {
-    pub fn new(session: &'a Session, subject: &'a Subject, latest: Option<&'a Source>, is_pending: bool) -> Loader<'a> {
+    pub fn new(
+        session: &'a Session,
+        subject: &'a Subject,
+        latest: Option<&'a ConsumerSchema>,
+        is_pending: bool,
+    ) -> Loader<'a> {
         let resolver = Resolver { session, subject, latest, if_pending: IfPending::UseLastApplied };
         Loader { resolver, live: None, registered: HashMap::new(), is_pending }
     }
 
     /// Loads a batch of consumers, without those that have been deleted.
-    pub async fn load(&mut self, batch: &[Consumer]) -> Result<Vec<Loaded>> {
+    pub async fn load(&mut self, batch: &[Consumer]) -> Result<Vec<LoadedConsumer>> {
         let resources = &self.resolver.session.env.resources;
         let unpack = |consumer: &Consumer| {
             let decoded = resources.consumer(&consumer.key)?.0.as_ref().ok().map(|cached| cached.unpack());
@@ -100,12 +105,12 @@ impl<'a> Loader<'a> {
         let is_recorded = match assessment.awaited {
             None => recorded.is_some_and(|recorded| recorded.rolled_out == assessment.record.rolled_out),
             // Until the start of the wait is recorded, its end moves with the clock.
-            Some(Awaited::MinReady { .. }) => {
+            Some(RolloutDelay::MinReady { .. }) => {
                 recorded.is_none_or(|recorded| recorded.earlier_pods == assessment.record.earlier_pods)
             }
             Some(_) => true,
         };
-        let awaited = if is_recorded { assessment.awaited } else { Some(Awaited::Unrecorded) };
+        let awaited = if is_recorded { assessment.awaited } else { Some(RolloutDelay::Unrecorded) };
         (awaited.map_or(Pods::AsDeclared, Pods::Awaited), assessment.earlier_fields)
     }
 

@@ -5,13 +5,13 @@ use std::time::Duration;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 
 use super::fault::Fault;
-use super::owner::Owner;
+use super::owner::OwningSchema;
 use super::readability::Readability;
 use super::rollout::Assessment;
 use crate::api::{AdviceStatus, Enforcement, Level, ReferenceStatus};
 use crate::compat::consumer::FieldKeys;
 use crate::reconcile::Timings;
-use crate::reconcile::schema::references::Declared;
+use crate::reconcile::schema::references::DeclaredReference;
 use crate::schema::{Fingerprint, SchemaId, Version};
 
 #[derive(Clone, Debug)]
@@ -33,10 +33,10 @@ pub struct Observed {
     pub enforcement: Enforcement,
     /// The advice that follows from the spec alone.
     pub spec_advice: Vec<AdviceStatus>,
-    pub owner: Option<Owner>,
+    pub owner: Option<OwningSchema>,
     /// The time since the spec or its text was edited. None if that edit was reported before this process saw it.
     pub age: Option<Duration>,
-    pub result: Checked,
+    pub result: ConsumerCheck,
 }
 
 #[derive(Clone, Debug)]
@@ -49,7 +49,7 @@ pub enum ObservedRollout {
 
 /// The result of checking a consumer.
 #[derive(Clone, Debug)]
-pub enum Checked {
+pub enum ConsumerCheck {
     /// Reconciling is paused. The string names the paused object.
     Paused(String),
     /// The verdict in status is still valid, because none of its inputs changed.
@@ -59,17 +59,17 @@ pub enum Checked {
     },
     /// The fault, and how long it has lasted.
     Failed(Fault, Duration),
-    Read(Box<Reading>),
+    Read(Box<SubjectReading>),
 }
 
 #[derive(Clone, Debug)]
-pub struct Reading {
+pub struct SubjectReading {
     pub latest: (Version, SchemaId),
     /// The registry's accept-identity annotation, or empty.
     pub epoch: String,
     pub level: Option<Level>,
     pub versions: Vec<Version>,
-    pub references: Vec<(Declared, ReferenceStatus)>,
+    pub references: Vec<(DeclaredReference, ReferenceStatus)>,
     pub readability: Readability,
     /// The fields that the consumer declares. None if they are unknown, or its pods do not count.
     pub fields: Option<FieldKeys>,

@@ -16,7 +16,7 @@ use crate::schema::Version;
 
 /// The Schema that owns a consumer's subject.
 #[derive(Clone, Debug)]
-pub struct Owner {
+pub struct OwningSchema {
     pub key: ObjectKey,
     /// Whether this cluster registers the Schema's changes. If another one does, a hold here has no effect.
     pub is_written_here: bool,
@@ -29,27 +29,27 @@ pub struct Owner {
     /// The latest version in the Schema's status.
     pub latest_version: Option<i64>,
     /// The subject's state according to the Schema, if that is converged.
-    pub reported: Option<Reported>,
+    pub reported: Option<LatestInStatus>,
     pub waiting_change: Option<WaitingChange>,
 }
 
 /// A subject's latest version and level.
 #[derive(Clone, Copy, Debug)]
-pub struct Reported {
+pub struct LatestInStatus {
     pub version: i64,
     pub id: i64,
     pub level: Option<Level>,
 }
 
-impl Reported {
-    fn of(status: &SchemaStatus) -> Option<Reported> {
+impl LatestInStatus {
+    fn of(status: &SchemaStatus) -> Option<LatestInStatus> {
         let level = status.compatibility.as_ref().and_then(|compatibility| compatibility.level);
-        Some(Reported { version: status.latest_version?, id: status.id?, level })
+        Some(LatestInStatus { version: status.latest_version?, id: status.id?, level })
     }
 }
 
 /// Finds the owner of a consumer's subject. `status` is the consumer's newest status.
-pub fn find(consumer: &SchemaConsumer, status: &SchemaConsumerStatus, env: &Env) -> Option<Owner> {
+pub fn find(consumer: &SchemaConsumer, status: &SchemaConsumerStatus, env: &Env) -> Option<OwningSchema> {
     let claim = env.consumer_claimant(consumer);
     let id = env.registry_id_at(&claim.registry);
     let owner = id.and_then(|id| env.claimants(ManagedKind::Schema, &claim.subject, &id).into_iter().next());
@@ -68,7 +68,7 @@ pub fn find(consumer: &SchemaConsumer, status: &SchemaConsumerStatus, env: &Env)
         let conditions = own.map_or(&[][..], |it| &it.conditions);
         let is_unobserved = own.is_none_or(|it| it.observed_generation != schema.metadata.generation);
         let is_held = own.is_some_and(is_held) && schema.metadata.deletion_timestamp.is_none();
-        Owner {
+        OwningSchema {
             key: key.clone(),
             is_written_here,
             enforcement: enforcement.filter(|_| is_written_here).unwrap_or_default(),
@@ -76,7 +76,7 @@ pub fn find(consumer: &SchemaConsumer, status: &SchemaConsumerStatus, env: &Env)
                 || find_condition(conditions, condition::RECONCILING).is_some(),
             confirms: is_converged(schema) && own.is_some_and(|own| has_seen_the_same(consumer, status, own)),
             latest_version: own.and_then(|it| it.latest_version),
-            reported: own.filter(|_| is_converged(schema)).and_then(Reported::of),
+            reported: own.filter(|_| is_converged(schema)).and_then(LatestInStatus::of),
             waiting_change: waiting_change(&key, is_held, &key_of(consumer), status, env).filter(|_| is_written_here),
         }
     })

@@ -1,14 +1,14 @@
 //! Decides which version of each reference a consumer's application was built with. Pure.
 
-use super::source::Source;
+use super::source::ConsumerSchema;
 use crate::api::{Follow, ReferenceStatus};
 use crate::reconcile::InputError;
-use crate::reconcile::schema::references::{self, Declared};
+use crate::reconcile::schema::references::{self, DeclaredReference};
 use crate::schema::{Subject, Version};
 
 /// The versions in a consumer's status.
 #[derive(Clone, Copy)]
-pub struct Recorded<'a> {
+pub struct VersionsInStatus<'a> {
     pub references: &'a [ReferenceStatus],
     /// Whether they were recorded for the current text.
     pub is_same_text: bool,
@@ -22,11 +22,11 @@ pub struct Recorded<'a> {
 /// consumer or rolling it back would accept the change of a shared type that it is holding.
 pub fn choose(
     subject: &Subject,
-    declared: &[Declared],
-    recorded: Recorded<'_>,
-    latest: Option<&Source>,
+    declared: &[DeclaredReference],
+    recorded: VersionsInStatus<'_>,
+    latest: Option<&ConsumerSchema>,
 ) -> Result<Vec<i64>, InputError> {
-    let kept = |one: &Declared| {
+    let kept = |one: &DeclaredReference| {
         let target = subject.qualify(&one.subject);
         let is_own = |known: &&ReferenceStatus| known.name == one.name && subject.qualify(&known.subject) == target;
         let of_subject = latest.and_then(|latest| latest.referenced_version(&target)).map(Version::number);
@@ -48,13 +48,13 @@ mod tests {
 
     use super::*;
     use crate::api::SchemaType;
-    use crate::reconcile::history::references::Named;
-    use crate::reconcile::schema::references::Available::{self, Current, Pinned};
+    use crate::reconcile::history::references::NamedReference;
+    use crate::reconcile::schema::references::AvailableVersion::{self, Current, Pinned};
     use crate::registry::Stored;
     use crate::schema::SchemaId;
 
     /// A version that references version 1 of `money`.
-    fn latest() -> Source {
+    fn latest() -> ConsumerSchema {
         let stored = Stored {
             subject: "money".into(),
             version: Version::FIRST,
@@ -64,7 +64,7 @@ mod tests {
             references: Vec::new(),
             properties: Default::default(),
         };
-        Source::stored(&stored.clone(), vec![Named { name: "Money".into(), stored }])
+        ConsumerSchema::stored(&stored.clone(), vec![NamedReference { name: "Money".into(), stored }])
     }
 
     /// `is_same_text` is None for a new consumer. Any other one has version 2 in its status.
@@ -80,11 +80,11 @@ mod tests {
     fn reference_uses_the_version_that_the_application_was_built_with(
         #[case] target: &str,
         #[case] follow: Follow,
-        #[case] available: Available,
+        #[case] available: AvailableVersion,
         #[case] is_same_text: Option<bool>,
         #[case] expected: i64,
     ) {
-        let declared = [Declared {
+        let declared = [DeclaredReference {
             name: "Money".into(),
             subject: target.into(),
             follow,
@@ -95,7 +95,7 @@ mod tests {
         let known =
             is_same_text.map(|_| ReferenceStatus { name: "Money".into(), subject: target.into(), version: 2, id: 2 });
         let is_same_text = is_same_text == Some(true);
-        let recorded = Recorded { references: known.as_slice(), is_same_text, is_same_spec: is_same_text };
+        let recorded = VersionsInStatus { references: known.as_slice(), is_same_text, is_same_spec: is_same_text };
         let chosen = choose(&Subject::parse("orders").unwrap(), &declared, recorded, Some(&latest()));
         assert_eq!(chosen, Ok(vec![expected]));
     }

@@ -1,7 +1,7 @@
 //! Decides whether a consumer can read the versions in its data. Pure.
 
 use super::fault::Fault;
-use super::source::Source;
+use super::source::ConsumerSchema;
 use crate::api::{AdviceStatus, Level, ReadProblemStatus, SchemaConsumerSpec};
 use crate::codes::{FIELD_NOT_WRITTEN, MAY_BE_UNREADABLE};
 use crate::compat::consumer::{Effect, Problem, breaks, problems};
@@ -19,7 +19,7 @@ pub struct Writer {
     /// Its name in messages.
     pub name: String,
     /// The version's schema, or why it could not be read.
-    pub source: Result<Source, String>,
+    pub source: Result<ConsumerSchema, String>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -70,7 +70,7 @@ pub fn describe_versions(all: &[Version]) -> String {
 }
 
 /// Parses a consumer's schema. Fails if it is invalid, or has another format than the subject's latest version.
-pub fn parse_reader(reader: &Source, latest: Option<&Source>) -> Result<Parsed, Fault> {
+pub fn parse_reader(reader: &ConsumerSchema, latest: Option<&ConsumerSchema>) -> Result<Parsed, Fault> {
     let parsed = reader.parse().map_err(|error| {
         Fault::InvalidText(match (is_plainly_another_type(reader.schema_type, &reader.text), error) {
             (Some(other), _) => other.to_string(),
@@ -88,7 +88,7 @@ pub fn parse_reader(reader: &Source, latest: Option<&Source>) -> Result<Parsed, 
 
 /// Checks a consumer against its versions, which are listed oldest first. `earlier` are the versions before
 /// the latest, newest first, as far as they are known.
-pub fn check(reader: &Source, writers: &[Writer], earlier: &[Writer]) -> Result<Readability, Fault> {
+pub fn check(reader: &ConsumerSchema, writers: &[Writer], earlier: &[Writer]) -> Result<Readability, Fault> {
     let reader = parse_reader(reader, writers.last().and_then(|it| it.source.as_ref().ok()))?;
     let (mut found, mut seen) = (Readability::default(), Vec::<Problem>::new());
     for (age, writer) in writers.iter().rev().enumerate() {

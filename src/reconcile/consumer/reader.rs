@@ -4,16 +4,16 @@ use std::sync::Arc;
 
 use super::fault::Fault;
 use super::owner;
-use super::pins::{self, Recorded};
-use super::source::Source;
+use super::pins::{self, VersionsInStatus};
+use super::source::ConsumerSchema;
 use crate::api::{
     ReferenceStatus, SchemaConsumer, SchemaConsumerSpec, SchemaConsumerStatus, SchemaReference, SchemaType,
 };
-use crate::reconcile::history::references::{self, Named};
+use crate::reconcile::history::references::{self, NamedReference};
 use crate::reconcile::schema::canonical::read_form;
 use crate::reconcile::schema::observe::referents::referent;
 use crate::reconcile::schema::observe::resolve::fetch_referenced;
-use crate::reconcile::schema::references::{Available, Declared, pinned_version};
+use crate::reconcile::schema::references::{AvailableVersion, DeclaredReference, pinned_version};
 use crate::reconcile::{Connection, Env, InputError, Session, key_of};
 use crate::registry::{Stored, StoredReference};
 use crate::schema::{
@@ -29,8 +29,8 @@ pub struct Text {
 
 /// A consumer's schema, and the versions that its references resolved to.
 pub struct Reader {
-    pub source: Source,
-    pub references: Vec<(Declared, ReferenceStatus)>,
+    pub source: ConsumerSchema,
+    pub references: Vec<(DeclaredReference, ReferenceStatus)>,
     /// Whether a referenced Schema is about to change, so that its last applied version was used.
     pub is_provisional: bool,
 }
@@ -83,7 +83,7 @@ pub struct Resolver<'a> {
     pub session: &'a Session,
     pub subject: &'a Subject,
     /// The subject's latest version.
-    pub latest: Option<&'a Source>,
+    pub latest: Option<&'a ConsumerSchema>,
     pub if_pending: IfPending,
 }
 
@@ -96,7 +96,7 @@ impl Resolver<'_> {
         status: Option<&SchemaConsumerStatus>,
     ) -> Result<Reader, Fault> {
         let (declared, is_provisional) = self.declare_all(consumer).await?;
-        let recorded = Recorded {
+        let recorded = VersionsInStatus {
             references: status.map_or(&[], |status| &status.references),
             is_same_text: status.and_then(|status| status.fingerprint.as_deref()) == Some(text.fingerprint.as_str()),
             is_same_spec: status.is_some_and(|status| owner::has_verdict(consumer, status)),
@@ -115,15 +115,15 @@ impl Resolver<'_> {
     }
 
     /// The references of a consumer, and whether one of their Schemas is about to change.
-    async fn declare_all(&self, consumer: &SchemaConsumer) -> Result<(Vec<Declared>, bool), Fault> {
+    async fn declare_all(&self, consumer: &SchemaConsumer) -> Result<(Vec<DeclaredReference>, bool), Fault> {
         let (mut declared, mut is_provisional) = (Vec::new(), false);
         for reference in &consumer.spec.references {
             let mut one = declare(consumer, reference, self.subject, self.session).await?;
-            let is_pending = matches!(one.available, Available::Pending { .. });
-            let may_fall_back = matches!(one.available, Available::Stuck { .. })
+            let is_pending = matches!(one.available, AvailableVersion::Pending { .. });
+            let may_fall_back = matches!(one.available, AvailableVersion::Stuck { .. })
                 || (is_pending && self.if_pending == IfPending::UseLastApplied);
             if let Some(version) = last_applied(consumer, reference, &self.session.env).filter(|_| may_fall_back) {
-                one.available = Available::Current(version);
+                one.available = AvailableVersion::Current(version);
             }
             is_provisional |= is_pending;
             declared.push(one);
@@ -135,7 +135,7 @@ impl Resolver<'_> {
         &self,
         consumer: &SchemaConsumer,
         text: &Text,
-        declared: &[Declared],
+        declared: &[DeclaredReference],
         versions: &[i64],
     ) -> Result<Reader, Fault> {
         let (connection, schema_type) = (&self.session.connection, consumer.spec.schema_type);
@@ -151,7 +151,7 @@ impl Resolver<'_> {
             version: Version::new(used.version),
         });
         let references = transitive(self.subject.as_str(), &direct.collect::<Vec<_>>(), connection).await?;
-        let source = Source { schema_type, text: text.text.clone(), references, reading: Reading::New };
+        let source = ConsumerSchema { schema_type, text: text.text.clone(), references, reading: Reading::New };
         let source = source.with_imports(&consumer.spec.imports);
         Ok(Reader { source, references: resolved, is_provisional: false })
     }
@@ -160,7 +160,7 @@ impl Resolver<'_> {
 /// The reader of a consumer that uses a registered version.
 pub async fn of_version(stored: &Stored, connection: &Connection) -> Result<Reader, Fault> {
     let references = transitive(&stored.subject, &stored.references, connection).await?;
-    Ok(Reader { source: Source::stored(stored, references), references: Vec::new(), is_provisional: false })
+    Ok(Reader { source: ConsumerSchema::stored(stored, references), references: Vec::new(), is_provisional: false })
 }
 
 async fn declare(
@@ -168,16 +168,16 @@ async fn declare(
     reference: &SchemaReference,
     subject: &Subject,
     session: &Session,
-) -> Result<Declared, Fault> {
+) -> Result<DeclaredReference, Fault> {
     let from = (&key_of(consumer), &consumer.spec.registry_ref);
     let (target, available) = match &reference.schema_ref {
         Some(schema) => referent(from, subject, &reference.name, &schema.name, &session.env)?,
         None => (
             reference.subject.clone().unwrap_or_default(),
-            pinned_version(reference).map_or(Available::Unknown, Available::Pinned),
+            pinned_version(reference).map_or(AvailableVersion::Unknown, AvailableVersion::Pinned),
         ),
     };
-    let mut declared = Declared {
+    let mut declared = DeclaredReference {
         name: reference.name.clone(),
         subject: target,
         follow: reference.follow,
@@ -185,10 +185,10 @@ async fn declare(
         lookup_version: None,
         follows_revert: false,
     };
-    if declared.available == Available::Unknown {
+    if declared.available == AvailableVersion::Unknown {
         let latest =
             fetch_referenced(&session.connection, (subject, consumer.spec.schema_type), &declared, None).await??;
-        declared.available = Available::Current(latest.version.number());
+        declared.available = AvailableVersion::Current(latest.version.number());
     }
     Ok(declared)
 }
@@ -198,7 +198,11 @@ fn last_applied(consumer: &SchemaConsumer, reference: &SchemaReference, env: &En
     env.with_schema(&key, |schema| Some(schema.status.as_ref()?.version_in_use()?.0))?
 }
 
-async fn transitive(subject: &str, direct: &[StoredReference], connection: &Connection) -> Result<Vec<Named>, Fault> {
+async fn transitive(
+    subject: &str,
+    direct: &[StoredReference],
+    connection: &Connection,
+) -> Result<Vec<NamedReference>, Fault> {
     let all = references::resolve(subject, direct, connection, None).await?;
     all.map_err(|why| Fault::InvalidText(format!("cannot load the references of this consumer's schema: {why}")))
 }

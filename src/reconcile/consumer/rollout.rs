@@ -55,7 +55,7 @@ pub enum PodsError {
 
 /// Why a text is not rolled out.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Awaited {
+pub enum RolloutDelay {
     /// These pods may read with another text.
     /// `match_current` is true if `current` selects some of them, so that only their age or template excludes them.
     EarlierPods {
@@ -98,7 +98,7 @@ pub struct Rollout<'a> {
 pub struct Assessment {
     pub record: RolloutStatus,
     /// None if the text is rolled out.
-    pub awaited: Option<Awaited>,
+    pub awaited: Option<RolloutDelay>,
     /// The fields of the other texts that pods may read with, up to this assessment. None if they are unknown.
     pub earlier_fields: Option<FieldKeys>,
     /// The warning about pods that the selector omits.
@@ -115,7 +115,7 @@ pub fn assess(rollout: &Rollout<'_>) -> Assessment {
             record_templates(&mut record, pods);
             await_earlier_pods(&mut record, pods, rollout).or_else(|| await_current_pods(&mut record, pods, rollout))
         }
-        Err(error) => Some(Awaited::Unknown(error)),
+        Err(error) => Some(RolloutDelay::Unknown(error)),
     };
     if awaited.is_none() {
         rollout_fields::restart(&mut record.schemas, rollout.fingerprint, /* is_rolled_out */ true);
@@ -233,7 +233,7 @@ fn declaration_of<'a>(pod: &Pod, record: &'a RolloutStatus) -> Option<&'a PodDec
     record.declarations.iter().rfind(|declaration| pod.is_declared_by(declaration))
 }
 
-fn await_earlier_pods(record: &mut RolloutStatus, pods: &[Pod], rollout: &Rollout<'_>) -> Option<Awaited> {
+fn await_earlier_pods(record: &mut RolloutStatus, pods: &[Pod], rollout: &Rollout<'_>) -> Option<RolloutDelay> {
     let is_earlier = |pod: &&Pod| pod.can_run() && text_of(pod, record) != Some(rollout.fingerprint);
     let earlier: Vec<_> = pods.iter().filter(is_earlier).collect();
     let oldest = earlier.iter().map(|pod| pod.created_at).min()?;
@@ -244,10 +244,10 @@ fn await_earlier_pods(record: &mut RolloutStatus, pods: &[Pod], rollout: &Rollou
     record.earlier_pods = Some(EarlierPods { running: true, gone_at: None });
     let current = rollout.spec.current.clone().unwrap_or_default();
     let match_current = earlier.iter().any(|pod| pod.matches(&current));
-    Some(Awaited::EarlierPods { pods: PodNames::of(earlier), match_current })
+    Some(RolloutDelay::EarlierPods { pods: PodNames::of(earlier), match_current })
 }
 
-fn await_current_pods(record: &mut RolloutStatus, pods: &[Pod], rollout: &Rollout<'_>) -> Option<Awaited> {
+fn await_current_pods(record: &mut RolloutStatus, pods: &[Pod], rollout: &Rollout<'_>) -> Option<RolloutDelay> {
     if record.rolled_out.as_deref() == Some(rollout.fingerprint) {
         record.earlier_pods = None;
         return None;
@@ -271,7 +271,7 @@ fn await_current_pods(record: &mut RolloutStatus, pods: &[Pod], rollout: &Rollou
     let min_ready = SignedDuration::from_secs(rollout.spec.min_ready_seconds.into());
     let until = since.saturating_add(min_ready).unwrap_or(Timestamp::MAX);
     if rollout.now < until {
-        return Some(Awaited::MinReady { until });
+        return Some(RolloutDelay::MinReady { until });
     }
     record.rolled_out = Some(rollout.fingerprint.to_owned());
     record.succeeded_at = None;
@@ -280,7 +280,7 @@ fn await_current_pods(record: &mut RolloutStatus, pods: &[Pod], rollout: &Rollou
 }
 
 /// Since when one of the current pods has worked. The others may be starting or crashing.
-fn healthy_since(current: &[&Pod], succeeded_at: Option<Timestamp>) -> Result<Timestamp, Awaited> {
+fn healthy_since(current: &[&Pod], succeeded_at: Option<Timestamp>) -> Result<Timestamp, RolloutDelay> {
     // A finished migration says nothing about servers that have failed or are being replaced.
     let has_servers = current.iter().any(|pod| !pod.runs_once);
     // A CronJob always has a young pod, so one success stands for its later runs.
@@ -292,7 +292,7 @@ fn healthy_since(current: &[&Pod], succeeded_at: Option<Timestamp>) -> Result<Ti
         return Ok(ready_since);
     }
     let unready: Vec<_> = deciding.filter(|pod| pod.state == PodState::NotReady).collect();
-    Err(if unready.is_empty() { Awaited::NoPods } else { Awaited::UnreadyPods(PodNames::of(unready)) })
+    Err(if unready.is_empty() { RolloutDelay::NoPods } else { RolloutDelay::UnreadyPods(PodNames::of(unready)) })
 }
 
 /// The API server stores times in whole seconds.
@@ -348,19 +348,19 @@ impl PodNames {
     }
 }
 
-impl Awaited {
+impl RolloutDelay {
     /// The reason of the condition RolledOut.
     pub fn reason(&self) -> Reason {
         match self {
-            Awaited::NoPods => Reason::NoPods,
-            Awaited::Unknown(_) => Reason::PodsUnknown,
+            RolloutDelay::NoPods => Reason::NoPods,
+            RolloutDelay::Unknown(_) => Reason::PodsUnknown,
             _ => Reason::RolloutPending,
         }
     }
 
     /// Whether a user has to act.
     pub fn is_stalled(&self) -> bool {
-        matches!(self, Awaited::NoPods | Awaited::Unknown(PodsError::Forbidden | PodsError::InvalidSelector))
+        matches!(self, RolloutDelay::NoPods | RolloutDelay::Unknown(PodsError::Forbidden | PodsError::InvalidSelector))
     }
 }
 

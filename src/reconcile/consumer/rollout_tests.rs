@@ -74,9 +74,9 @@ fn play(steps: &[&str], describe: fn(&Assessment) -> String) {
 fn awaited(assessment: &Assessment) -> String {
     match &assessment.awaited {
         None => "rolled out".to_owned(),
-        Some(Awaited::EarlierPods { pods, .. }) => format!("earlier {}", pods.first.join(" ")),
-        Some(Awaited::UnreadyPods(pods)) => format!("unready {}", pods.first.join(" ")),
-        Some(Awaited::MinReady { until }) => format!("until {}", until.as_second()),
+        Some(RolloutDelay::EarlierPods { pods, .. }) => format!("earlier {}", pods.first.join(" ")),
+        Some(RolloutDelay::UnreadyPods(pods)) => format!("unready {}", pods.first.join(" ")),
+        Some(RolloutDelay::MinReady { until }) => format!("until {}", until.as_second()),
         Some(other) => other.reason().to_string(),
     }
 }

@@ -5,28 +5,33 @@ use std::sync::Arc;
 use crate::api::{ImportedSchema, SchemaType};
 use crate::compat::consumer;
 use crate::compat::formats::{Parsed, Unreadable};
-use crate::reconcile::history::references::{Named, borrowed};
+use crate::reconcile::history::references::{NamedReference, borrowed};
 use crate::registry::Stored;
 use crate::schema::{Reading, SchemaId, Version};
 
 #[derive(Clone, Debug)]
-pub struct Source {
+pub struct ConsumerSchema {
     pub schema_type: SchemaType,
     pub text: Arc<str>,
     /// Direct and indirect references.
-    pub references: Vec<Named>,
+    pub references: Vec<NamedReference>,
     pub reading: Reading,
 }
 
-impl Source {
+impl ConsumerSchema {
     /// A registered version, which is parsed leniently.
-    pub fn stored(stored: &Stored, references: Vec<Named>) -> Source {
-        Source { schema_type: stored.schema_type, text: stored.text.clone(), references, reading: Reading::Stored }
+    pub fn stored(stored: &Stored, references: Vec<NamedReference>) -> ConsumerSchema {
+        ConsumerSchema {
+            schema_type: stored.schema_type,
+            text: stored.text.clone(),
+            references,
+            reading: Reading::Stored,
+        }
     }
 
     /// Adds a consumer's own copies of other schemas. They belong to no subject.
-    pub fn with_imports(mut self, imports: &[ImportedSchema]) -> Source {
-        let named = |import: &ImportedSchema| Named {
+    pub fn with_imports(mut self, imports: &[ImportedSchema]) -> ConsumerSchema {
+        let named = |import: &ImportedSchema| NamedReference {
             name: import.name.clone(),
             stored: Stored {
                 subject: String::new(),
@@ -49,7 +54,7 @@ impl Source {
     }
 
     /// Whether it is known to read all data of `writer`, whatever a registry's rules say.
-    pub fn reads_data_of(&self, writer: &Source) -> bool {
+    pub fn reads_data_of(&self, writer: &ConsumerSchema) -> bool {
         let (Ok(reader), Ok(writer)) = (self.parse(), writer.parse()) else { return false };
         !consumer::problems(&reader, &writer).iter().any(consumer::Problem::may_prevent_reading)
     }

@@ -6,9 +6,9 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 
 use super::advice::{OF_SPEC, reference_behind};
 use super::fault::Fault;
-use super::observed::{Checked, Observed, ObservedRollout, Reading};
+use super::observed::{ConsumerCheck, Observed, ObservedRollout, SubjectReading};
 use super::readability::{advice, describe_versions};
-use super::rollout::{Assessment, Awaited, PodsError};
+use super::rollout::{Assessment, PodsError, RolloutDelay};
 use super::rollout_fields;
 use super::rollout_messages::ROLLED_OUT;
 use crate::api::{AdviceStatus, Enforcement, Reason, SchemaConsumerStatus, condition, find_condition};
@@ -18,7 +18,7 @@ use crate::codes::{
 };
 use crate::reconcile::common::deadline::Deadline;
 use crate::reconcile::common::messages::{consumer_registry_not_found, paused_message, versions, waiting_for_registry};
-use crate::reconcile::{Progress, Truth, Verdict, conditions, frozen, has_reason, one_line};
+use crate::reconcile::{ConditionStatus, Progress, Verdict, conditions, frozen, has_reason, one_line};
 
 /// The codes of the advice on enforcement.
 const OF_ENFORCEMENT: [&str; 4] = [BLOCK_NOT_ALLOWED, SUBJECT_NOT_MANAGED, REGISTRY_NOT_WRITTEN, SUBJECT_TRANSIENT];
@@ -38,12 +38,12 @@ pub fn status(observed: &Observed, before: &SchemaConsumerStatus) -> Option<Sche
     };
     let fingerprint = observed.fingerprint.as_ref().map(|it| it.as_str().to_owned());
     let mut next = match &observed.result {
-        Checked::Paused(_) => {
+        ConsumerCheck::Paused(_) => {
             let conditions = frozen(&verdict, &before.conditions, before.observed_generation, &observed.now);
             return Some(SchemaConsumerStatus { conditions, ..before.clone() });
         }
-        Checked::AsBefore => before.clone(),
-        Checked::Read(reading) => SchemaConsumerStatus { fingerprint, ..of_reading(reading) },
+        ConsumerCheck::AsBefore => before.clone(),
+        ConsumerCheck::Read(reading) => SchemaConsumerStatus { fingerprint, ..of_reading(reading) },
         // A fault keeps the referenced versions together with the text that they belong to. That way an edit still
         // counts as one afterwards, and a reverted edit does not.
         _ if fingerprint.is_none() || !before.references.is_empty() => SchemaConsumerStatus {
@@ -95,7 +95,7 @@ pub fn status(observed: &Observed, before: &SchemaConsumerStatus) -> Option<Sche
 }
 
 fn record_fields(next: &mut SchemaConsumerStatus, observed: &Observed) {
-    if let Checked::Read(reading) = &observed.result
+    if let ConsumerCheck::Read(reading) = &observed.result
         && let ObservedRollout::Assessed(assessment) = &observed.rollout
         && let Some(record) = &mut next.rollout
     {
@@ -147,21 +147,22 @@ fn with_rollout(
 fn kept_rollout_condition<'a>(observed: &Observed, before: &'a SchemaConsumerStatus) -> Option<&'a Condition> {
     let ObservedRollout::Assessed(assessment) = &observed.rollout else { return None };
     let Assessment { record, awaited, .. } = &**assessment;
-    let is_kept = *awaited == Some(Awaited::Unknown(PodsError::Unavailable)) && before.rollout.as_ref() == Some(record);
+    let is_kept =
+        *awaited == Some(RolloutDelay::Unknown(PodsError::Unavailable)) && before.rollout.as_ref() == Some(record);
     find_condition(&before.conditions, condition::ROLLED_OUT)
         .filter(|known| is_kept && known.observed_generation == Some(observed.generation))
 }
 
 /// Whether the subject was deleted, or may no longer be read. Its id could then never be confirmed again.
-fn is_subject_out_of_reach(result: &Checked) -> bool {
+fn is_subject_out_of_reach(result: &ConsumerCheck) -> bool {
     match result {
-        Checked::Failed(Fault::SubjectMissing(_), _) => true,
-        Checked::Failed(Fault::Registry(failure), _) => failure.is_of_subject && !failure.passes,
+        ConsumerCheck::Failed(Fault::SubjectMissing(_), _) => true,
+        ConsumerCheck::Failed(Fault::Registry(failure), _) => failure.is_of_subject && !failure.passes,
         _ => false,
     }
 }
 
-fn of_reading(reading: &Reading) -> SchemaConsumerStatus {
+fn of_reading(reading: &SubjectReading) -> SchemaConsumerStatus {
     let behind = reading.references.iter().filter_map(|(declared, used)| reference_behind(declared, used));
     let mut all: Vec<_> = reading.readability.advice.iter().cloned().chain(behind).collect();
     if all.len() > MAX_ADVICE {
@@ -189,7 +190,7 @@ pub fn block_not_allowed() -> AdviceStatus {
 }
 
 fn enforcement_advice(observed: &Observed) -> Option<AdviceStatus> {
-    let has_verdict = matches!(observed.result, Checked::AsBefore | Checked::Read(_));
+    let has_verdict = matches!(observed.result, ConsumerCheck::AsBefore | ConsumerCheck::Read(_));
     match &observed.owner {
         _ if observed.enforcement != Enforcement::Block => None,
         Some(owner) if !owner.is_written_here => {
@@ -216,7 +217,7 @@ fn deadline(observed: &Observed, before: &SchemaConsumerStatus) -> Deadline {
 pub fn verdict(observed: &Observed, before: &SchemaConsumerStatus) -> Option<Verdict> {
     let not_ready = |is_stalled, reason, message| {
         let progress = if is_stalled { Progress::Stalled } else { Progress::Reconciling };
-        Verdict::new(Truth::False, progress, reason, message)
+        Verdict::new(ConditionStatus::False, progress, reason, message)
     };
     let is_same_spec = before.observed_generation == Some(observed.generation) && before.observed_uid == observed.uid;
     let is_same = is_same_spec
@@ -231,40 +232,44 @@ pub fn verdict(observed: &Observed, before: &SchemaConsumerStatus) -> Option<Ver
         not_ready((is_same && was_stalled(Reason::Unreadable)) || !may_recover, Reason::Unreadable, message)
     };
     let after_deadline = |verdict| deadline(observed, before).apply(verdict, Duration::ZERO, &observed.now);
-    let readable = |message| Verdict::new(Truth::True, Progress::Settled, Reason::Readable, message);
+    let readable = |message| Verdict::new(ConditionStatus::True, Progress::Settled, Reason::Readable, message);
     let has_verdict =
         is_same && [Reason::Readable, Reason::Unreadable].iter().any(|it| has_reason(&before.conditions, *it));
     Some(match &observed.result {
-        Checked::Paused(by) => {
-            Verdict::new(Truth::Unknown, Progress::Settled, Reason::Paused, paused_message(Some(by)))
+        ConsumerCheck::Paused(by) => {
+            Verdict::new(ConditionStatus::Unknown, Progress::Settled, Reason::Paused, paused_message(Some(by)))
         }
-        Checked::AsBefore => {
+        ConsumerCheck::AsBefore => {
             let message = find_condition(&before.conditions, condition::READY)?.message.clone();
             if has_reason(&before.conditions, Reason::Readable) { readable(message) } else { unreadable(message) }
         }
-        Checked::RegistryNotFound { missed_for } if *missed_for < observed.timings.missing_registry_grace => {
+        ConsumerCheck::RegistryNotFound { missed_for } if *missed_for < observed.timings.missing_registry_grace => {
             return None;
         }
-        Checked::RegistryNotFound { missed_for } => {
+        ConsumerCheck::RegistryNotFound { missed_for } => {
             let is_stalled = *missed_for >= observed.timings.missing_timeout || was_stalled(Reason::RegistryNotFound);
             let message = if is_stalled { consumer_registry_not_found } else { waiting_for_registry };
             not_ready(is_stalled, Reason::RegistryNotFound, message(&observed.registry_name))
         }
         // Keep the verdict during an outage, which the registry resource reports.
-        Checked::Failed(Fault::Registry(failure), _) if has_verdict && !failure.affects_converged() => return None,
-        Checked::Failed(fault, _) if has_verdict && fault.is_transient() && !matches!(fault, Fault::Registry(_)) => {
+        ConsumerCheck::Failed(Fault::Registry(failure), _) if has_verdict && !failure.affects_converged() => {
             return None;
         }
-        Checked::Failed(Fault::Registry(failure), _) => after_deadline(Verdict::of(failure)),
-        Checked::Failed(Fault::SubjectMissing(subject), _) if observed.is_subject_transient => {
-            let message = format!("the transient subject {subject:?} has no version, so there is nothing to read yet");
-            Verdict::new(Truth::True, Progress::Settled, Reason::SubjectMissing, message)
+        ConsumerCheck::Failed(fault, _)
+            if has_verdict && fault.is_transient() && !matches!(fault, Fault::Registry(_)) =>
+        {
+            return None;
         }
-        Checked::Failed(fault, lasted) => {
+        ConsumerCheck::Failed(Fault::Registry(failure), _) => after_deadline(Verdict::of(failure)),
+        ConsumerCheck::Failed(Fault::SubjectMissing(subject), _) if observed.is_subject_transient => {
+            let message = format!("the transient subject {subject:?} has no version, so there is nothing to read yet");
+            Verdict::new(ConditionStatus::True, Progress::Settled, Reason::SubjectMissing, message)
+        }
+        ConsumerCheck::Failed(fault, lasted) => {
             let timed_out = *lasted >= observed.timings.missing_timeout || was_stalled(fault.reason());
             after_deadline(not_ready(fault.is_stalled(timed_out), fault.reason(), fault.to_string()))
         }
-        Checked::Read(reading) => match reading.readability.first_problem() {
+        ConsumerCheck::Read(reading) => match reading.readability.first_problem() {
             Some(message) => unreadable(message),
             None => readable(readable_message(reading, observed.subject.as_deref().unwrap_or_default())),
         },
@@ -272,7 +277,7 @@ pub fn verdict(observed: &Observed, before: &SchemaConsumerStatus) -> Option<Ver
 }
 
 fn transient_advice(observed: &Observed) -> Option<AdviceStatus> {
-    let Checked::Failed(Fault::SubjectMissing(subject), _) = &observed.result else { return None };
+    let ConsumerCheck::Failed(Fault::SubjectMissing(subject), _) = &observed.result else { return None };
     if !observed.is_subject_transient || observed.enforcement != Enforcement::Block {
         return None;
     }
@@ -283,7 +288,7 @@ fn transient_advice(observed: &Observed) -> Option<AdviceStatus> {
     Some(AdviceStatus { code: SUBJECT_TRANSIENT.to_owned(), message: one_line(&message, MAX_MESSAGE), path: None })
 }
 
-fn readable_message(reading: &Reading, subject: &str) -> String {
+fn readable_message(reading: &SubjectReading, subject: &str) -> String {
     let (all, advice) = (describe_versions(&reading.versions), &reading.readability.advice);
     match advice.iter().any(|it| it.code == MAY_BE_UNREADABLE) {
         true => format!(

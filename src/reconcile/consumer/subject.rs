@@ -5,9 +5,9 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 use super::fault::Fault;
-use super::owner::Reported;
+use super::owner::LatestInStatus;
 use super::readability::{Writer, versions_in_data};
-use super::source::Source;
+use super::source::ConsumerSchema;
 use crate::api::{Level, Reason, SchemaConsumerSpec};
 use crate::reconcile::connection::subject_views::SubjectView;
 use crate::reconcile::history::{MAX_BYTES, MAX_VERSIONS, references};
@@ -31,17 +31,17 @@ pub struct SubjectRead {
 
 /// Which cached read of the subject a consumer may use.
 #[derive(Clone, Copy)]
-pub struct Reuse {
+pub struct CacheUse {
     /// A recent read that started at or after this time.
     pub since: Option<Instant>,
     /// Or a read from the last drift check interval that found this state.
-    pub reported: Option<Reported>,
+    pub reported: Option<LatestInStatus>,
 }
 
-impl Reuse {
+impl CacheUse {
     fn allows(&self, view: &SubjectView, drift_check: Duration) -> bool {
         let latest = view.live.last().and_then(|version| view.versions.get(version));
-        let agrees = |(reported, latest): (Reported, &Stored)| {
+        let agrees = |(reported, latest): (LatestInStatus, &Stored)| {
             (latest.version.number(), latest.id.0) == (reported.version, reported.id)
                 && view.level.is_none_or(|level| level == reported.level)
         };
@@ -55,7 +55,7 @@ pub async fn read(
     spec: &SchemaConsumerSpec,
     subject: &Subject,
     session: &Session,
-    reuse: Reuse,
+    reuse: CacheUse,
 ) -> Result<SubjectRead, Fault> {
     let is_usable = |view: &SubjectView| reuse.allows(view, session.connection.drift_check);
     with_view(subject, session, is_usable, async |view| complete(view, spec, subject, session).await).await
@@ -125,7 +125,7 @@ async fn complete(
         } else {
             Err("the history exceeds the size limit".to_owned())
         };
-        bytes += source.as_ref().map_or(0, Source::bytes);
+        bytes += source.as_ref().map_or(0, ConsumerSchema::bytes);
         writers.push(writer(version, source));
     }
     writers.reverse();
@@ -138,12 +138,12 @@ async fn complete(
 }
 
 /// A version with its references, or why those cannot be read.
-async fn source(stored: &Stored, session: &Session) -> Result<Result<Source, String>> {
+async fn source(stored: &Stored, session: &Session) -> Result<Result<ConsumerSchema, String>> {
     let all = references::resolve(&stored.subject, &stored.references, &session.connection, None).await?;
-    Ok(all.map(|references| Source::stored(stored, references)).map_err(|why| why.to_string()))
+    Ok(all.map(|references| ConsumerSchema::stored(stored, references)).map_err(|why| why.to_string()))
 }
 
-fn writer(version: Version, source: Result<Source, String>) -> Writer {
+fn writer(version: Version, source: Result<ConsumerSchema, String>) -> Writer {
     Writer { version, name: format!("version {version}"), source }
 }
 

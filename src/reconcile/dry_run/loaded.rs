@@ -1,7 +1,4 @@
 //! Loads manifests into an environment, as the watches would load them from an API server.
-//!
-//! The *environment*, `Env`, is what the reconcilers share: resources, connections, and the index of who claims which
-//! subject. To *probe* a registry is to ask for its product and identity.
 
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
@@ -33,7 +30,7 @@ pub struct Duplicate {
 }
 
 /// The resources in their input order, and the environment that holds a copy of each.
-pub struct Loaded {
+pub struct LoadedResources {
     pub env: Arc<Env>,
     pub objects: Arc<MemoryStore>,
     pub configs: Vec<SubjectConfig>,
@@ -53,7 +50,7 @@ pub async fn load(
     mut manifests: Manifests,
     secrets: Objects,
     adjust: impl FnOnce(Env, &Manifests) -> Env,
-) -> Result<Loaded, Duplicate> {
+) -> Result<LoadedResources, Duplicate> {
     manifests.default_namespaces();
     let config_maps = manifests.config_maps.drain(..).map(|config_map| (key_of(&config_map), config_map)).collect();
     let objects = Arc::new(MemoryStore { config_maps, ..MemoryStore::default() });
@@ -105,7 +102,7 @@ pub async fn load(
         env.index().consumers.set(consumer, claimant);
         store(&objects.consumers, consumer.clone().into());
     }
-    Ok(Loaded { env, objects, configs, schemas, consumers })
+    Ok(LoadedResources { env, objects, configs, schemas, consumers })
 }
 
 /// Loads only registry resources, and returns the connection of the one named `key`.

@@ -6,13 +6,13 @@ use std::sync::Arc;
 use futures::{StreamExt, stream};
 use kube::Resource;
 
-use super::loaded::{Loaded, load};
+use super::loaded::{LoadedResources, load};
 use super::manifests::{MemoryStore, store};
 use super::prediction::Prediction;
 use crate::api::{LastApplied, ManagedKind, Schema, SchemaConsumer, SubjectConfig, condition};
 use crate::reconcile::connection::version_cache::PLANNED_ID;
-use crate::reconcile::schema::drive::Outcome;
-use crate::reconcile::schema::references::Available;
+use crate::reconcile::schema::drive::SchemaOutcome;
+use crate::reconcile::schema::references::AvailableVersion;
 use crate::reconcile::schema::{self, Plan, SchemaState};
 use crate::reconcile::{Env, InputError, ObjectKey, ObjectState, consumer, key_of, subject_config};
 use crate::registry::credentials::Objects;
@@ -59,7 +59,8 @@ pub(crate) async fn plan_with(
 ) -> Result<Planned, Duplicate> {
     let adjust =
         |env, manifests: &Manifests| Env { assumed_owners: assumed_owners(manifests, assumes_ownership), ..env };
-    let Loaded { env, objects, mut configs, mut schemas, mut consumers } = load(manifests, secrets, adjust).await?;
+    let LoadedResources { env, objects, mut configs, mut schemas, mut consumers } =
+        load(manifests, secrets, adjust).await?;
 
     let configs_to_plan = restore_settled(&mut configs, settled.configs, |config| store(&objects.configs, config));
     let schemas_to_plan =
@@ -169,11 +170,11 @@ async fn plan_schemas(
 }
 
 /// Whether the plan of a Schema may change once other Schemas have been planned.
-fn needs_another_pass(outcome: &Outcome) -> bool {
+fn needs_another_pass(outcome: &SchemaOutcome) -> bool {
     let inputs = &outcome.observed.inputs;
     // Even without `follow: Always`, the target's plan is needed, to warn that the reference will be outdated.
     let awaits_target =
-        inputs.declared.iter().any(|reference| matches!(reference.available, Available::Pending { .. }));
+        inputs.declared.iter().any(|reference| matches!(reference.available, AvailableVersion::Pending { .. }));
     let has_reference_to_move = inputs.is_following();
     has_reference_to_move
         || awaits_target
@@ -190,7 +191,7 @@ fn may_be_edited(schema: &Schema, env: &Env) -> bool {
 }
 
 /// A Schema as its dependents would see it once its plan is carried out.
-fn as_applied(mut schema: Schema, outcome: &Outcome) -> Schema {
+fn as_applied(mut schema: Schema, outcome: &SchemaOutcome) -> Schema {
     if !matches!(outcome.plan, Plan::Planned(_) | Plan::PlannedLevel(_)) {
         return schema;
     }

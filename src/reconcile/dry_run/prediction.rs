@@ -1,7 +1,4 @@
 //! The result of a dry run, as the command line and the webhook use it. Pure.
-//!
-//! The *engine* is our own compatibility checker. An *override* (`spec.override`) permits one incompatible change, and
-//! *advice* is a warning that changes no verdict.
 
 use std::sync::Arc;
 
@@ -9,19 +6,19 @@ use crate::api::{
     AdviceStatus, Level, Reason, SchemaConsumerStatus, SchemaStatus, SubjectConfigStatus, ViolationStatus,
 };
 use crate::policy::PolicyReview;
-use crate::reconcile::consumer::impact::Affected;
-use crate::reconcile::producer::obstacle::Obstacle;
-use crate::reconcile::schema::evaluate::Work;
+use crate::reconcile::consumer::impact::AffectedConsumer;
+use crate::reconcile::producer::obstacle::LookupProblem;
+use crate::reconcile::schema::evaluate::ComparisonInput;
 use crate::reconcile::schema::report::advice::is_about_a_gap;
 use crate::reconcile::schema::report::{earlier_version, external, status, verdicts};
 use crate::reconcile::schema::{self, Answer, Change, InSync, Plan, Step};
 use crate::reconcile::settings::LevelChange;
-use crate::reconcile::{Progress, Truth, Verdict, consumer, subject_config};
+use crate::reconcile::{ConditionStatus, Progress, Verdict, consumer, subject_config};
 use crate::registry::LevelSource;
 
 /// What the operator would do with a resource.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Expected {
+pub enum ExpectedAction {
     Unchanged,
     /// It would register a subject's first version.
     Create,
@@ -43,7 +40,7 @@ pub(crate) struct DeniedCheck {
 
 #[derive(Clone)]
 pub struct Prediction {
-    pub expected: Expected,
+    pub expected: ExpectedAction,
     /// The conditions that the resource would get.
     pub verdict: Verdict,
     /// The writes, in one line.
@@ -64,7 +61,7 @@ pub struct Prediction {
     /// Why the subject is not adopted, without the operator's remedy.
     pub adoption_problem: Option<String>,
     /// The inputs of the comparison.
-    pub compared: Option<Arc<Work>>,
+    pub compared: Option<Arc<ComparisonInput>>,
     /// The level that the change breaks, whether or not an override permits that.
     pub broken_level: Option<Level>,
     /// The planned change of the level, if it is a loosening that deserves a warning.
@@ -77,9 +74,9 @@ pub struct Prediction {
     /// edit.
     pub gaps: Vec<AdviceStatus>,
     /// Why producers may not find their version. None if that is not known.
-    pub(crate) obstacles: Option<Vec<Obstacle>>,
+    pub(crate) obstacles: Option<Vec<LookupProblem>>,
     /// The consumers that a pending change affects.
-    pub consumers: Vec<Affected>,
+    pub consumers: Vec<AffectedConsumer>,
     /// What the policies say about a pending change. `advice` has a part of it too.
     pub policies: PolicyReview,
 }
@@ -88,18 +85,18 @@ impl Prediction {
     /// Builds a prediction that has only the verdict and the plan.
     pub fn of(verdict: Verdict, plan: Option<String>) -> Prediction {
         let expected = match verdict.reason {
-            _ if verdict.ready == Truth::True => Expected::Unchanged,
-            Reason::Planned | Reason::SubjectMissing | Reason::AwaitingReplication => Expected::Update,
-            Reason::Incompatible | Reason::RefusedByEngine => Expected::Incompatible,
-            Reason::InvalidSchema | Reason::InvalidSubject => Expected::Invalid,
-            Reason::WaitingForConsumers if verdict.progress == Progress::Stalled => Expected::Blocked,
+            _ if verdict.ready == ConditionStatus::True => ExpectedAction::Unchanged,
+            Reason::Planned | Reason::SubjectMissing | Reason::AwaitingReplication => ExpectedAction::Update,
+            Reason::Incompatible | Reason::RefusedByEngine => ExpectedAction::Incompatible,
+            Reason::InvalidSchema | Reason::InvalidSubject => ExpectedAction::Invalid,
+            Reason::WaitingForConsumers if verdict.progress == Progress::Stalled => ExpectedAction::Blocked,
             Reason::RegistryUnavailable
             | Reason::RegistryUnauthorized
             | Reason::RegistryError
             | Reason::AwaitingReadback
             | Reason::WaitingForConfig
-            | Reason::WaitingForConsumers => Expected::Unknown,
-            _ => Expected::Blocked,
+            | Reason::WaitingForConsumers => ExpectedAction::Unknown,
+            _ => ExpectedAction::Blocked,
         };
         Prediction {
             expected,
@@ -127,11 +124,14 @@ impl Prediction {
 
     fn registry_unreadable() -> Prediction {
         let message = "the registry could not be read".to_owned();
-        Prediction::of(Verdict::new(Truth::False, Progress::Reconciling, Reason::RegistryUnavailable, message), None)
+        Prediction::of(
+            Verdict::new(ConditionStatus::False, Progress::Reconciling, Reason::RegistryUnavailable, message),
+            None,
+        )
     }
 
     /// The prediction for a Schema. `status` is the status that `outcome` would produce.
-    pub fn of_schema(outcome: &schema::drive::Outcome, status: Option<&SchemaStatus>) -> Prediction {
+    pub fn of_schema(outcome: &schema::drive::SchemaOutcome, status: Option<&SchemaStatus>) -> Prediction {
         let Some(status) = status else { return Prediction::registry_unreadable() };
         let observed = &outcome.observed;
         let plan = &outcome.plan;
@@ -164,7 +164,7 @@ impl Prediction {
             prediction.caveat = observed.settings.caveat;
             prediction.is_unverified = observed.is_unverified();
             if observed.latest().is_none() {
-                prediction.expected = Expected::Create;
+                prediction.expected = ExpectedAction::Create;
             }
         }
         if observed.engine_refuses() || matches!(observed.answer, Some(Answer::Incompatible { .. })) {
@@ -197,13 +197,16 @@ impl Prediction {
         } else {
             prediction.compatibility = verdicts::compatible(observed, plan);
         }
-        if prediction.expected == Expected::Incompatible {
+        if prediction.expected == ExpectedAction::Incompatible {
             prediction.compatibility += &earlier_version::note_on_rejection(observed);
         }
         prediction
     }
 
-    pub fn of_config(outcome: &subject_config::drive::Outcome, status: Option<&SubjectConfigStatus>) -> Prediction {
+    pub fn of_config(
+        outcome: &subject_config::drive::ConfigOutcome,
+        status: Option<&SubjectConfigStatus>,
+    ) -> Prediction {
         let Some(status) = status else { return Prediction::registry_unreadable() };
         let prediction = Prediction::of(subject_config::status::verdict(outcome), status.plan.clone());
         let change = outcome.observed.snapshot().and_then(|snapshot| snapshot.settings.level_change);
@@ -219,7 +222,8 @@ impl Prediction {
         };
         let prediction = Prediction::of(verdict, None);
         // A consumer causes no write, not even for a subject that is missing.
-        let expected = if prediction.expected == Expected::Update { Expected::Blocked } else { prediction.expected };
+        let expected =
+            if prediction.expected == ExpectedAction::Update { ExpectedAction::Blocked } else { prediction.expected };
         Prediction { expected, advice: Some(status.advice.clone()), ..prediction }
     }
 }

@@ -2,8 +2,7 @@
 //!
 //! The plan runs in a temporary environment with a read-only connection, so the live index does not change.
 //!
-//! The admission webhook uses this. The *index* records the *claims*: which resources name which subject. A `Producer`
-//! is the Schema of a subject, as its SchemaConsumers see it.
+//! The admission webhook uses this. A `Producer` is the Schema of a subject, as its SchemaConsumers see it.
 
 use std::sync::Arc;
 

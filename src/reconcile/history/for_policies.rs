@@ -1,15 +1,14 @@
 //! Reads the versions that policies compare with. Unlike a level, they count soft-deleted versions and every
 //! compatibility group.
 //!
-//! A *policy* is a set of rules for schemas in a registry resource, and `scope` has those of one subject. `Version` is
-//! a text with its imports and field tags, while `schema::Version` is only a number. `Past::gap` says why some versions
-//! are unknown.
+//! `Version` is a text with its imports and field tags, while `schema::Version` is only a number. `PriorVersions::gap`
+//! says why some versions are unknown.
 
 use std::collections::BTreeSet;
 
-use super::references::{self, Named};
+use super::references::{self, NamedReference};
 use super::{MAX_BYTES, MAX_VERSIONS, Texts, stored};
-use crate::policy::{FieldTags, Import, Past, Scope, Version, tags_of};
+use crate::policy::{FieldTags, Import, PolicyScope, PriorVersions, Version, tags_of};
 use crate::reconcile::{Connection, Result};
 use crate::registry::{Stored, StoredReference};
 use crate::schema::{self, Subject};
@@ -18,7 +17,7 @@ use crate::schema::{self, Subject};
 pub struct PastReader<'a> {
     pub connection: &'a Connection,
     pub subject: &'a Subject,
-    pub scope: &'a Scope,
+    pub scope: &'a PolicyScope,
     pub texts: &'a mut Texts,
 }
 
@@ -37,7 +36,7 @@ impl VersionNumbers {
 
 impl PastReader<'_> {
     /// Reads the versions that a new version would follow. `latest` is the latest live version.
-    pub async fn before_next(&mut self, latest: Option<schema::Version>) -> Result<Past> {
+    pub async fn before_next(&mut self, latest: Option<schema::Version>) -> Result<PriorVersions> {
         let latest = latest.map(schema::Version::number);
         let mut numbers = match latest {
             Some(latest) if !self.scope.compares_versions() => VersionNumbers::only_live(BTreeSet::from([latest])),
@@ -51,9 +50,9 @@ impl PastReader<'_> {
     }
 
     /// The live versions before `version`.
-    pub async fn before(&mut self, version: schema::Version) -> Result<Past> {
+    pub async fn before(&mut self, version: schema::Version) -> Result<PriorVersions> {
         if !self.scope.compares_versions() {
-            return Ok(Past::default());
+            return Ok(PriorVersions::default());
         }
         let live = self.connection.versions(self.subject).await?.into_iter().filter(|other| *other < version);
         let live: BTreeSet<_> = live.map(schema::Version::number).collect();
@@ -69,11 +68,11 @@ impl PastReader<'_> {
     }
 
     /// Reads `previous` and any later versions, newest first. Reads older ones only if a policy needs all versions.
-    async fn read(&mut self, previous: Option<i64>, numbers: &VersionNumbers) -> Result<Past> {
+    async fn read(&mut self, previous: Option<i64>, numbers: &VersionNumbers) -> Result<PriorVersions> {
         let needs_all = self.scope.needs_all_versions();
         let needed = numbers.all.iter().rev().copied().filter(|number| needs_all || Some(*number) >= previous);
 
-        let mut past = Past::default();
+        let mut past = PriorVersions::default();
         let mut bytes = 0;
         for (count, number) in needed.enumerate() {
             if count >= MAX_VERSIONS || bytes >= MAX_BYTES {
@@ -152,7 +151,7 @@ pub async fn with_imports(stored: &Stored, connection: &Connection) -> Result<Ve
 }
 
 /// Converts a version and its fetched references for policies, without tags.
-pub fn policy_version(stored: &Stored, references: &[Named]) -> Version {
+pub fn policy_version(stored: &Stored, references: &[NamedReference]) -> Version {
     Version {
         name: format!("version {}", stored.version),
         schema_type: stored.schema_type,
@@ -163,7 +162,7 @@ pub fn policy_version(stored: &Stored, references: &[Named]) -> Version {
     }
 }
 
-fn fetched_import(Named { name, stored }: &Named) -> Import {
+fn fetched_import(NamedReference { name, stored }: &NamedReference) -> Import {
     // `:.:` names the default context.
     let subject = stored.subject.strip_prefix(":.:").unwrap_or(&stored.subject);
     Import { name: name.clone(), subject: subject.to_owned(), text: Some(stored.text.clone()) }

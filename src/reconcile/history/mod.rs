@@ -1,17 +1,14 @@
 //! Fetches a subject's live versions, their references and the comparison settings for the engine.
 //!
 //! A subject's `compatibilityGroup` setting names a metadata property, such as `major`. A candidate is then compared
-//! only with the versions that have the same value for it: its *compatibility group*.
-//!
-//! The *engine* is the operator's own compatibility checker. The *candidate* is the schema that would become the next
-//! version. A `Profile` has the rules of one registry release.
+//! only with the versions that have the same value for it.
 
 pub mod for_policies;
 pub mod references;
 
 use std::collections::BTreeMap;
 
-use references::{Named, borrowed, version_of};
+use references::{NamedReference, borrowed, version_of};
 
 use super::{Connection, Result, Session};
 use crate::compat::assess::Versions;
@@ -47,14 +44,14 @@ pub struct History {
     /// Names for versions that have no number in a registry.
     labels: BTreeMap<Version, String>,
     /// Each version, or why it could not be read.
-    versions: Vec<(Version, Result<Resolved, String>)>,
+    versions: Vec<(Version, Result<ResolvedVersion, String>)>,
 }
 
 /// A version with all its references.
 #[derive(Debug)]
-struct Resolved {
+struct ResolvedVersion {
     stored: Stored,
-    references: Vec<Named>,
+    references: Vec<NamedReference>,
 }
 
 impl Texts {
@@ -114,7 +111,7 @@ pub async fn read_listed(
         } else {
             Err("the version was not read, because the history exceeds the size limit".to_owned())
         };
-        bytes += resolved.as_ref().map_or(0, Resolved::bytes);
+        bytes += resolved.as_ref().map_or(0, ResolvedVersion::bytes);
         versions.push((*version, resolved));
     }
     versions.reverse();
@@ -154,7 +151,7 @@ async fn read_with_references(
     subject: &Subject,
     version: Version,
     texts: &mut Texts,
-) -> Result<Result<Resolved, String>> {
+) -> Result<Result<ResolvedVersion, String>> {
     let stored = match texts.versions.get(&version) {
         Some(cached) => cached.clone(),
         None => match version_of(connection, subject, version).await? {
@@ -168,14 +165,14 @@ async fn read_with_references(
     };
 
     match references::resolve(&stored.subject, &stored.references, connection, None).await? {
-        Ok(references) => Ok(Ok(Resolved { stored, references })),
+        Ok(references) => Ok(Ok(ResolvedVersion { stored, references })),
         Err(unresolved) => Ok(Err(unresolved.to_string())),
     }
 }
 
 /// Keeps the versions in the next version's compatibility group.
 fn keep_group(
-    versions: &mut Vec<(Version, Result<Resolved, String>)>,
+    versions: &mut Vec<(Version, Result<ResolvedVersion, String>)>,
     property: &str,
     settings: &Settings,
     metadata: Option<&serde_json::Value>,
@@ -213,7 +210,7 @@ fn replaces_properties(metadata: &serde_json::Value) -> bool {
     metadata.get("properties").is_some() || *metadata == serde_json::json!({})
 }
 
-impl Resolved {
+impl ResolvedVersion {
     fn bytes(&self) -> usize {
         self.stored.text.len() + self.references.iter().map(|named| named.stored.text.len()).sum::<usize>()
     }
@@ -232,11 +229,11 @@ impl Resolved {
 impl History {
     /// Builds a history that is not from a registry, from each version's label, schema and references. Numbers them
     /// from 1.
-    pub(crate) fn from_versions(versions: impl Iterator<Item = (String, Stored, Vec<Named>)>) -> History {
+    pub(crate) fn from_versions(versions: impl Iterator<Item = (String, Stored, Vec<NamedReference>)>) -> History {
         let mut history = History::default();
         let numbers = (1..).filter_map(Version::new);
         for (version, (label, stored, references)) in numbers.zip(versions) {
-            let resolved = Resolved { stored: Stored { version, ..stored }, references };
+            let resolved = ResolvedVersion { stored: Stored { version, ..stored }, references };
             history.labels.insert(version, label);
             history.versions.push((version, Ok(resolved)));
         }
@@ -253,13 +250,13 @@ impl History {
         self
     }
 
-    fn find(&self, version: Version) -> Option<&Result<Resolved, String>> {
+    fn find(&self, version: Version) -> Option<&Result<ResolvedVersion, String>> {
         let (_, resolved) = self.versions.iter().find(|(number, _)| *number == version)?;
         Some(resolved)
     }
 
     /// The direct and indirect references of a version. Empty if it was not read.
-    pub(crate) fn references(&self, version: Version) -> &[Named] {
+    pub(crate) fn references(&self, version: Version) -> &[NamedReference] {
         let Some(Ok(resolved)) = self.find(version) else { return &[] };
         &resolved.references
     }
@@ -267,7 +264,7 @@ impl History {
     /// A history without references.
     #[cfg(test)]
     pub fn of(versions: impl IntoIterator<Item = Stored>) -> History {
-        let resolved = |stored: Stored| (stored.version, Ok(Resolved { stored, references: Vec::new() }));
+        let resolved = |stored: Stored| (stored.version, Ok(ResolvedVersion { stored, references: Vec::new() }));
         History {
             policy: Policy::default(),
             labels: BTreeMap::new(),
@@ -283,12 +280,12 @@ impl History {
 
     /// A cache key: the version numbers and ids.
     pub fn key(&self) -> Vec<(Version, Option<SchemaId>)> {
-        let id = |resolved: &Result<Resolved, String>| resolved.as_ref().ok().map(|resolved| resolved.stored.id);
+        let id = |resolved: &Result<ResolvedVersion, String>| resolved.as_ref().ok().map(|resolved| resolved.stored.id);
         self.versions.iter().map(|(version, resolved)| (*version, id(resolved))).collect()
     }
 
     /// The names among `references` that have another text in the newest version.
-    pub fn changed_references<'a>(&self, references: &'a [Named]) -> Vec<&'a str> {
+    pub fn changed_references<'a>(&self, references: &'a [NamedReference]) -> Vec<&'a str> {
         let Some((_, Ok(newest))) = self.versions.last() else { return Vec::new() };
         let mut changed = Vec::new();
         for new in references {
@@ -383,9 +380,9 @@ mod tests {
         let resolved = |version: i64, major: Option<&str>| {
             let properties = major.map(|major| ("major".to_owned(), major.to_owned())).into_iter().collect();
             let stored = Stored { properties, ..stored(version, version) };
-            (stored.version, Ok(Resolved { stored, references: Vec::new() }))
+            (stored.version, Ok(ResolvedVersion { stored, references: Vec::new() }))
         };
-        let numbers = |mut versions: Vec<(Version, Result<Resolved, String>)>| -> Vec<i64> {
+        let numbers = |mut versions: Vec<(Version, Result<ResolvedVersion, String>)>| -> Vec<i64> {
             keep_group(&mut versions, "major", &Settings::new(), None);
             versions.iter().map(|(version, _)| version.number()).collect()
         };

@@ -14,14 +14,14 @@ pub const MAX_REFERENCES: usize = 256;
 
 /// A directly or indirectly referenced version.
 #[derive(Clone, Debug)]
-pub struct Named {
+pub struct NamedReference {
     /// The name that the referring text uses.
     pub name: String,
     pub stored: Stored,
 }
 
 /// References in the form that the schema parsers take.
-pub fn borrowed(all: &[Named]) -> Vec<Reference<'_>> {
+pub fn borrowed(all: &[NamedReference]) -> Vec<Reference<'_>> {
     all.iter().map(|named| Reference { name: &named.name, text: &named.stored.text }).collect()
 }
 
@@ -48,7 +48,7 @@ pub async fn resolve(
     references: &[StoredReference],
     connection: &Connection,
     replacement: Option<&Stored>,
-) -> Result<Result<Vec<Named>, Unresolved>> {
+) -> Result<Result<Vec<NamedReference>, Unresolved>> {
     let mut found = Vec::new();
     let mut seen_names = HashSet::new();
     let mut stack: Vec<Step> = read_steps(subject, references);
@@ -70,7 +70,7 @@ pub async fn resolve(
 
                 // Its own references are pushed last, so that they are emitted before it.
                 let nested = read_steps(&referenced.subject, &referenced.references);
-                stack.push(Step::Emit(Named { name: reference.name, stored: referenced }));
+                stack.push(Step::Emit(NamedReference { name: reference.name, stored: referenced }));
                 stack.extend(nested);
             }
         }
@@ -83,7 +83,7 @@ enum Step {
     /// Fetches a reference of a version in the subject `parent`.
     Read { parent: String, reference: StoredReference },
     /// Adds a fetched version to the result.
-    Emit(Named),
+    Emit(NamedReference),
 }
 
 /// One read step per reference. Reversed, because the steps are popped from a stack.

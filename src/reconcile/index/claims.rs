@@ -1,4 +1,4 @@
-//! Finds the owner of a subject. Each resource *claims* the subject that it names, and the oldest one with access owns it.
+//! Finds the owner of a subject: the oldest resource that names it and has access to it.
 
 use super::ownership::{Claimant, FOREIGN_OWNER, claimant, name_for};
 use crate::api::recorded::is_owned_elsewhere;

@@ -1,7 +1,4 @@
 //! An index of the consumers of each subject, and of those that must be checked again. Pure: fed by the watches.
-//!
-//! A consumer is a SchemaConsumer, and its *producer* is the Schema of the subject that it reads. A *blocking* consumer
-//! stops the changes of that Schema that would break it.
 
 use std::collections::{BTreeSet, HashMap};
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -30,7 +27,7 @@ pub struct ConsumerIndex {
     pub uses: Dependencies,
     /// The consumers whose subject is unknown, because they cannot be decoded.
     pub undecodable: BTreeSet<ObjectKey>,
-    entries: HashMap<ObjectKey, Entry>,
+    entries: HashMap<ObjectKey, IndexedConsumer>,
     /// For each Schema, a hash of everything that its consumers can depend on.
     producers: HashMap<ObjectKey, u64>,
     /// When the last result of a consumer became outdated.
@@ -44,7 +41,7 @@ pub struct ConsumerIndex {
 }
 
 #[derive(Clone, Copy)]
-struct Entry {
+struct IndexedConsumer {
     /// The consumer's [`stamp`] when it was last indexed.
     stamp: u64,
     /// How long its subjects wait after its deletion. None unless it blocks.
@@ -60,7 +57,7 @@ impl ConsumerIndex {
         let is_demoted = consumer.status.as_ref().is_some_and(|status| status.enforcement == Some(Enforcement::Warn));
         let is_blocking = consumer.spec.enforcement == Enforcement::Block && !is_demoted;
         let replacement_wait = is_blocking.then(|| Timings::of(&consumer.metadata).grace);
-        let before = self.entries.insert(key.clone(), Entry { stamp, replacement_wait });
+        let before = self.entries.insert(key.clone(), IndexedConsumer { stamp, replacement_wait });
         self.undecodable.remove(&key);
         self.deleted.remove(&key);
         if before.is_some_and(|entry| entry.stamp == stamp) && self.subjects.claimant(&key) == Some(&claimant) {

@@ -1,8 +1,4 @@
 //! Finds the consumers of a subject, and decides which of them may block its Schema.
-//!
-//! A consumer is a SchemaConsumer, and its *producer* is the Schema of the subject that it reads. With `enforcement:
-//! Block`, it stops changes that would break it. A *claim* is a resource's entry in the index: its subject and its
-//! registry resource.
 
 use std::collections::BTreeSet;
 use std::time::Duration;

@@ -5,7 +5,7 @@
 
 use serde_json::Value;
 
-use crate::reconcile::settings::Copying;
+use crate::reconcile::settings::CopyRecord;
 use crate::reconcile::settings::inheritance::entry;
 use crate::registry::settings::{INHERITABLE, Settings};
 
@@ -13,34 +13,34 @@ use crate::registry::settings::{INHERITABLE, Settings};
 const MAX_DIGESTS: usize = 16;
 
 #[derive(Default)]
-pub struct Copies {
+pub struct CopiedSettings {
     /// The digest of the inherited settings. None if they cannot be read.
     current: Option<String>,
     /// Their earlier digests, newest first.
     earlier: Vec<String>,
 }
 
-impl Copies {
-    pub fn new(parent: Option<&Settings>, mut recorded: Vec<String>) -> Copies {
+impl CopiedSettings {
+    pub fn new(parent: Option<&Settings>, mut recorded: Vec<String>) -> CopiedSettings {
         let current = parent.map(digest);
         recorded.retain(|digest| Some(digest) != current.as_ref());
-        Copies { current, earlier: recorded }
+        CopiedSettings { current, earlier: recorded }
     }
 
     /// Also treats the copies of these settings as outdated, unless they are the current ones.
-    pub fn replacing(mut self, parent: Option<&Settings>) -> Copies {
+    pub fn replacing(mut self, parent: Option<&Settings>) -> CopiedSettings {
         self.earlier.extend(parent.map(digest).filter(|digest| Some(digest) != self.current.as_ref()));
         self
     }
 
     /// The copies in a subject's config, if they have to be updated.
-    pub fn outdated(&self, own: &Settings) -> Option<Copying> {
+    pub fn outdated(&self, own: &Settings) -> Option<CopyRecord> {
         let is_outdated = self.current.is_some() && !own.is_empty() && self.earlier.contains(&digest(own));
         if !is_outdated {
             return None;
         }
         let recorded = inheritable(own).map(|(name, value)| entry(name, value)).collect();
-        Some(Copying { recorded: Some(recorded), ..Copying::default() })
+        Some(CopyRecord { recorded: Some(recorded), ..CopyRecord::default() })
     }
 
     /// The digests for status. The earlier ones stay until a sweep has updated every subject.

@@ -27,7 +27,7 @@ pub enum Cause {
 
 /// The result for one subject.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Outcome {
+pub enum SubjectOutcome {
     /// It has no versions, and so does not count.
     Absent,
     InSync,

@@ -13,7 +13,7 @@ use crate::reconcile::settings::tracker::LevelWrite;
 use crate::reconcile::settings::{Decision, LevelChange, Record, Removal, Task, Tracker, global};
 use crate::reconcile::{Connection, Env, Result, Session, one_line};
 use crate::registry::Priority;
-use crate::registry::admin::Scope;
+use crate::registry::admin::SettingsScope;
 use crate::registry::settings::Settings;
 use crate::schema::Subject;
 
@@ -39,7 +39,7 @@ pub async fn reset(
     let mut scope = global::scope_of(&connection.resource.spec);
     let mut _guard = None;
     if let Some(subject) = subject {
-        scope = Scope::Subject(subject);
+        scope = SettingsScope::Subject(subject);
         _guard = Some(session.lock(subject).await);
         let given = std::mem::take(&mut record.others.settings);
         record.others = owner::declarations(&connection.resource, subject, env);

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::plan::{Cause, Outcome};
+use super::plan::{Cause, SubjectOutcome};
 use crate::api::{LeftAlone, LevelEntry, LevelEntryStatus, Reason};
 use crate::reconcile::{RegistryFailure, one_line};
 
@@ -50,22 +50,22 @@ impl Summary {
     }
 
     /// Counts a subject of the entry at `index`.
-    pub fn add(&mut self, index: usize, subject: &str, outcome: Outcome) {
+    pub fn add(&mut self, index: usize, subject: &str, outcome: SubjectOutcome) {
         let Some(counts) = self.entries.get_mut(index) else { return };
         let cause = match outcome {
-            Outcome::Absent => return,
-            Outcome::InSync => {
+            SubjectOutcome::Absent => return,
+            SubjectOutcome::InSync => {
                 counts.in_sync += 1;
                 return;
             }
-            Outcome::Planned(_) => Cause::Planned,
-            Outcome::Waiting(failure) => {
+            SubjectOutcome::Planned(_) => Cause::Planned,
+            SubjectOutcome::Waiting(failure) => {
                 self.needs_retry = true;
                 counts.wait.get_or_insert(failure);
                 Cause::Waiting
             }
-            Outcome::LeftAlone(cause) => cause,
-            Outcome::Failed(failure) => {
+            SubjectOutcome::LeftAlone(cause) => cause,
+            SubjectOutcome::Failed(failure) => {
                 self.needs_retry |= failure.passes;
                 counts.failure.get_or_insert(failure);
                 Cause::Failed

@@ -8,19 +8,19 @@ use std::sync::{Arc, Mutex};
 
 use futures::{StreamExt, stream};
 
-use super::copies::Copies;
+use super::copies::CopiedSettings;
 use super::listing::all_subjects;
 use super::owner;
-use super::plan::{Cause, Outcome, replaceable};
+use super::plan::{Cause, SubjectOutcome, replaceable};
 use super::summary::Summary;
 use crate::api::{Level, ManagedKind, Reason, Schema, SchemaRegistry};
 use crate::reconcile::bindings::entries::MatchedEntry;
 use crate::reconcile::schema::overrides;
 use crate::reconcile::settings::task::planned_parent;
-use crate::reconcile::settings::{Copying, Decision, Goal, LevelChange, Task, Tracker, only_level};
+use crate::reconcile::settings::{CopyRecord, Decision, LevelChange, SettingsGoal, Task, Tracker, only_level};
 use crate::reconcile::{Connection, Env, RegistryFailure, Result, Session, is_paused};
 use crate::registry::Priority;
-use crate::registry::admin::{Scope, level_of};
+use crate::registry::admin::{SettingsScope, level_of};
 use crate::registry::settings::Settings;
 use crate::schema::Subject;
 use crate::sync::lock;
@@ -40,14 +40,14 @@ pub struct Sweep {
     pub declared: HashMap<String, Declaration>,
     /// The levels that were written, and have not been reported.
     written: Mutex<Vec<(String, LevelChange)>>,
-    copies: Copies,
+    copies: CopiedSettings,
     /// The global level that a dry run would write first.
     planned_global: Option<Level>,
 }
 
 impl Sweep {
     pub fn new(connection: Arc<Connection>, env: Arc<Env>) -> Sweep {
-        let copies = Copies::default();
+        let copies = CopiedSettings::default();
         Sweep { connection, env, declared: HashMap::new(), written: Mutex::default(), copies, planned_global: None }
     }
 
@@ -60,7 +60,11 @@ impl Sweep {
 
     /// Visits every matching subject, and calls `report` with its name and its outcome. `recorded` is
     /// `status.inheritedSettings`.
-    pub async fn run(&mut self, recorded: Vec<String>, mut report: impl FnMut(&str, &Outcome)) -> Result<Summary> {
+    pub async fn run(
+        &mut self,
+        recorded: Vec<String>,
+        mut report: impl FnMut(&str, &SubjectOutcome),
+    ) -> Result<Summary> {
         let subjects = self.prepare(recorded).await?;
         let mut summary = Summary::new(&self.connection.resource.spec.levels);
         let visits = stream::iter(subjects).map(|subject| self.visit(subject));
@@ -77,8 +81,8 @@ impl Sweep {
     }
 
     /// Sets the level of one subject, ahead of other background work.
-    pub async fn run_for(&self, subject: &Subject) -> Result<Outcome> {
-        let Some(entry) = self.entry_of(subject) else { return Ok(Outcome::Absent) };
+    pub async fn run_for(&self, subject: &Subject) -> Result<SubjectOutcome> {
+        let Some(entry) = self.entry_of(subject) else { return Ok(SubjectOutcome::Absent) };
         self.write(subject, &entry, None, Priority::Change).await
     }
 
@@ -95,14 +99,14 @@ impl Sweep {
         let mut parent = None;
         let mut planned = Settings::new();
         if let Some(first) = subjects.first() {
-            planned = planned_parent(&session, Scope::Subject(first));
+            planned = planned_parent(&session, SettingsScope::Subject(first));
             self.planned_global = level_of(&planned);
             if self.connection.has_settings() {
                 parent = session.parent_config(first).await?;
             }
         }
         let next_parent = parent.clone().map(|parent| parent.into_iter().chain(planned).collect());
-        self.copies = Copies::new(next_parent.as_ref(), recorded).replacing(parent.as_ref());
+        self.copies = CopiedSettings::new(next_parent.as_ref(), recorded).replacing(parent.as_ref());
         Ok(subjects)
     }
 
@@ -116,15 +120,15 @@ impl Sweep {
         })
     }
 
-    async fn visit(&self, subject: Subject) -> Option<(Subject, MatchedEntry, Outcome)> {
+    async fn visit(&self, subject: Subject) -> Option<(Subject, MatchedEntry, SubjectOutcome)> {
         let entry = self.entry_of(&subject)?;
-        let outcome = self.reconcile(&subject, &entry).await.unwrap_or_else(Outcome::Failed);
+        let outcome = self.reconcile(&subject, &entry).await.unwrap_or_else(SubjectOutcome::Failed);
         Some((subject, entry, outcome))
     }
 
-    async fn reconcile(&self, subject: &Subject, entry: &MatchedEntry) -> Result<Outcome> {
+    async fn reconcile(&self, subject: &Subject, entry: &MatchedEntry) -> Result<SubjectOutcome> {
         if let Some(cause) = self.other_writer(subject) {
-            return Ok(Outcome::LeftAlone(cause));
+            return Ok(SubjectOutcome::LeftAlone(cause));
         }
         let permit = self.connection.permits.acquire(Priority::Drift).await;
         let server = self.connection.server().await?;
@@ -134,13 +138,13 @@ impl Sweep {
         let own = read.and_then(|read| read.own);
         let in_force = own.or(self.planned_global).or(read.map(|read| read.level));
         if let Err(cause) = replaceable(entry, in_force) {
-            return Ok(Outcome::LeftAlone(cause));
+            return Ok(SubjectOutcome::LeftAlone(cause));
         }
         // A SubjectConfig without a level still maintains the other settings.
         let has_config = owner::config_of(&self.connection.resource, subject, &self.env).is_some();
         let outdated = if has_config { None } else { self.copies.outdated(&config) };
         if own == Some(entry.level) && outdated.is_none() {
-            return Ok(Outcome::InSync);
+            return Ok(SubjectOutcome::InSync);
         }
         Box::pin(self.write(subject, entry, outdated, Priority::Drift)).await
     }
@@ -150,15 +154,15 @@ impl Sweep {
         &self,
         subject: &Subject,
         entry: &MatchedEntry,
-        copying: Option<Copying>,
+        copying: Option<CopyRecord>,
         priority: Priority,
-    ) -> Result<Outcome> {
+    ) -> Result<SubjectOutcome> {
         let (session, mut writer) = Session::open(&self.env, self.connection.clone(), priority).await?;
         let _guard = session.lock(subject).await;
         if !self.connection.has_versions(subject).await? {
-            return Ok(Outcome::Absent);
+            return Ok(SubjectOutcome::Absent);
         }
-        let task = Task::of(&session, subject, Goal::Declared(only_level(entry.level), copying));
+        let task = Task::of(&session, subject, SettingsGoal::Declared(only_level(entry.level), copying));
         let mut tracker = Tracker::default();
         let assessment = task.assess(&mut tracker).await?;
 
@@ -166,20 +170,22 @@ impl Sweep {
         self.expect_active()?;
         owner::check(&self.connection.resource, &self.env)?;
         if let Some(cause) = self.other_writer(subject) {
-            return Ok(Outcome::LeftAlone(cause));
+            return Ok(SubjectOutcome::LeftAlone(cause));
         }
         let entry = self.entry_of(subject).unwrap_or_else(|| entry.clone());
         let from = match replaceable(&entry, level_of(&assessment.found.effective())) {
             Ok(from) => from,
-            Err(cause) => return Ok(Outcome::LeftAlone(cause)),
+            Err(cause) => return Ok(SubjectOutcome::LeftAlone(cause)),
         };
         // Without a change of the level, only the copies are written.
         let change = assessment.level_change.unwrap_or(LevelChange { from, to: from, was_inherited: false });
         let step = match &assessment.decision {
             Decision::Write(step) => step,
-            Decision::Planned => return Ok(Outcome::Planned(change)),
-            Decision::Wait(_) => return Ok(task.obstacle(&assessment).map_or(Outcome::InSync, Outcome::Waiting)),
-            _ => return Ok(task.obstacle(&assessment).map_or(Outcome::InSync, Outcome::Failed)),
+            Decision::Planned => return Ok(SubjectOutcome::Planned(change)),
+            Decision::Wait(_) => {
+                return Ok(task.obstacle(&assessment).map_or(SubjectOutcome::InSync, SubjectOutcome::Waiting));
+            }
+            _ => return Ok(task.obstacle(&assessment).map_or(SubjectOutcome::InSync, SubjectOutcome::Failed)),
         };
 
         let registry = &self.connection.registry.name;
@@ -190,7 +196,7 @@ impl Sweep {
         if is_accepted || tracker.take_level_write().is_some() {
             lock(&self.written).push((subject.to_string(), change));
         }
-        Ok(task.obstacle(&read_back?).map_or(Outcome::InSync, Outcome::Failed))
+        Ok(task.obstacle(&read_back?).map_or(SubjectOutcome::InSync, SubjectOutcome::Failed))
     }
 
     /// Says if another resource controls the subject's level.

@@ -3,7 +3,7 @@
 
 use serde_json::Value;
 
-use super::obstacle::Obstacle;
+use super::obstacle::LookupProblem;
 
 pub const JAVA_STRING: &str = "avro.java.string";
 
@@ -12,10 +12,10 @@ pub fn has_java_strings(text: &str) -> bool {
 }
 
 /// A producer either removes the property or keeps it, so its setting fits only one of two such versions.
-pub fn change_of_java_strings(old_has_them: bool, new_has_them: bool) -> Option<Obstacle> {
+pub fn change_of_java_strings(old_has_them: bool, new_has_them: bool) -> Option<LookupProblem> {
     match (old_has_them, new_has_them) {
-        (true, false) => Some(Obstacle::JavaStringsDropped),
-        (false, true) => Some(Obstacle::JavaStringsAdded),
+        (true, false) => Some(LookupProblem::JavaStringsDropped),
+        (false, true) => Some(LookupProblem::JavaStringsAdded),
         _ => None,
     }
 }

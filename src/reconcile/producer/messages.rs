@@ -1,6 +1,6 @@
 //! The advice for each obstacle: its cause, and a remedy. Pure.
 
-use super::obstacle::Obstacle;
+use super::obstacle::LookupProblem;
 use super::running_builds::NORMALIZE;
 use crate::api::{AdviceStatus, SchemaType};
 use crate::reconcile::one_line;
@@ -14,7 +14,7 @@ const MAX_PATH: usize = 200;
 const KEEP_MESSAGE_ORDER: &str =
     "then add messages only at the end of the file, or clients other than Java label records as another message";
 
-impl Obstacle {
+impl LookupProblem {
     /// The advice for a resource.
     pub fn advice(&self) -> AdviceStatus {
         AdviceStatus {
@@ -26,77 +26,91 @@ impl Obstacle {
 
     pub fn cause(&self) -> String {
         match self {
-            Obstacle::ImportUnderOtherSubject { import, subject } => format!(
+            LookupProblem::ImportUnderOtherSubject { import, subject } => format!(
                 "producers look up import {import:?} under that path, but its reference leads to subject {subject:?}, \
                  so they fail (40401 or 40403)"
             ),
-            Obstacle::ImportWithoutReference { import } => format!(
+            LookupProblem::ImportWithoutReference { import } => format!(
                 "producers look up import {import:?} even if it has only options, but no reference provides it, so \
                  they fail (40401 or 40403)"
             ),
-            Obstacle::SurplusReference { name } => format!(
+            LookupProblem::SurplusReference { name } => format!(
                 "producers leave out the reference {name:?}, which is built in or not imported, so they do not find \
                  this schema (40403)"
             ),
-            Obstacle::ImportNotFound { import } => format!(
+            LookupProblem::ImportNotFound { import } => format!(
                 "producers may not find import {import:?} (40403), because its referenced version is not normalized \
                  or has outdated metadata"
             ),
-            Obstacle::ImportAtOtherVersion { import, importer, referenced, found } => format!(
+            LookupProblem::ImportAtOtherVersion { import, importer, referenced, found } => format!(
                 "producers find import {import:?} as version {found}, but subject {importer:?} references version \
                  {referenced}, so they fail (40403)"
             ),
-            Obstacle::ImportWithContext { import, importer } => format!(
+            LookupProblem::ImportWithContext { import, importer } => format!(
                 "producers name the subject of import {import:?} without its context, but subject {importer:?} \
                  references it with that, so they fail (40403)"
             ),
-            Obstacle::MessageWithoutSubject { message, subject } => {
+            LookupProblem::MessageWithoutSubject { message, subject } => {
                 format!("producers of message {message:?} look for subject {subject:?}, which no Schema has (40401)")
             }
-            Obstacle::NeedsNormalization => "Protobuf producers send their own spelling of this text, so without \
+            LookupProblem::NeedsNormalization => "Protobuf producers send their own spelling of this text, so without \
                  normalization they may not find it (40403), unless they registered it themselves"
                 .to_owned(),
-            Obstacle::StoredUnnormalized(_) => "the latest version was registered without normalization, so producers \
+            LookupProblem::StoredUnnormalized(_) => {
+                "the latest version was registered without normalization, so producers \
                  with normalize.schemas=true do not find it (40403)"
-                .to_owned(),
-            Obstacle::StoredNormalized => {
+                    .to_owned()
+            }
+            LookupProblem::StoredNormalized => {
                 "normalization rewrites this text, so producers that do not normalize cannot find it (40403)".to_owned()
             }
-            Obstacle::Respelled { .. } => "the registry keeps this schema in another order or spelling, so producers \
+            LookupProblem::Respelled { .. } => {
+                "the registry keeps this schema in another order or spelling, so producers \
                  that are built from this text may not find it (40403)"
-                .to_owned(),
-            Obstacle::HiddenBySetting { setting, versions } => format!(
+                    .to_owned()
+            }
+            LookupProblem::HiddenBySetting { setting, versions } => format!(
                 "the registry applies the setting {setting} to every lookup, so producers may not find {versions}, \
                  which it stored earlier (40403)"
             ),
-            Obstacle::HiddenByContract { versions, .. } => format!(
+            LookupProblem::HiddenByContract { versions, .. } => format!(
                 "a lookup uses only the newest metadata and rules, so producers that were built with {versions} may \
                  fail at their next start (40403)"
             ),
-            Obstacle::NormalizationEnds => {
+            LookupProblem::NormalizationEnds => {
                 "the registry stops normalizing lookups, so producers may not find a version \
                  that was registered while it did (40403)"
                     .to_owned()
             }
-            Obstacle::ImportRenumbered => "with other metadata or rules, producers find this import as a new version, \
+            LookupProblem::ImportRenumbered => {
+                "with other metadata or rules, producers find this import as a new version, \
                  so they no longer find the versions that reference the old one (40403)"
-                .to_owned(),
-            Obstacle::JavaStringsAdded => "this text has avro.java.string and the previous version does not, so \
+                    .to_owned()
+            }
+            LookupProblem::JavaStringsAdded => "this text has avro.java.string and the previous version does not, so \
                  producers with avro.remove.java.properties=true do not find it (40403)"
                 .to_owned(),
-            Obstacle::JavaStringsDropped => "the previous version has avro.java.string and this text does not, so \
+            LookupProblem::JavaStringsDropped => {
+                "the previous version has avro.java.string and this text does not, so \
                  classes that are generated with stringType=String do not find it (40403)"
-                .to_owned(),
-            Obstacle::SomeJavaStrings => "only some strings have avro.java.string, so classes that are generated with \
+                    .to_owned()
+            }
+            LookupProblem::SomeJavaStrings => {
+                "only some strings have avro.java.string, so classes that are generated with \
                  stringType=String do not find this schema (40403)"
-                .to_owned(),
-            Obstacle::UnnamedSubject => "nothing names the subject of this new file, so producers do not look for it \
+                    .to_owned()
+            }
+            LookupProblem::UnnamedSubject => {
+                "nothing names the subject of this new file, so producers do not look for it \
                  (40401), and apply refuses it"
-                .to_owned(),
-            Obstacle::CrlfInComment => "Java keeps the CRLF line ends inside an IDL doc comment, but the registered \
+                    .to_owned()
+            }
+            LookupProblem::CrlfInComment => {
+                "Java keeps the CRLF line ends inside an IDL doc comment, but the registered \
                  text has LF, so generated classes do not find it (40403)"
-                .to_owned(),
-            Obstacle::MissedByRegistry { registry, kind, .. } => {
+                    .to_owned()
+            }
+            LookupProblem::MissedByRegistry { registry, kind, .. } => {
                 let schema = match kind {
                     MissedLookup::AnyProtobuf => "most Protobuf schemas",
                     MissedLookup::ProtobufWithComment => "a Protobuf schema with a comment",
@@ -111,81 +125,81 @@ impl Obstacle {
 
     pub fn remedy(&self) -> String {
         match self {
-            Obstacle::ImportUnderOtherSubject { import, .. } | Obstacle::ImportWithoutReference { import } => {
+            LookupProblem::ImportUnderOtherSubject { import, .. } | LookupProblem::ImportWithoutReference { import } => {
                 format!("add a Schema with that file's text and the subject {import:?}, and reference that one")
             }
-            Obstacle::SurplusReference { .. } => "remove it from spec.references".to_owned(),
-            Obstacle::ImportNotFound { .. } => "set spec.normalize: true on the import's Schema (or edit that, if it \
+            LookupProblem::SurplusReference { .. } => "remove it from spec.references".to_owned(),
+            LookupProblem::ImportNotFound { .. } => "set spec.normalize: true on the import's Schema (or edit that, if it \
                  is set), and follow: Always on the references that lead to it"
                 .to_owned(),
-            Obstacle::ImportAtOtherVersion { found, .. } => format!(
+            LookupProblem::ImportAtOtherVersion { found, .. } => format!(
                 "that subject's next version takes version {found}, unless the reference is pinned; until then, {}",
                 skip_the_lookup(SchemaType::Protobuf)
             ),
-            Obstacle::ImportWithContext { .. } => {
+            LookupProblem::ImportWithContext { .. } => {
                 format!(
                     "that subject's next version corrects this; until then, {}",
                     skip_the_lookup(SchemaType::Protobuf)
                 )
             }
-            Obstacle::MessageWithoutSubject { .. } => {
+            LookupProblem::MessageWithoutSubject { .. } => {
                 "if it is sent, add a Schema with this text and that subject".to_owned()
             }
-            Obstacle::NeedsNormalization | Obstacle::Respelled { normalizing_helps: true, .. } => {
+            LookupProblem::NeedsNormalization | LookupProblem::Respelled { normalizing_helps: true, .. } => {
                 "set spec.normalize: true, and then normalize.schemas=true in the producers".to_owned()
             }
-            Obstacle::StoredUnnormalized(SchemaType::Avro) => {
+            LookupProblem::StoredUnnormalized(SchemaType::Avro) => {
                 "set that only in the builds of the next version".to_owned()
             }
-            Obstacle::StoredUnnormalized(_) => {
+            LookupProblem::StoredUnnormalized(_) => {
                 "the next edit of this resource's spec registers a normalized version".to_owned()
             }
-            Obstacle::StoredNormalized => {
+            LookupProblem::StoredNormalized => {
                 "set normalize.schemas=true in the producers, and acknowledge this advice".to_owned()
             }
-            Obstacle::Respelled { format, .. } => {
+            LookupProblem::Respelled { format, .. } => {
                 format!("restore the registered text, or {}", skip_the_lookup(*format))
             }
-            Obstacle::HiddenBySetting { setting: NORMALIZE, .. } => {
+            LookupProblem::HiddenBySetting { setting: NORMALIZE, .. } => {
                 "set normalize: false in that config; if a version \
                  was registered while it was on, first set normalize.schemas=true in that version's producers"
                     .to_owned()
             }
-            Obstacle::HiddenBySetting { .. } => {
+            LookupProblem::HiddenBySetting { .. } => {
                 "restore its earlier value, and declare the change in the Schema instead".to_owned()
             }
-            Obstacle::NormalizationEnds => "if there is one, first set normalize.schemas=true in its producers, and \
+            LookupProblem::NormalizationEnds => "if there is one, first set normalize.schemas=true in its producers, and \
                  spec.normalize: true for their later builds"
                 .to_owned(),
-            Obstacle::ImportRenumbered => format!(
+            LookupProblem::ImportRenumbered => format!(
                 "set follow: Always on the references to it, and use.latest.version=true in the producers that were \
                  built with an earlier text of an importer; {KEEP_MESSAGE_ORDER}"
             ),
-            Obstacle::JavaStringsAdded => {
+            LookupProblem::JavaStringsAdded => {
                 "remove that property, and generate the classes with stringType=String instead".to_owned()
             }
-            Obstacle::HiddenByContract { format, .. } => {
+            LookupProblem::HiddenByContract { format, .. } => {
                 format!("rebuild them, or {}", skip_the_lookup(*format))
             }
-            Obstacle::JavaStringsDropped => {
+            LookupProblem::JavaStringsDropped => {
                 "once it is registered, set avro.remove.java.properties=true in the producers that are built from it"
                     .to_owned()
             }
-            Obstacle::SomeJavaStrings => {
+            LookupProblem::SomeJavaStrings => {
                 "put it on the type of every string and map; or remove it everywhere, and set \
                  avro.remove.java.properties=true in the new builds"
                     .to_owned()
             }
-            Obstacle::UnnamedSubject => {
+            LookupProblem::UnnamedSubject => {
                 "rename the file to TOPIC-value, or give it a subject in registrar.yaml".to_owned()
             }
-            Obstacle::CrlfInComment => {
+            LookupProblem::CrlfInComment => {
                 "save the IDL files with LF, and add \"*.avdl text eol=lf\" to .gitattributes".to_owned()
             }
-            Obstacle::MissedByRegistry { kind: MissedLookup::AvroWithReferences, .. } => "write the shared types into \
+            LookupProblem::MissedByRegistry { kind: MissedLookup::AvroWithReferences, .. } => "write the shared types into \
                  the text, as avroTypes: Inline in registrar.yaml does, or give those producers the id of their own version"
                 .to_owned(),
-            Obstacle::MissedByRegistry { .. } => "set use.latest.version=true in Java, and give Python the id of its own \
+            LookupProblem::MissedByRegistry { .. } => "set use.latest.version=true in Java, and give Python the id of its own \
                  version, as the clients guide shows; Go and Node need no change"
                 .to_owned(),
         }
@@ -207,9 +221,9 @@ mod tests {
     use super::*;
 
     #[rstest::rstest]
-    #[case(Obstacle::ImportRenumbered)]
-    #[case(Obstacle::Respelled { format: SchemaType::Protobuf, normalizing_helps: false })]
-    fn latest_version_is_offered_with_its_danger(#[case] obstacle: Obstacle) {
+    #[case(LookupProblem::ImportRenumbered)]
+    #[case(LookupProblem::Respelled { format: SchemaType::Protobuf, normalizing_helps: false })]
+    fn latest_version_is_offered_with_its_danger(#[case] obstacle: LookupProblem) {
         let remedy = obstacle.remedy();
         assert!(remedy.contains("use.latest.version=true") && remedy.contains("only at the end"), "{remedy}");
     }

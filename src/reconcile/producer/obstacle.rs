@@ -5,7 +5,7 @@ use crate::codes::{NOT_FINDABLE, NOT_NORMALIZED};
 use crate::registry::products::dialect::MissedLookup;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Obstacle {
+pub enum LookupProblem {
     /// The reference of a Protobuf import leads to a subject other than the import's path.
     ImportUnderOtherSubject {
         import: String,
@@ -83,12 +83,12 @@ pub enum Obstacle {
     },
 }
 
-impl Obstacle {
+impl LookupProblem {
     pub fn code(&self) -> &'static str {
         match self {
-            Obstacle::NeedsNormalization
-            | Obstacle::StoredUnnormalized(_)
-            | Obstacle::Respelled { format: SchemaType::Protobuf, normalizing_helps: true } => NOT_NORMALIZED,
+            LookupProblem::NeedsNormalization
+            | LookupProblem::StoredUnnormalized(_)
+            | LookupProblem::Respelled { format: SchemaType::Protobuf, normalizing_helps: true } => NOT_NORMALIZED,
             _ => NOT_FINDABLE,
         }
     }
@@ -96,17 +96,17 @@ impl Obstacle {
     /// Tells the causes of one code apart, so that one of them can be acknowledged.
     pub fn path(&self) -> Option<&str> {
         match self {
-            Obstacle::ImportUnderOtherSubject { import, .. }
-            | Obstacle::ImportWithoutReference { import }
-            | Obstacle::ImportWithContext { import, .. }
-            | Obstacle::ImportNotFound { import }
-            | Obstacle::ImportAtOtherVersion { import, .. } => Some(import),
-            Obstacle::SurplusReference { name } => Some(name),
-            Obstacle::MessageWithoutSubject { message, .. } => Some(message),
-            Obstacle::HiddenBySetting { setting, .. } => Some(setting),
-            Obstacle::HiddenByContract { .. } | Obstacle::ImportRenumbered => Some("metadata"),
-            Obstacle::StoredNormalized => Some("normalize.schemas"),
-            Obstacle::MissedByRegistry { .. } => Some("lookup"),
+            LookupProblem::ImportUnderOtherSubject { import, .. }
+            | LookupProblem::ImportWithoutReference { import }
+            | LookupProblem::ImportWithContext { import, .. }
+            | LookupProblem::ImportNotFound { import }
+            | LookupProblem::ImportAtOtherVersion { import, .. } => Some(import),
+            LookupProblem::SurplusReference { name } => Some(name),
+            LookupProblem::MessageWithoutSubject { message, .. } => Some(message),
+            LookupProblem::HiddenBySetting { setting, .. } => Some(setting),
+            LookupProblem::HiddenByContract { .. } | LookupProblem::ImportRenumbered => Some("metadata"),
+            LookupProblem::StoredNormalized => Some("normalize.schemas"),
+            LookupProblem::MissedByRegistry { .. } => Some("lookup"),
             _ => None,
         }
     }
@@ -115,12 +115,12 @@ impl Obstacle {
     pub fn is_of_change(&self) -> bool {
         matches!(
             self,
-            Obstacle::HiddenByContract { .. }
-                | Obstacle::ImportRenumbered
-                | Obstacle::NormalizationEnds
-                | Obstacle::JavaStringsAdded
-                | Obstacle::JavaStringsDropped
-                | Obstacle::MissedByRegistry { is_new: true, .. }
+            LookupProblem::HiddenByContract { .. }
+                | LookupProblem::ImportRenumbered
+                | LookupProblem::NormalizationEnds
+                | LookupProblem::JavaStringsAdded
+                | LookupProblem::JavaStringsDropped
+                | LookupProblem::MissedByRegistry { is_new: true, .. }
         )
     }
 }

@@ -6,9 +6,9 @@
 use std::collections::HashSet;
 
 use super::java_strings::has_some_java_strings;
-use super::obstacle::Obstacle;
+use super::obstacle::LookupProblem;
 use crate::api::SchemaType;
-use crate::reconcile::history::references::Named;
+use crate::reconcile::history::references::NamedReference;
 use crate::registry::Stored;
 use crate::schema::protobuf::{self, Body, FieldType};
 use crate::schema::spelling::depends_on_normalization;
@@ -36,11 +36,11 @@ pub struct Request {
 
 impl Requests {
     /// `referenced` has the direct and indirect references, dependencies first.
-    pub fn of(schema: &Stored, referenced: &[Named]) -> Requests {
+    pub fn of(schema: &Stored, referenced: &[NamedReference]) -> Requests {
         let own = Request::of("", schema);
         let mut wanted: HashSet<_> = own.imports.iter().cloned().collect();
         let mut imports = Vec::new();
-        for Named { name, stored } in referenced.iter().rev() {
+        for NamedReference { name, stored } in referenced.iter().rev() {
             if wanted.contains(name) {
                 let request = Request::of(name, stored);
                 wanted.extend(request.imports.iter().cloned());
@@ -57,8 +57,8 @@ impl Requests {
     }
 
     /// Where the registered texts and references differ from what a serializer sends, on any registry.
-    pub fn obstacles(&self) -> Vec<Obstacle> {
-        let mut all = Vec::from_iter(self.has_some_java_strings.then_some(Obstacle::SomeJavaStrings));
+    pub fn obstacles(&self) -> Vec<LookupProblem> {
+        let mut all = Vec::from_iter(self.has_some_java_strings.then_some(LookupProblem::SomeJavaStrings));
         for obstacle in self.in_order().flat_map(Request::reference_obstacles) {
             if !all.contains(&obstacle) {
                 all.push(obstacle);
@@ -68,19 +68,19 @@ impl Requests {
     }
 
     /// The obstacle for a version that is registered with or without normalization, on a registry that adds none.
-    pub fn normalization_obstacle(&self, is_normalized: bool) -> Option<Obstacle> {
+    pub fn normalization_obstacle(&self, is_normalized: bool) -> Option<LookupProblem> {
         if !self.in_order().any(|request| request.depends_on_normalization) {
             return None;
         }
         match (self.own.expected.schema_type, is_normalized) {
-            (SchemaType::Protobuf, false) => Some(Obstacle::NeedsNormalization),
-            (SchemaType::Avro, true) => Some(Obstacle::StoredNormalized),
+            (SchemaType::Protobuf, false) => Some(LookupProblem::NeedsNormalization),
+            (SchemaType::Avro, true) => Some(LookupProblem::StoredNormalized),
             _ => None,
         }
     }
 
     /// If the subject is named after a message, each other message needs one too, unless it is only a field's type.
-    pub fn messages_without_subject(&self, is_declared: impl Fn(&str) -> bool) -> Vec<Obstacle> {
+    pub fn messages_without_subject(&self, is_declared: impl Fn(&str) -> bool) -> Vec<LookupProblem> {
         let Request { expected, messages, .. } = &self.own;
         let mut prefixes = messages.iter().filter_map(|(name, _)| expected.subject.strip_suffix(name));
         // A topic ends with a hyphen, and a context with a colon.
@@ -91,7 +91,7 @@ impl Requests {
         for (message, is_used) in messages {
             let subject = format!("{prefix}{message}");
             if !is_used && subject != expected.subject && !is_declared(&subject) {
-                all.push(Obstacle::MessageWithoutSubject { message: message.clone(), subject });
+                all.push(LookupProblem::MessageWithoutSubject { message: message.clone(), subject });
             }
         }
         all
@@ -117,7 +117,7 @@ impl Request {
         request
     }
 
-    fn reference_obstacles(&self) -> Vec<Obstacle> {
+    fn reference_obstacles(&self) -> Vec<LookupProblem> {
         // A lookup without references matches a version with any.
         if self.imports.is_empty() {
             return Vec::new();
@@ -127,29 +127,29 @@ impl Request {
         let mut all = Vec::new();
         for import in self.imports.iter().cloned() {
             match references.iter().find(|reference| reference.name == import) {
-                None => all.push(Obstacle::ImportWithoutReference { import }),
+                None => all.push(LookupProblem::ImportWithoutReference { import }),
                 Some(reference) if importer.qualify(&reference.subject) != importer.qualify(&import) => {
-                    all.push(Obstacle::ImportUnderOtherSubject { import, subject: reference.subject.clone() });
+                    all.push(LookupProblem::ImportUnderOtherSubject { import, subject: reference.subject.clone() });
                 }
                 Some(_) => {}
             }
         }
         let surplus = references.iter().filter(|reference| !self.imports.contains(&reference.name));
-        all.extend(surplus.map(|reference| Obstacle::SurplusReference { name: reference.name.clone() }));
+        all.extend(surplus.map(|reference| LookupProblem::SurplusReference { name: reference.name.clone() }));
         all
     }
 
     /// The first reference that differs from the one that a serializer sends, after it has `found` the imports.
-    pub fn differing_reference(&self, found: impl Fn(&str) -> Option<Version>) -> Option<Obstacle> {
+    pub fn differing_reference(&self, found: impl Fn(&str) -> Option<Version>) -> Option<LookupProblem> {
         self.expected.references.iter().find_map(|reference| {
             let referenced = reference.version?.number();
             let found = found(&reference.name)?.number();
             let import = reference.name.clone();
             let importer = self.expected.subject.clone();
             if reference.subject != import {
-                return Some(Obstacle::ImportWithContext { import, importer });
+                return Some(LookupProblem::ImportWithContext { import, importer });
             }
-            (found != referenced).then_some(Obstacle::ImportAtOtherVersion { import, importer, referenced, found })
+            (found != referenced).then_some(LookupProblem::ImportAtOtherVersion { import, importer, referenced, found })
         })
     }
 }

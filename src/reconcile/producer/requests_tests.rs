@@ -22,17 +22,17 @@ fn file(subject: &str, text: &str, references: &str) -> Stored {
     }
 }
 
-fn paths(obstacles: &[Obstacle]) -> Vec<&str> {
-    obstacles.iter().filter_map(Obstacle::path).collect()
+fn paths(obstacles: &[LookupProblem]) -> Vec<&str> {
+    obstacles.iter().filter_map(LookupProblem::path).collect()
 }
 
 #[test]
 fn each_import_is_asked_once_and_before_its_importers() {
-    let named = |name: &str, text| Named { name: name.into(), stored: file(name, text, "") };
+    let named = |name: &str, text| NamedReference { name: name.into(), stored: file(name, text, "") };
     let referenced = [named("c", ""), named("b", "import 'c';"), named("unused", ""), named("a", "import 'c';")];
     let requests = Requests::of(&file("s", "import 'a'; import 'b';", "a=a b=b"), &referenced);
     assert_eq!(Vec::from_iter(requests.in_order().map(|request| &*request.name)), ["c", "b", "a", ""]);
-    assert_eq!(requests.obstacles(), [Obstacle::ImportWithoutReference { import: "c".into() }]);
+    assert_eq!(requests.obstacles(), [LookupProblem::ImportWithoutReference { import: "c".into() }]);
 }
 
 #[rstest]

@@ -15,7 +15,7 @@ pub const CONTRACT_SETTINGS: [&str; 4] = ["overrideMetadata", "overrideRuleSet",
 
 /// A version, as a lookup compares it.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Registered {
+pub struct ComparedVersion {
     /// Its name in messages.
     pub name: String,
     /// A hash of its text and of the referenced texts.
@@ -25,15 +25,15 @@ pub struct Registered {
 }
 
 /// The names of the versions whose text no lookup finds. The last of `versions` is the latest.
-pub fn hidden_versions(versions: &[Registered]) -> Vec<String> {
+pub fn hidden_versions(versions: &[ComparedVersion]) -> Vec<String> {
     let Some(latest) = versions.last() else { return Vec::new() };
-    let is_found = |version: &&Registered| version.contract.is_null() || version.contract == latest.contract;
+    let is_found = |version: &&ComparedVersion| version.contract.is_null() || version.contract == latest.contract;
     let found: Vec<_> = versions.iter().filter(is_found).map(|version| version.content).collect();
     versions.iter().filter(|version| !found.contains(&version.content)).map(|version| version.name.clone()).collect()
 }
 
 /// The names of the versions that are found now, but no longer once `next` is registered.
-pub fn newly_hidden_versions(versions: &[Registered], next: Registered) -> Vec<String> {
+pub fn newly_hidden_versions(versions: &[ComparedVersion], next: ComparedVersion) -> Vec<String> {
     let before = hidden_versions(versions);
     let mut after = hidden_versions(&[versions, &[next]].concat());
     after.retain(|name| !before.contains(name));
@@ -55,9 +55,10 @@ pub fn is_import_path(subject: &str) -> bool {
 }
 
 /// Whether the lookup of a text returns `next` instead of the version that it returns now.
-pub fn is_renumbered(versions: &[Registered], next: &Registered) -> bool {
+pub fn is_renumbered(versions: &[ComparedVersion], next: &ComparedVersion) -> bool {
     let mut with_text = versions.iter().filter(|version| version.content == next.content);
-    let replaces_contract = |latest: &Registered| latest.content == next.content && latest.contract != next.contract;
+    let replaces_contract =
+        |latest: &ComparedVersion| latest.content == next.content && latest.contract != next.contract;
     versions.last().is_some_and(replaces_contract) && with_text.all(|version| !version.contract.is_null())
 }
 
@@ -76,7 +77,7 @@ mod tests {
     #[case::also_stored_without("1 1a 2b", "")]
     #[case::hidden_before("1a 2b 3b", "")]
     fn a_new_contract_hides_the_other_texts_that_have_one(#[case] history: &str, #[case] expected: &str) {
-        let version = |name: &str| Registered {
+        let version = |name: &str| ComparedVersion {
             name: name.to_owned(),
             content: name[..1].parse().unwrap(),
             contract: name.get(1..2).into(),

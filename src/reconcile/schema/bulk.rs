@@ -1,7 +1,4 @@
 //! Verifies converged Schemas after a restart with a few bulk reads, instead of two requests each.
-//!
-//! A Schema is *converged* if it is Ready at its current generation. The *listing* has the latest version of every
-//! subject. A *drift check* is the periodic full reconcile that looks for external changes.
 
 use std::collections::HashMap;
 use std::sync::atomic::Ordering;
@@ -14,7 +11,7 @@ use super::report::status::is_converged;
 use super::{references_of, with_references};
 use crate::api::{Follow, Level, ManagedKind, RECONCILE_ANNOTATION, Schema, SchemaStatus};
 use crate::ids::known::Annotations;
-use crate::reconcile::connection::Listing;
+use crate::reconcile::connection::LatestVersions;
 use crate::reconcile::levels::owner::entry_for;
 use crate::reconcile::subject_config::readiness;
 use crate::reconcile::{Claim, Connection, Env, key_of, subject_of};
@@ -62,7 +59,7 @@ pub async fn verify(schema: &Schema, env: &Env) -> Option<()> {
 
     let (read_at, listing) = connection.listing.get_or_init(|| read_listing(&connection, env)).await;
     let (version, id, fingerprint) = listing.get(subject.without_default_context())?;
-    let current = Current {
+    let current = ListedSubject {
         latest: (*version, *id, fingerprint.as_str()),
         age: read_at.elapsed(),
         level: match env.config_of(&key) {
@@ -87,7 +84,7 @@ pub async fn verify(schema: &Schema, env: &Env) -> Option<()> {
 }
 
 /// Reads the listing that all Schemas of a connection share, and notes when it was read.
-async fn read_listing(connection: &Connection, env: &Env) -> (Instant, Listing) {
+async fn read_listing(connection: &Connection, env: &Env) -> (Instant, LatestVersions) {
     let count = env.index().schemas.of_registry(&connection.registry).count();
     let listing = list(count, entry, |offset, limit| connection.latest_page(offset, limit)).await;
     (Instant::now(), listing)
@@ -128,7 +125,7 @@ fn verifiable_status(schema: &Schema) -> Option<&SchemaStatus> {
 }
 
 /// What the listing and the caches say about a Schema's subject.
-struct Current<'a> {
+struct ListedSubject<'a> {
     /// The number, id and fingerprint of the latest version.
     latest: (i64, i64, &'a str),
     /// The age of the listing.
@@ -141,7 +138,7 @@ struct Current<'a> {
     consumers: usize,
 }
 
-impl Current<'_> {
+impl ListedSubject<'_> {
     fn confirms(&self, status: &SchemaStatus) -> bool {
         let (Some(applied), Some(reported)) = (&status.last_applied, &status.compatibility) else { return false };
         let consumers = status.consumers.as_ref().map_or(0, |consumers| consumers.count);
@@ -186,7 +183,7 @@ where
     all
 }
 
-/// Converts a version to an entry of the [`Listing`]. None if its text or subject does not parse.
+/// Converts a version to an entry of the [`LatestVersions`]. None if its text or subject does not parse.
 fn entry(stored: Stored) -> Option<(String, (i64, i64, Fingerprint))> {
     let form = CanonicalForm::read(stored.schema_type, &stored.text).ok()?;
     let fingerprint =
@@ -243,8 +240,13 @@ mod tests {
         assert_eq!(verifiable_status(&schema(section, field, value)).is_some(), is_verifiable);
     }
 
-    const SAME: Current<'static> =
-        Current { latest: (2, 7, "sent"), age: Duration::ZERO, level: Some(Level::Full), is_owner: true, consumers: 0 };
+    const SAME: ListedSubject<'static> = ListedSubject {
+        latest: (2, 7, "sent"),
+        age: Duration::ZERO,
+        level: Some(Level::Full),
+        is_owner: true,
+        consumers: 0,
+    };
 
     fn respelt() -> (&'static str, Value) {
         ("lastApplied", json!({"version": 2, "id": 7, "fingerprint": "sent", "stored": "respelt"}))
@@ -256,18 +258,18 @@ mod tests {
 
     #[rstest]
     #[case::unchanged(SAME, as_is(), true)]
-    #[case::stored_in_another_spelling(Current { latest: (2, 7, "respelt"), ..SAME }, respelt(), true)]
-    #[case::newer_version(Current { latest: (3, 7, "sent"), ..SAME }, as_is(), false)]
-    #[case::other_id(Current { latest: (2, 8, "sent"), ..SAME }, as_is(), false)]
-    #[case::other_text(Current { latest: (2, 7, "other"), ..SAME }, as_is(), false)]
+    #[case::stored_in_another_spelling(ListedSubject { latest: (2, 7, "respelt"), ..SAME }, respelt(), true)]
+    #[case::newer_version(ListedSubject { latest: (3, 7, "sent"), ..SAME }, as_is(), false)]
+    #[case::other_id(ListedSubject { latest: (2, 8, "sent"), ..SAME }, as_is(), false)]
+    #[case::other_text(ListedSubject { latest: (2, 7, "other"), ..SAME }, as_is(), false)]
     #[case::reported_newer_version_is_gone(SAME, ("latestVersion", json!(3)), false)]
-    #[case::outdated_listing(Current { age: MAX_AGE, ..SAME }, as_is(), false)]
-    #[case::other_level(Current { level: Some(Level::None), ..SAME }, as_is(), false)]
-    #[case::lost_the_subject(Current { is_owner: false, ..SAME }, as_is(), false)]
-    #[case::new_consumer(Current { consumers: 1, ..SAME }, as_is(), false)]
+    #[case::outdated_listing(ListedSubject { age: MAX_AGE, ..SAME }, as_is(), false)]
+    #[case::other_level(ListedSubject { level: Some(Level::None), ..SAME }, as_is(), false)]
+    #[case::lost_the_subject(ListedSubject { is_owner: false, ..SAME }, as_is(), false)]
+    #[case::new_consumer(ListedSubject { consumers: 1, ..SAME }, as_is(), false)]
     #[case::removed_consumer(SAME, ("consumers", json!({"count": 1})), false)]
     fn a_listing_confirms_a_status_only_if_nothing_differs(
-        #[case] current: Current<'_>,
+        #[case] current: ListedSubject<'_>,
         #[case] field: (&str, Value),
         #[case] expected: bool,
     ) {

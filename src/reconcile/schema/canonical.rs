@@ -1,6 +1,4 @@
 //! Computes canonical forms of the spec (cached) and of stored versions.
-//!
-//! A *canonical form* is a schema without irrelevant differences such as white space. Its hash is the *fingerprint*.
 
 use std::sync::Arc;
 

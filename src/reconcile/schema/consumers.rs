@@ -1,11 +1,7 @@
 //! Judges a Schema's change against the consumers of its subject. Reads only.
 //!
-//! It reads their specs, not their statuses, so the order in which the resources of one apply are reconciled does not
-//! matter.
-//!
-//! A *consumer* is a SchemaConsumer resource, and the *producer* is the Schema whose subject it reads. One with
-//! `enforcement: Block` *holds* a change that would break it. A change's *predecessors* are the versions that
-//! applications may be writing now: the latest one, and the one that this Schema last applied.
+//! This reads the consumers' specs, not their statuses, so the order in which the resources of one apply are reconciled
+//! does not matter.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -16,9 +12,9 @@ use super::blocking_consumers::{self, Identification};
 use super::observed::ConsumerVerdicts;
 use super::{Observed, SchemaState, Target};
 use crate::api::{Enforcement, Reason, Schema, SchemaConsumer, SchemaStatus};
-use crate::reconcile::consumer::impact::{self, Affected, Change, Consumer, Predecessors};
-use crate::reconcile::consumer::loader::{Loaded, Loader};
-use crate::reconcile::consumer::source::Source;
+use crate::reconcile::consumer::impact::{self, AffectedConsumer, Consumer, ParsedChange, Predecessors};
+use crate::reconcile::consumer::loader::{LoadedConsumer, Loader};
+use crate::reconcile::consumer::source::ConsumerSchema;
 use crate::reconcile::history::{self, Texts, references};
 use crate::reconcile::index::consumer_index::stamp;
 use crate::reconcile::index::consumers::Producer;
@@ -291,22 +287,22 @@ async fn predecessors(
 }
 
 /// Loads a version with its references. None if any of them is gone.
-async fn load(version: Version, target: &Target, texts: &mut Texts) -> Result<Option<Source>> {
+async fn load(version: Version, target: &Target, texts: &mut Texts) -> Result<Option<ConsumerSchema>> {
     let stored = history::stored(&target.session.connection, &target.subject, version, texts).await?;
     load_references(stored, target).await
 }
 
 /// Like [`load`], for a soft-deleted version.
-async fn load_deleted(number: i64, target: &Target) -> Result<Option<Source>> {
+async fn load_deleted(number: i64, target: &Target) -> Result<Option<ConsumerSchema>> {
     let stored = target.session.connection.version_even_if_deleted(&target.subject, number).await?;
     load_references(stored, target).await
 }
 
-async fn load_references(stored: Option<Stored>, target: &Target) -> Result<Option<Source>> {
+async fn load_references(stored: Option<Stored>, target: &Target) -> Result<Option<ConsumerSchema>> {
     let Some(stored) = stored else { return Ok(None) };
     let connection = &target.session.connection;
     let references = references::resolve(&stored.subject, &stored.references, connection, None).await?;
-    Ok(references.ok().map(|references| Source::stored(&stored, references)))
+    Ok(references.ok().map(|references| ConsumerSchema::stored(&stored, references)))
 }
 
 /// Judges the change from `predecessors` to the spec for each consumer. If a comparison fails, the change counts as
@@ -326,7 +322,7 @@ async fn judge(
         return Ok(verdicts);
     };
 
-    let new = Source { schema_type: candidate.schema_type, text: candidate.text.clone(), references, reading };
+    let new = ConsumerSchema { schema_type: candidate.schema_type, text: candidate.text.clone(), references, reading };
     let schemas = Arc::new(ComparedSchemas { predecessors, new });
     let shared = schemas.clone();
     verdicts.is_risky = session.blocking(move || shared.is_risky()).await.unwrap_or(true);
@@ -351,12 +347,12 @@ async fn judge(
     Ok(verdicts)
 }
 
-fn unanalysed(consumers: &[Consumer]) -> Vec<Affected> {
-    consumers.iter().cloned().map(Affected::unanalysed).collect()
+fn unanalysed(consumers: &[Consumer]) -> Vec<AffectedConsumer> {
+    consumers.iter().cloned().map(AffectedConsumer::unanalysed).collect()
 }
 
 /// Whether a Schema that the consumer references may be about to change.
-fn is_provisional((_, reader): &Loaded) -> bool {
+fn is_provisional((_, reader): &LoadedConsumer) -> bool {
     match reader {
         Ok(reader) => reader.is_provisional,
         Err(gap) => gap.reason == Some(Reason::DependencyNotReady),
@@ -366,21 +362,21 @@ fn is_provisional((_, reader): &Loaded) -> bool {
 /// Both sides of a change, owned so that blocking threads can share them.
 struct ComparedSchemas {
     predecessors: Predecessors,
-    new: Source,
+    new: ConsumerSchema,
 }
 
 impl ComparedSchemas {
     fn is_risky(&self) -> bool {
-        Change::new(&self.predecessors, &self.new).is_risky()
+        ParsedChange::new(&self.predecessors, &self.new).is_risky()
     }
 
-    fn judge_missing(&self, consumers: Vec<Consumer>) -> Vec<Affected> {
-        let change = Change::new(&self.predecessors, &self.new);
+    fn judge_missing(&self, consumers: Vec<Consumer>) -> Vec<AffectedConsumer> {
+        let change = ParsedChange::new(&self.predecessors, &self.new);
         consumers.into_iter().filter_map(|consumer| change.judge_missing(consumer)).collect()
     }
 
-    fn judge_loaded(&self, loaded: Vec<Loaded>) -> Vec<Affected> {
-        let change = Change::new(&self.predecessors, &self.new);
+    fn judge_loaded(&self, loaded: Vec<LoadedConsumer>) -> Vec<AffectedConsumer> {
+        let change = ParsedChange::new(&self.predecessors, &self.new);
         let mut affected = Vec::new();
         for (consumer, reader) in loaded {
             let source = reader.as_ref().map(|reader| &reader.source).map_err(|gap| *gap);

@@ -3,8 +3,7 @@
 //! An entry is one property, the tags of one field, one sensitive name or one rule. Only the parts that the spec
 //! declares are compared, and the subject's default and override settings add entries to every version.
 //!
-//! The contract is a version's `metadata` and `ruleSet`. A *part* is one of their keys, such as `tags`. `Contracts`
-//! says which parts a registry product can store.
+//! The contract is a version's `metadata` and `ruleSet`. `Contracts` says which parts a registry product can store.
 
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
@@ -26,7 +25,7 @@ pub fn declared(spec: &SchemaSpec) -> Contract {
 
 /// One entry of a contract.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Entry {
+pub struct ContractEntry {
     /// The top-level field: `metadata` or `ruleSet`.
     field: String,
     /// A key of that field, such as `tags` or `domainRules`.
@@ -35,7 +34,7 @@ pub struct Entry {
     value: Value,
 }
 
-impl Entry {
+impl ContractEntry {
     /// A short hash that identifies the entry in `status.declaredEntries`.
     fn digest(&self) -> String {
         let path = format!("{}.{}.{}", self.field, self.part, self.name);
@@ -71,16 +70,16 @@ impl Entry {
     }
 
     /// Whether both are the same property, tag or rule, whatever their values.
-    fn has_same_key(&self, other: &Entry) -> bool {
+    fn has_same_key(&self, other: &ContractEntry) -> bool {
         self.name == other.name && self.part == other.part
     }
 
-    fn find_in<'a>(&self, all: &'a [Entry]) -> Option<&'a Entry> {
+    fn find_in<'a>(&self, all: &'a [ContractEntry]) -> Option<&'a ContractEntry> {
         all.iter().find(|other| self.has_same_key(other))
     }
 
     /// Whether the registry stores `self` as `stored`.
-    fn is_stored_as(&self, stored: &Entry) -> bool {
+    fn is_stored_as(&self, stored: &ContractEntry) -> bool {
         let mut value = stored.value.clone();
         if let Some(Value::Object(params)) = value.get_mut("params") {
             params
@@ -102,7 +101,7 @@ impl Entry {
 }
 
 /// Splits a contract into its entries. Omits empty ones, and `confluent:version`, which only numbers versions.
-fn entries(contract: &Contract) -> Vec<Entry> {
+fn entries(contract: &Contract) -> Vec<ContractEntry> {
     let mut all = Vec::new();
     for (field, parts) in contract {
         let Some(parts) = parts.as_object() else { continue };
@@ -110,7 +109,7 @@ fn entries(contract: &Contract) -> Vec<Entry> {
             for (name, value) in named_values(content) {
                 let value = normalized(value);
                 if name != "confluent:version" && !value.is_null() {
-                    all.push(Entry { field: field.clone(), part: part.clone(), name: name.to_owned(), value });
+                    all.push(ContractEntry { field: field.clone(), part: part.clone(), name: name.to_owned(), value });
                 }
             }
         }
@@ -131,12 +130,12 @@ fn named_values(part: &Value) -> Vec<(&str, &Value)> {
 }
 
 /// Whether the spec declares the part that contains this entry. An empty field (`metadata: {}`) declares all parts.
-fn declares_part(declared: &Contract, entry: &Entry) -> bool {
+fn declares_part(declared: &Contract, entry: &ContractEntry) -> bool {
     declared.get(&entry.field).is_some_and(|field| field.get(&entry.part).is_some() || *field == json!({}))
 }
 
 /// The entries of the `default…` or `override…` settings.
-fn configured(settings: &Settings, prefix: &str) -> Vec<Entry> {
+fn configured(settings: &Settings, prefix: &str) -> Vec<ContractEntry> {
     let mut contract = Contract::new();
     for (field, suffix) in [("metadata", "Metadata"), ("ruleSet", "RuleSet")] {
         if let Some(value) = settings.get(&format!("{prefix}{suffix}")) {
@@ -150,11 +149,11 @@ fn configured(settings: &Settings, prefix: &str) -> Vec<Entry> {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Difference {
     /// Declared, and not stored.
-    pub missing: Vec<Entry>,
+    pub missing: Vec<ContractEntry>,
     /// Stored with another value, or a rule in another position. Each has the stored value.
-    pub changed: Vec<Entry>,
+    pub changed: Vec<ContractEntry>,
     /// Stored in a part that the spec declares, but set by neither the spec nor the current settings.
-    pub extra: Vec<Entry>,
+    pub extra: Vec<ContractEntry>,
 }
 
 impl Difference {
@@ -197,7 +196,7 @@ impl Difference {
         self.entries().next().is_none()
     }
 
-    pub fn entries(&self) -> impl Iterator<Item = &Entry> {
+    pub fn entries(&self) -> impl Iterator<Item = &ContractEntry> {
         self.extra.iter().chain(&self.changed).chain(&self.missing)
     }
 
@@ -222,22 +221,22 @@ impl Difference {
     /// The part that another client caused after the version `base`, which registering the spec would undo.
     pub fn since(&self, base: &Contract) -> Difference {
         let base = entries(base);
-        let new = |all: &[Entry]| all.iter().filter(|entry| !base.contains(entry)).cloned().collect();
+        let new = |all: &[ContractEntry]| all.iter().filter(|entry| !base.contains(entry)).cloned().collect();
         let missing = self.missing.iter().filter(|entry| entry.find_in(&base).is_some()).cloned().collect();
         Difference { missing, changed: new(&self.changed), extra: new(&self.extra) }
     }
 
     /// The changes that turn the declared contract into the stored one.
     pub fn changes(&self) -> Changes {
-        let described = |all: &[Entry]| all.iter().map(Entry::describe).collect();
+        let described = |all: &[ContractEntry]| all.iter().map(ContractEntry::describe).collect();
         Changes { added: described(&self.extra), removed: described(&self.missing), changed: described(&self.changed) }
     }
 
     /// The spec fields that differ, for messages.
     pub fn fields(&self) -> &'static str {
-        if !self.entries().any(Entry::is_rule) {
+        if !self.entries().any(ContractEntry::is_rule) {
             "spec.metadata"
-        } else if self.entries().all(Entry::is_rule) {
+        } else if self.entries().all(ContractEntry::is_rule) {
             "spec.ruleSet"
         } else {
             "spec.metadata and spec.ruleSet"
@@ -250,13 +249,13 @@ pub fn record(declared: &Contract) -> Option<String> {
     if declared.is_empty() {
         return None;
     }
-    let digests: Vec<_> = entries(declared).iter().map(Entry::digest).collect();
+    let digests: Vec<_> = entries(declared).iter().map(ContractEntry::digest).collect();
     Some(digests.join(" "))
 }
 
 /// Keeps the `undeclared` entries that came from elsewhere, as opposed to those that an edit has just removed from the
 /// spec. They are in the last `applied` version, but not in `record`, its `status.declaredEntries`.
-pub fn inherited(mut undeclared: Vec<Entry>, applied: &Contract, record: &str) -> Vec<Entry> {
+pub fn inherited(mut undeclared: Vec<ContractEntry>, applied: &Contract, record: &str) -> Vec<ContractEntry> {
     let applied = entries(applied);
     undeclared.retain(|entry| entry.find_in(&applied).is_some() && !record.contains(&entry.digest()));
     undeclared
@@ -264,7 +263,7 @@ pub fn inherited(mut undeclared: Vec<Entry>, applied: &Contract, record: &str) -
 
 /// The entries of `stored` that the spec neither declares nor clears. Omits properties and rules that a setting
 /// supplies.
-pub fn undeclared(declared: &Contract, stored: &Contract, settings: &Settings) -> Vec<Entry> {
+pub fn undeclared(declared: &Contract, stored: &Contract, settings: &Settings) -> Vec<ContractEntry> {
     let mut difference = Difference::of(declared, stored, settings);
     // Set the tags aside, so that they stay even if a setting tags the same field.
     let tags: Vec<_> = difference.extra.extract_if(.., |entry| entry.part == "tags").collect();
@@ -275,7 +274,7 @@ pub fn undeclared(declared: &Contract, stored: &Contract, settings: &Settings) -
 }
 
 /// Whether the spec explicitly empties the part that contains this entry.
-pub fn is_cleared(declared: &Contract, entry: &Entry) -> bool {
+pub fn is_cleared(declared: &Contract, entry: &ContractEntry) -> bool {
     declared.get(&entry.field).is_some_and(|field| normalized(&field[&entry.part]).is_null())
 }
 
@@ -294,7 +293,7 @@ pub(crate) fn accepted(declared: &Contract, contracts: Contracts) -> Contract {
 
 /// The contract to send. The registry replaces an object whole, so undeclared parts and `kept` entries are copied
 /// from `stored`.
-pub fn completed(declared: &Contract, stored: &Contract, kept: &[Entry]) -> Contract {
+pub fn completed(declared: &Contract, stored: &Contract, kept: &[ContractEntry]) -> Contract {
     let mut contract = declared.clone();
     for entry in kept {
         entry.add_to(&mut contract);

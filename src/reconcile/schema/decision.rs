@@ -1,10 +1,4 @@
 //! The output of the `Schema` planner.
-//!
-//! "The spec" is the schema that the resource declares. The *candidate* is the schema that would become the next
-//! version. The *engine* is the operator's own compatibility checker. The *last applied* version is the one that the
-//! resource last registered or adopted. An *override* (`spec.override`) permits one breaking change, if necessary by
-//! lowering the level to NONE for one request. "The same apply" is one `kubectl apply` or GitOps sync, whose resources
-//! arrive in any order.
 
 use std::time::Duration;
 

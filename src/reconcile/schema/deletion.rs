@@ -9,16 +9,16 @@ use tokio::time::Instant;
 use super::state::Delete;
 use super::{SchemaState, consumers};
 use crate::api::{DeletionPolicy, LastApplied, Reason, Schema};
-use crate::ids::account::Served;
+use crate::ids::account::IdAnswer;
 use crate::ids::known::in_status;
-use crate::reconcile::common::deletion::{Obstacle, open_as_owner};
+use crate::reconcile::common::deletion::{DeletionError, open_as_owner};
 use crate::reconcile::common::force::ForceMark;
 use crate::reconcile::common::messages::versions;
 use crate::reconcile::connection::id_check::read;
 use crate::reconcile::consumer::fault::hidden_consumers;
 use crate::reconcile::consumer::impact::Consumer;
 use crate::reconcile::{Env, ObjectState, RegistryFailure, Result, Session, Timings, Writer, subject_of};
-use crate::registry::admin::Written;
+use crate::registry::admin::WriteResult;
 use crate::registry::referrers::Referrers;
 use crate::schema::Subject;
 
@@ -118,15 +118,19 @@ fn plan_soft_delete(observed: &Observed) -> Plan {
 }
 
 /// Deletes the subject of a Schema that was read from the API server. Returns the event message.
-pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<SchemaState>) -> Result<String, Obstacle> {
+pub async fn drive(
+    schema: &Schema,
+    env: &Arc<Env>,
+    state: &mut ObjectState<SchemaState>,
+) -> Result<String, DeletionError> {
     // A status with another UID was copied or restored, and does not prove that this resource owns the subject.
     let status = schema.status.as_ref().filter(|status| status.observed_uid == schema.metadata.uid);
     let applied = status.and_then(|status| status.last_applied.as_ref());
     let (Some(applied), Some(subject)) = (applied, subject_of(schema)) else {
-        return Err(Obstacle::Keep("this resource has no record of registering or adopting it".into()));
+        return Err(DeletionError::Keep("this resource has no record of registering or adopting it".into()));
     };
     if let Some(mark) = ForceMark::find(&json!(schema.metadata)) {
-        return Err(Obstacle::Keep(format!(
+        return Err(DeletionError::Keep(format!(
             "this Schema has {mark}, so {} may only be recreating it; to delete the subject, apply the Schema without that setting, and delete it again",
             mark.tool()
         )));
@@ -141,33 +145,35 @@ pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<Sche
         let step = match plan {
             // Karapace answers "not found" to an account that may not delete.
             Plan::Write(step) if sent.contains(&step) => {
-                return Err(Obstacle::waiting("the registry still returns it; check the account's permissions"));
+                return Err(DeletionError::waiting("the registry still returns it; check the account's permissions"));
             }
             Plan::Write(step) => step,
             Plan::Deleted => return Ok(format!("{how} subject {:?}", subject.as_str())),
-            Plan::AwaitBackup => return Err(Obstacle::Unrecorded(format!("{how} subject {:?}", subject.as_str()))),
+            Plan::AwaitBackup => {
+                return Err(DeletionError::Unrecorded(format!("{how} subject {:?}", subject.as_str())));
+            }
             Plan::AlreadyDeleted => {
                 let or_hidden =
-                    if session.connection.may_hide_subjects() { ", or hidden from this account" } else { "" };
+                    if session.connection.absence_may_be_a_denial() { ", or hidden from this account" } else { "" };
                 return Ok(format!("subject {:?} is already deleted{or_hidden}", subject.as_str()));
             }
             Plan::ConfirmAbsence => {
-                return Err(Obstacle::waiting("the registry does not return it; confirming that it is deleted"));
+                return Err(DeletionError::waiting("the registry does not return it; confirming that it is deleted"));
             }
             Plan::Foreign(version) => {
-                return Err(Obstacle::Keep(format!(
+                return Err(DeletionError::Keep(format!(
                     "its latest version ({version}) is not the one that this resource applied"
                 )));
             }
-            Plan::Consumed => return Err(Obstacle::Blocked(consumed_message(&observed.consumers))),
+            Plan::Consumed => return Err(DeletionError::Blocked(consumed_message(&observed.consumers))),
             Plan::AwaitReplacement => {
-                return Err(Obstacle::Blocked(
+                return Err(DeletionError::Blocked(
                     "a blocking consumer was just deleted; waiting a few seconds in case it is created again".into(),
                 ));
             }
             Plan::ConsumersHidden => return Err(hidden_consumers().into()),
             Plan::Referenced => {
-                return Err(Obstacle::Blocked(referenced_message(&observed.referrers.unwrap_or_default())));
+                return Err(DeletionError::Blocked(referenced_message(&observed.referrers.unwrap_or_default())));
             }
         };
         sent.push(step);
@@ -181,17 +187,17 @@ async fn send(
     subject: &Subject,
     session: &Session,
     writer: &mut Writer,
-) -> Result<Option<Delete>, Obstacle> {
+) -> Result<Option<Delete>, DeletionError> {
     let is_permanent = step == Delete::Permanent;
     let action = if is_permanent { "permanently delete the soft-deleted subject" } else { "delete it" };
     let cannot = |why: &str| format!("registry {:?} cannot {action}: {why}", session.connection.registry.name);
     match writer.delete(subject, is_permanent).await? {
-        Written::Done => Ok(Some(step)),
-        Written::Absent => Ok(None),
-        Written::Referenced => {
-            Err(Obstacle::Unable(cannot("another schema references it, possibly a soft-deleted one")))
+        WriteResult::Done => Ok(Some(step)),
+        WriteResult::Absent => Ok(None),
+        WriteResult::Referenced => {
+            Err(DeletionError::Unable(cannot("another schema references it, possibly a soft-deleted one")))
         }
-        Written::ReadOnly(why) | Written::Rejected(why) | Written::Failed(why) => {
+        WriteResult::ReadOnly(why) | WriteResult::Rejected(why) | WriteResult::Failed(why) => {
             Err(RegistryFailure::transient(Reason::RegistryError, cannot(&why)).into())
         }
     }
@@ -253,7 +259,7 @@ async fn has_applied_schema(schema: &Schema, applied: &LastApplied, session: &Se
     let has_contexts = session.connection.reader().has_contexts();
     let records: Vec<_> = schema.status.iter().flat_map(|status| in_status(schema, status, has_contexts)).collect();
     match records.into_iter().rfind(|known| known.id.number == applied.id) {
-        Some(known) => Ok(read::served_or_error(&session.connection, &known).await? == Served::Same),
+        Some(known) => Ok(read::served_or_error(&session.connection, &known).await? == IdAnswer::Same),
         None => Ok(false),
     }
 }

@@ -1,7 +1,6 @@
 //! Finds the Schemas that could not move to this Schema's new version. Reads only, and never blocks a change.
 //!
-//! A *dependent* is a Schema that references this one. It is *broken* if referencing the new version would violate the
-//! compatibility level of its own subject. `target` has the Schema's own subject and text, and the registry session.
+//! A Schema cannot move if referencing the new version would violate the compatibility level of its own subject.
 
 use super::observe::referents::share_registry;
 use super::state::{DependentKey, DependentVerdicts};

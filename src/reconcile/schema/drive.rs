@@ -1,7 +1,4 @@
 //! The observe, plan and apply loop for one Schema.
-//!
-//! `before` is the status from before this reconcile. `target` has the Schema's own subject and text, and the registry
-//! session. A write is *read back* once a read of the registry returns it.
 
 use std::sync::Arc;
 
@@ -27,7 +24,7 @@ use crate::schema::{Fingerprint, Version};
 const MAX_STEPS: usize = 4;
 
 /// The result of one reconcile, ready to be reported.
-pub struct Outcome {
+pub struct SchemaOutcome {
     /// The status before this reconcile.
     pub before: SchemaStatus,
     pub observed: Observed,
@@ -35,13 +32,13 @@ pub struct Outcome {
     /// A write that has been read back.
     pub registered: Option<Change>,
     /// The inputs of the comparison, for the command line and the webhook.
-    pub compared: Option<Arc<evaluate::Work>>,
+    pub compared: Option<Arc<evaluate::ComparisonInput>>,
     /// The check, made before a write, that the registry has lost no data. Kept until the status is written, so that
     /// concurrent writes can share it until then.
     pub check: Option<Arc<SharedCheck>>,
 }
 
-impl Outcome {
+impl SchemaOutcome {
     /// Whether the Schema is in sync, but a `follow: Always` reference is about to give it a new version. The command
     /// line hides such a status from the Schemas that reference this one, which would otherwise use the old version.
     pub(crate) fn is_provisional(&self) -> bool {
@@ -50,7 +47,7 @@ impl Outcome {
 }
 
 /// Brings the subject in line with the resource. Releases the subject lock and the connection permit on return.
-pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<SchemaState>) -> Outcome {
+pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<SchemaState>) -> SchemaOutcome {
     let resource_version = schema.metadata.resource_version.as_deref();
     let mut before =
         newest(schema.status.as_ref(), resource_version, state.own.written.as_ref()).cloned().unwrap_or_default();
@@ -62,7 +59,7 @@ pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<Sche
     let (mut observed, opened) = observe::observe(schema, &before, restore_error, env, state).await;
     let Some((target, mut writer)) = opened else {
         start_or_continue_wait(&before, &mut observed, env, &mut state.own);
-        return Outcome {
+        return SchemaOutcome {
             before,
             plan: plan_and_log(schema, &observed),
             observed,
@@ -100,7 +97,7 @@ pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<Sche
         publish_planned(&observed, &target);
     }
     let compared = if env.run.returns_comparisons { target.compared.into_inner() } else { None };
-    Outcome { before, observed, plan, registered, compared, check: writer.into_check() }
+    SchemaOutcome { before, observed, plan, registered, compared, check: writer.into_check() }
 }
 
 fn plan_and_log(schema: &Schema, observed: &Observed) -> Plan {

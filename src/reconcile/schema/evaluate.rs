@@ -1,9 +1,6 @@
 //! Runs the engine on a schema and the subject's live versions. Reads only.
 //!
-//! The *engine* is the operator's own compatibility checker. The *candidate* is the schema that would become the next
-//! version. A *profile* has the rules of one registry release, and *judges* a format if its rules for that format are
-//! known. `Reading` says whether a text is parsed as a new schema or as a stored version. A *hint* is a verified edit
-//! that fixes a violation.
+//! `Reading` says whether a text is parsed as a new schema or as a stored version.
 
 use super::report::advice::fetched_url;
 use super::shared_types::same_text_with_other_data;
@@ -19,7 +16,7 @@ use crate::compat::model::levels::{Violation, compared};
 use crate::compat::model::profile::{CONFLUENT_7_9, CONFLUENT_8_3, KARAPACE_6, Profile};
 use crate::reconcile::Result;
 use crate::reconcile::history::History;
-use crate::reconcile::history::references::{Named, borrowed};
+use crate::reconcile::history::references::{NamedReference, borrowed};
 use crate::registry::Stored;
 use crate::schema::json::recursion::is_recursive_in_newer_draft;
 use crate::schema::{Reading, Version, is_plainly_another_type, json};
@@ -120,7 +117,7 @@ async fn compare(to_check: LevelToCheck, observed: &Observed, target: &Target, h
     let reference_advice = if is_bump { advice::reference_bump(&changed) } else { None };
 
     let registry_misses_change = !changed.is_empty() && target.session.quirks().ignores_referenced_changes;
-    let work = Work {
+    let work = ComparisonInput {
         references,
         schema_type: target.candidate.schema_type,
         text: target.candidate.text.clone(),
@@ -154,13 +151,22 @@ async fn compare(to_check: LevelToCheck, observed: &Observed, target: &Target, h
 pub async fn first_violation(
     target: &Target,
     dependent: Stored,
-    references: Vec<Named>,
+    references: Vec<NamedReference>,
     history: History,
     level: Level,
 ) -> Option<String> {
     let Stored { schema_type, text, .. } = dependent;
     let profile = profile_or_confluent(target);
-    let work = Work { schema_type, text, references, reading: Reading::New, history, level, profile, is_key: false };
+    let work = ComparisonInput {
+        schema_type,
+        text,
+        references,
+        reading: Reading::New,
+        history,
+        level,
+        profile,
+        is_key: false,
+    };
     target.session.blocking(move || work.first_violation()).await.flatten()
 }
 
@@ -181,7 +187,12 @@ pub async fn why_invalid(target: &Target) -> Result<Option<String>> {
     Ok(target.session.blocking(parse).await.flatten())
 }
 
-fn parse_error(schema_type: SchemaType, text: &str, references: &[Named], profile: &Profile) -> Option<String> {
+fn parse_error(
+    schema_type: SchemaType,
+    text: &str,
+    references: &[NamedReference],
+    profile: &Profile,
+) -> Option<String> {
     let error = formats::read(schema_type, text, &borrowed(references), Reading::New, profile).err()?;
     // Report only errors for which the registry would reject the text, not limits of our parser.
     if !error.is_refusal() {
@@ -208,13 +219,18 @@ pub async fn undefined(target: &Target, refers: bool) -> Result<Option<String>> 
     Ok(target.session.blocking(find).await.flatten())
 }
 
-fn dangling_ref(text: &str, references: &[Named], counts_urls: bool) -> Option<String> {
+fn dangling_ref(text: &str, references: &[NamedReference], counts_urls: bool) -> Option<String> {
     let mut unresolved = json::dangling(text).into_iter().filter(|dangling| !dangling.may_be_in(&borrowed(references)));
     let first = unresolved.find(|dangling| counts_urls || !dangling.is_url)?;
     Some(format!("\"$ref\": \"{}\" does not resolve in this schema", first.reference))
 }
 
-fn undefined_name(schema_type: SchemaType, text: &str, references: &[Named], profile: &Profile) -> Option<String> {
+fn undefined_name(
+    schema_type: SchemaType,
+    text: &str,
+    references: &[NamedReference],
+    profile: &Profile,
+) -> Option<String> {
     let error = formats::read(schema_type, text, &borrowed(references), Reading::New, profile).err()?;
     let is_undefined =
         matches!(error, Unreadable::Undefined(_)) && is_plainly_another_type(schema_type, text).is_none();
@@ -233,10 +249,10 @@ fn correct_hint_for_karapace(violation: &mut Explained) {
 }
 
 /// The owned inputs of a comparison on a blocking thread.
-pub struct Work {
+pub struct ComparisonInput {
     pub schema_type: SchemaType,
     pub text: std::sync::Arc<str>,
-    pub references: Vec<Named>,
+    pub references: Vec<NamedReference>,
     pub reading: Reading,
     pub history: History,
     pub level: Level,
@@ -245,7 +261,7 @@ pub struct Work {
     pub is_key: bool,
 }
 
-impl Work {
+impl ComparisonInput {
     /// Assesses the candidate. Where the rules are unknown or inexact, there are findings but no verdict.
     pub fn evaluate(&self) -> Evaluation {
         let mut evaluation = self.evaluate_with(self.profile);
@@ -389,7 +405,8 @@ mod tests {
                 .to_string()
         };
         let evaluation =
-            Work { profile: &CONFLUENT_8_3, ..work(SchemaType::Json, &[&text("string")], &text("integer")) }.evaluate();
+            ComparisonInput { profile: &CONFLUENT_8_3, ..work(SchemaType::Json, &[&text("string")], &text("integer")) }
+                .evaluate();
         assert_eq!((evaluation.answer, evaluation.violations.is_empty()), (expected, false));
     }
 
@@ -407,7 +424,7 @@ mod tests {
         assert!(reused.is_none_or(|advice| advice.message.contains(r#"was string "note" in version 1"#)));
     }
 
-    fn work(schema_type: SchemaType, old: &[&str], new: &str) -> Work {
+    fn work(schema_type: SchemaType, old: &[&str], new: &str) -> ComparisonInput {
         let stored = |(text, number): (&&str, i64)| Stored {
             subject: "orders-value".into(),
             version: Version::new(number).unwrap(),
@@ -417,7 +434,7 @@ mod tests {
             references: Vec::new(),
             properties: Default::default(),
         };
-        Work {
+        ComparisonInput {
             schema_type,
             text: new.into(),
             references: Vec::new(),
@@ -464,7 +481,8 @@ mod tests {
         let history = [record(r#", {"name": "b", "type": "int"}"#), record(""), record(text)];
         let new = record(&format!(r#"{text}, {{"name": "c", "type": "int", "default": 0}}"#));
         let evaluation =
-            Work { level, ..work(SchemaType::Avro, &history.each_ref().map(String::as_str), &new) }.evaluate();
+            ComparisonInput { level, ..work(SchemaType::Avro, &history.each_ref().map(String::as_str), &new) }
+                .evaluate();
         assert_eq!(evaluation.order, Some(order));
         assert_eq!(evaluation.violations.first().and_then(|first| first.hint.as_deref()), hint);
     }

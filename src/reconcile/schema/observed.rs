@@ -1,19 +1,11 @@
 //! The input of the `Schema` planner: plain data, collected by `observe`.
-//!
-//! "The spec" is the schema that the resource declares. The *candidate* is the schema that would become the next
-//! version. The *engine* is the operator's own compatibility checker. A *contract* is a version's `metadata` and
-//! `ruleSet`. An *override* (`spec.override`) permits one breaking change, if necessary by lowering the level to NONE
-//! for one request. A consumer (a SchemaConsumer resource) *holds* a change that is not registered because it may break
-//! that consumer. "The same apply" is one `kubectl apply` or GitOps sync, whose resources arrive in any order.
-//!
-//! A *fingerprint* is a hash of a schema's canonical form. A write is *read back* once a read returns it.
 
 use std::time::Duration;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 
-use super::contract::{Difference, Entry};
-use super::references::Declared;
+use super::contract::{ContractEntry, Difference};
+use super::references::DeclaredReference;
 use crate::api::{
     Acknowledgement, Adoption, AdviceStatus, AppliedSettings, BrokenDependent, DriftPolicy, EarlierVersion, Follow,
     Level, LevelVerdicts, Management, Mode, Override, OverrideStatus, ReadyWhen, ReferenceStatus, SchemaType,
@@ -24,13 +16,13 @@ use crate::compat::model::direction::UpgradeOrder;
 use crate::policy::{PolicyReview, Violation};
 use crate::reconcile::bindings::levels::Declarer;
 use crate::reconcile::common::deadline::Deadline;
-use crate::reconcile::consumer::impact::{Affected, Pods};
-use crate::reconcile::consumer::rollout::Awaited;
-use crate::reconcile::producer::obstacle::Obstacle;
+use crate::reconcile::consumer::impact::{AffectedConsumer, Pods};
+use crate::reconcile::consumer::rollout::RolloutDelay;
+use crate::reconcile::producer::obstacle::LookupProblem;
 use crate::reconcile::settings::Inheritance;
 use crate::reconcile::settings::LevelChange;
 use crate::reconcile::settings::task::RetainedSetting;
-use crate::reconcile::{Claim, Failed, InputError, RegistryFailure, Timings};
+use crate::reconcile::{Claim, FailedWrite, InputError, RegistryFailure, Timings};
 use crate::registry::{LevelInForce, LevelSource, Rejection};
 use crate::schema::{Fingerprint, SchemaId, Subject, SubjectError, TextError, Version};
 
@@ -78,7 +70,7 @@ pub struct Observed {
     /// The registry's answer for the candidate in this reconcile.
     pub answer: Option<Answer>,
     /// The registry's last error for this candidate.
-    pub failed: Option<Failed>,
+    pub failed: Option<FailedWrite>,
     /// The engine's result for the candidate or, when in sync, for the latest version.
     pub judged: Option<Evaluation>,
     /// `spec.acknowledge`: the advice to leave out of status.
@@ -108,7 +100,7 @@ pub struct Consumers {
 #[derive(Clone, Debug, Default)]
 pub struct ConsumerVerdicts {
     /// Blocking ones first.
-    pub affected: Vec<Affected>,
+    pub affected: Vec<AffectedConsumer>,
     /// Whether the change could break a consumer that reads every field.
     pub is_risky: bool,
     /// For how long a deleted blocking consumer may still be created again.
@@ -121,7 +113,7 @@ pub struct ConsumerVerdicts {
 
 impl Consumers {
     /// The consumers that block the change, unless an override bypasses them.
-    pub(crate) fn blocking(&self) -> impl Iterator<Item = &Affected> + Clone {
+    pub(crate) fn blocking(&self) -> impl Iterator<Item = &AffectedConsumer> + Clone {
         self.verdicts.iter().flat_map(|verdicts| &verdicts.affected).filter(|affected| affected.blocks())
     }
 
@@ -135,8 +127,8 @@ impl Consumers {
         let mut total = None;
         for affected in self.blocking() {
             let count = match &affected.consumer.pods {
-                Pods::Awaited(Awaited::EarlierPods { pods, .. }) => pods.count,
-                Pods::Awaited(Awaited::Unknown(_)) => return None,
+                Pods::Awaited(RolloutDelay::EarlierPods { pods, .. }) => pods.count,
+                Pods::Awaited(RolloutDelay::Unknown(_)) => return None,
                 Pods::Awaited(_) => 0,
                 Pods::AsDeclared | Pods::Unassessed => continue,
             };
@@ -147,9 +139,11 @@ impl Consumers {
 
     /// The `minReadySeconds` that the change waits for. Zero if it also waits for something else.
     pub(crate) fn min_ready(&self) -> Duration {
-        let min_ready = |affected: &Affected| {
-            let is_counting =
-                matches!(affected.consumer.pods, Pods::Awaited(Awaited::MinReady { .. } | Awaited::Unrecorded));
+        let min_ready = |affected: &AffectedConsumer| {
+            let is_counting = matches!(
+                affected.consumer.pods,
+                Pods::Awaited(RolloutDelay::MinReady { .. } | RolloutDelay::Unrecorded)
+            );
             is_counting.then_some(affected.consumer.min_ready)
         };
         let all: Option<Vec<_>> = self.blocking().map(min_ready).collect();
@@ -252,7 +246,7 @@ pub struct ContractState {
     /// The value that `status.declaredEntries` would have for the current spec.
     pub(crate) declared: Option<String>,
     /// The entries of the latest version that the next one keeps without declaring them.
-    pub(crate) undeclared: Vec<Entry>,
+    pub(crate) undeclared: Vec<ContractEntry>,
 }
 
 /// The declared levels and settings of a Schema's subject, and their state in the registry.
@@ -292,7 +286,7 @@ pub struct SettingsState {
 /// Whether Kafka producers find the spec, and the versions before it, when they look their schema up by its text.
 #[derive(Clone, Debug, Default)]
 pub struct Findability {
-    pub(crate) obstacles: Vec<Obstacle>,
+    pub(crate) obstacles: Vec<LookupProblem>,
     /// The version that their lookup returns instead of the latest, if importers should reference that.
     pub(crate) older_version: Option<Version>,
 }
@@ -342,7 +336,7 @@ pub struct Inputs {
     /// A Schema that this one follows with `follow: Always`, and whose edit is not decided yet.
     pub(crate) followed_edit: Option<String>,
     /// The entries of `spec.references`.
-    pub(crate) declared: Vec<Declared>,
+    pub(crate) declared: Vec<DeclaredReference>,
     /// The version chosen for each entry of `declared`.
     pub(crate) resolved: Option<Vec<ReferenceStatus>>,
     /// Whether requests with this text keep timing out, so that it is no longer sent.
@@ -688,7 +682,7 @@ impl Observed {
     }
 
     /// A blocking consumer that `spec.override` did not bypass when it was last used.
-    pub(crate) fn consumer_beyond_override(&self) -> Option<&Affected> {
+    pub(crate) fn consumer_beyond_override(&self) -> Option<&AffectedConsumer> {
         let record = self.settings.override_record.as_ref()?;
         let was_used = record.version.is_some() && Some(&record.request) == self.settings.requested_override.as_ref();
         if !was_used || !self.override_names_change() {

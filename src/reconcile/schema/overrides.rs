@@ -15,7 +15,7 @@ use crate::api::{Level, OverrideStatus, Reason, Schema, SchemaStatus};
 use crate::reconcile::bindings::registries::{Access, may_override};
 use crate::reconcile::bindings::request::Request;
 use crate::reconcile::common::deletion;
-use crate::reconcile::settings::{Decision, Goal, Task, Tracker};
+use crate::reconcile::settings::{Decision, SettingsGoal, Task, Tracker};
 use crate::reconcile::{Env, Managed, ObjectKey, RegistryFailure, Result, Session, Writer, key_of, registry_name};
 use crate::schema::Subject;
 
@@ -78,7 +78,7 @@ pub async fn lower(
     if record.restore_level == Some(Level::None) {
         return Ok(false);
     }
-    let task = Task::of(session, subject, Goal::Lowered);
+    let task = Task::of(session, subject, SettingsGoal::Lowered);
     let assessment = task.assess(tracker).await?;
     match &assessment.decision {
         Decision::Write(step) if task.apply(step, writer, tracker).await? => Ok(true),
@@ -97,7 +97,7 @@ pub async fn restore(
     state: &mut SchemaState,
 ) -> Result<()> {
     if let Some(level) = record.restore_level.filter(|level| *level != Level::None) {
-        let goal = Goal::Restored { level, was_inherited: record.inherited == Some(true) };
+        let goal = SettingsGoal::Restored { level, was_inherited: record.inherited == Some(true) };
         let task = Task::of(session, subject, goal);
         let late_writes = &session.env.late_writes;
         let result = async {

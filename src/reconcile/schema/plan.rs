@@ -4,14 +4,7 @@
 //! that applies wins. [`RULES`] compare the spec with the subject. If a version has to be registered, the rules in [`change`]
 //! look for an obstacle. If the subject is in sync, [`SETTINGS_RULES`] look for a setting to write.
 //!
-//! "The spec" is the schema that the resource declares. The *last applied* version is the one that the resource last
-//! registered or adopted. A *reading* is the subject as this reconcile read it from the registry. The *engine* is the
-//! operator's own compatibility checker. An *override* (`spec.override`) permits one breaking change, if necessary by
-//! lowering the level to NONE for one request. A consumer (a SchemaConsumer resource) *holds* a change that is not
-//! registered because it may break that consumer.
-//!
-//! "The same apply" is one `kubectl apply` or GitOps sync, whose resources arrive in any order. So some decisions wait
-//! for a short *grace period* after an edit.
+//! "The same apply" is one `kubectl apply` or GitOps sync, whose resources arrive in any order.
 
 mod change;
 pub(super) mod earlier_version;

@@ -16,11 +16,11 @@ use crate::api::{
 };
 use crate::compat::consumer::{Problem, breaks, parse};
 use crate::reconcile::consumer::fault::Gap;
-use crate::reconcile::consumer::impact::{Affected, Consumer, Harm, Loss, Outdated};
+use crate::reconcile::consumer::impact::{AffectedConsumer, Consumer, Harm, Loss, OutdatedPart};
 use crate::reconcile::schema::ConfigView;
 use crate::reconcile::schema::observed::{Applied, EarlierMatch, EngineAnswer, Evaluation, Spec, Takeover, Unread};
 use crate::reconcile::schema::report::status::status;
-use crate::reconcile::{Failed, ObjectKey, RegistryFailure, Timings};
+use crate::reconcile::{FailedWrite, ObjectKey, RegistryFailure, Timings};
 use crate::registry::{LevelInForce, LevelSource, Rejection};
 use crate::schema::{
     CanonicalForm, Fingerprint, MAX_SUBJECT_BYTES, Reading, SchemaId, Subject, SubjectError, TextError,
@@ -375,8 +375,8 @@ fn missing_for(seconds: u64) -> impl FnOnce(&mut Observed) {
     move |observed| observed.missing = Some(Duration::from_secs(seconds))
 }
 
-fn failed(times: u32) -> Option<Failed> {
-    Some(Failed { times, message: "500".into(), rest: Some(Duration::from_secs(2)) })
+fn failed(times: u32) -> Option<FailedWrite> {
+    Some(FailedWrite { times, message: "500".into(), rest: Some(Duration::from_secs(2)) })
 }
 
 fn failed_before(times: u32) -> impl FnOnce(&mut Observed) {
@@ -385,7 +385,7 @@ fn failed_before(times: u32) -> impl FnOnce(&mut Observed) {
 
 /// Expires the backoff.
 fn due_again(observed: &mut Observed) {
-    observed.failed = Some(Failed { rest: None, ..failed(3).unwrap() });
+    observed.failed = Some(FailedWrite { rest: None, ..failed(3).unwrap() });
 }
 
 fn not_held(observed: &mut Observed) {
@@ -860,7 +860,7 @@ impl Scenario {
         self.with(|observed| {
             let affected = &mut observed.consumers.verdicts.get_or_insert_default().affected;
             let key = ObjectKey { namespace: "billing".into(), name: format!("reader-{}", affected.len()) };
-            affected.push(Affected { consumer: Consumer::new(key, None, enforcement), harm });
+            affected.push(AffectedConsumer { consumer: Consumer::new(key, None, enforcement), harm });
             observed.consumers.count = Some(affected.len());
         })
     }
@@ -868,7 +868,7 @@ impl Scenario {
     fn breaking(self, enforcement: Enforcement) -> Self {
         self.with(risky).consumer(
             enforcement,
-            Harm::Breaks { worst: removed_field(), other_fields: Vec::new(), outdated: Outdated::Text },
+            Harm::Breaks { worst: removed_field(), other_fields: Vec::new(), outdated: OutdatedPart::Text },
         )
     }
 
@@ -916,6 +916,7 @@ impl Scenario {
             problem: Default::default(),
             is_of_former_policy: false,
             is_assumed: false,
+            is_advice: false,
         };
         self.with(|observed| observed.policies.get_or_insert_default().violations.push(violation))
     }

@@ -1,7 +1,7 @@
 //! Decides which version each reference of a `Schema` points to. Pure.
 //!
-//! A reference is *pinned* if the spec gives a version number. Any other one is updated when the referring schema
-//! changes or, with `follow: Always`, as soon as its target has a new version.
+//! A reference without a version number is updated when the referring schema changes or, with `follow: Always`, as soon
+//! as its target has a new version.
 
 use std::collections::{HashMap, VecDeque};
 
@@ -13,11 +13,11 @@ use crate::schema::Subject;
 
 /// A reference from the spec, with what is known about its target.
 #[derive(Clone, Debug)]
-pub struct Declared {
+pub struct DeclaredReference {
     pub name: String,
     pub subject: String,
     pub follow: Follow,
-    pub available: Available,
+    pub available: AvailableVersion,
     /// An older version with the same text as the current one, if a Kafka producer's lookup by text returns that one.
     pub lookup_version: Option<i64>,
     /// Whether the target has returned to an earlier version, and the referring Schema may return with it.
@@ -26,7 +26,7 @@ pub struct Declared {
 
 /// The version that a reference would use if the referring schema were registered now.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Available {
+pub enum AvailableVersion {
     /// The number in the spec.
     Pinned(i64),
     /// The version of a Ready Schema, or the latest version of a subject.
@@ -39,17 +39,17 @@ pub enum Available {
     Stuck { schema: String, reason: String },
 }
 
-impl Declared {
+impl DeclaredReference {
     /// The version for a changed or new referring schema.
     pub fn current(&self) -> Result<i64, InputError> {
         let reference = self.name.clone();
         match self.available.clone() {
-            Available::Pinned(version) | Available::Current(version) => Ok(version),
-            Available::Unknown => {
+            AvailableVersion::Pinned(version) | AvailableVersion::Current(version) => Ok(version),
+            AvailableVersion::Unknown => {
                 Err(InputError::VersionNotFound { reference, subject: self.subject.clone(), version: None })
             }
-            Available::Pending { schema } => Err(InputError::NotReady { reference, schema, reason: None }),
-            Available::Stuck { schema, reason } => {
+            AvailableVersion::Pending { schema } => Err(InputError::NotReady { reference, schema, reason: None }),
+            AvailableVersion::Stuck { schema, reason } => {
                 Err(InputError::NotReady { reference, schema, reason: Some(reason) })
             }
         }
@@ -63,7 +63,7 @@ impl Declared {
     /// The version that `follow: Always` moves a reference to, if that is not `used`.
     pub(crate) fn followed_from(&self, used: i64) -> Option<i64> {
         match self.available {
-            Available::Current(version) if self.follows_revert && version < used => Some(version),
+            AvailableVersion::Current(version) if self.follows_revert && version < used => Some(version),
             _ => self.newer_than(used),
         }
     }
@@ -72,16 +72,16 @@ impl Declared {
     fn matches(&self, registered: &ReferenceStatus, subject: &Subject) -> bool {
         self.name == registered.name
             && subject.qualify(&self.subject) == subject.qualify(&registered.subject)
-            && (!self.is_pinned() || self.available == Available::Pinned(registered.version))
+            && (!self.is_pinned() || self.available == AvailableVersion::Pinned(registered.version))
     }
 
     pub fn is_pinned(&self) -> bool {
-        matches!(self.available, Available::Pinned(_))
+        matches!(self.available, AvailableVersion::Pinned(_))
     }
 
     /// Whether `follow: Always` is waiting for the target.
     pub fn is_awaited(&self) -> bool {
-        self.follow == Follow::Always && matches!(self.available, Available::Pending { .. })
+        self.follow == Follow::Always && matches!(self.available, AvailableVersion::Pending { .. })
     }
 }
 
@@ -99,15 +99,16 @@ pub fn tracks_latest(spec: &SchemaSpec) -> bool {
 }
 
 /// Whether the references of a registered version of `subject` are what the spec declares.
-pub fn satisfies(subject: &Subject, declared: &[Declared], registered: &[ReferenceStatus]) -> bool {
-    let is_registered = |declared: &Declared| registered.iter().any(|reference| declared.matches(reference, subject));
+pub fn satisfies(subject: &Subject, declared: &[DeclaredReference], registered: &[ReferenceStatus]) -> bool {
+    let is_registered =
+        |declared: &DeclaredReference| registered.iter().any(|reference| declared.matches(reference, subject));
     declared.len() == registered.len() && declared.iter().all(is_registered)
 }
 
 /// The version for each reference. `unchanged` holds the registered references, if the schema itself has not changed.
-pub fn choose(declared: &[Declared], unchanged: Option<&[ReferenceStatus]>) -> Result<Vec<i64>, InputError> {
+pub fn choose(declared: &[DeclaredReference], unchanged: Option<&[ReferenceStatus]>) -> Result<Vec<i64>, InputError> {
     // Followed references are updated together. Otherwise a diamond dependency would mix old and new versions.
-    let may_follow = !declared.iter().any(Declared::is_awaited);
+    let may_follow = !declared.iter().any(DeclaredReference::is_awaited);
     let registered = unchanged.unwrap_or_default();
 
     let mut chosen = Vec::new();
@@ -132,7 +133,7 @@ pub fn choose(declared: &[Declared], unchanged: Option<&[ReferenceStatus]>) -> R
     // because the producer sends those numbers when it looks up the referring schema.
     for (reference, version) in declared.iter().zip(&mut chosen) {
         if let Some(older) = reference.lookup_version
-            && reference.available == Available::Current(*version)
+            && reference.available == AvailableVersion::Current(*version)
         {
             *version = older;
         }
@@ -188,17 +189,17 @@ pub fn find_path(
 
 #[cfg(test)]
 mod tests {
-    use Available::{Current, Pinned, Unknown};
+    use AvailableVersion::{Current, Pinned, Unknown};
     use Follow::{Always, OnOwnChange};
     use rstest::rstest;
 
     use super::*;
     use crate::api::Reason;
 
-    fn declared(all: &[(Follow, Available)]) -> Vec<Declared> {
+    fn declared(all: &[(Follow, AvailableVersion)]) -> Vec<DeclaredReference> {
         let named = all.iter().cloned().zip(["a", "b"]);
         named
-            .map(|((follow, available), name)| Declared {
+            .map(|((follow, available), name)| DeclaredReference {
                 name: name.into(),
                 subject: name.into(),
                 follow,
@@ -213,12 +214,12 @@ mod tests {
         ReferenceStatus { name: name.into(), subject: subject.into(), version: 2, id: 7 }
     }
 
-    fn pending() -> Available {
-        Available::Pending { schema: "money".into() }
+    fn pending() -> AvailableVersion {
+        AvailableVersion::Pending { schema: "money".into() }
     }
 
-    fn stuck() -> Available {
-        Available::Stuck { schema: "money".into(), reason: "Incompatible".into() }
+    fn stuck() -> AvailableVersion {
+        AvailableVersion::Stuck { schema: "money".into(), reason: "Incompatible".into() }
     }
 
     /// The registered schema uses version 2 of each reference.
@@ -232,7 +233,7 @@ mod tests {
     #[case::never_backwards(false, &[(Always, Current(1))], Ok(vec![2]))]
     fn reference_versions_follow_the_policy_and_the_target_state(
         #[case] changed: bool,
-        #[case] all: &[(Follow, Available)],
+        #[case] all: &[(Follow, AvailableVersion)],
         #[case] expected: Result<Vec<i64>, Reason>,
     ) {
         let before = [registered("a", "a"), registered("b", "b")];
@@ -254,7 +255,7 @@ mod tests {
     #[case::registers_nothing_by_itself(Current(3), Some(3), 3)]
     #[case::pinned(Pinned(3), None, 3)]
     fn a_new_version_references_what_a_lookup_returns(
-        #[case] available: Available,
+        #[case] available: AvailableVersion,
         #[case] used: Option<i64>,
         #[case] expected: i64,
     ) {
@@ -271,7 +272,7 @@ mod tests {
     #[case::other_number(Pinned(3), "a", "a", false)]
     #[case::other_name(Current(2), "b", "a", false)]
     fn registered_references_are_matched_by_name_subject_and_pinned_version(
-        #[case] available: Available,
+        #[case] available: AvailableVersion,
         #[case] name: &str,
         #[case] to: &str,
         #[case] expected: bool,

@@ -1,6 +1,4 @@
 //! Caches the registry's rejection of a candidate, so that it is not posted again until something changes.
-//!
-//! The *candidate* is the schema that would become the next version.
 
 use super::{Answer, Observed, Target};
 use crate::api::Level;

@@ -3,9 +3,9 @@
 use super::*;
 use crate::reconcile::common::deadline::Deadline;
 use crate::reconcile::consumer::impact::Pods;
-use crate::reconcile::consumer::rollout::{Awaited, PodNames};
+use crate::reconcile::consumer::rollout::{PodNames, RolloutDelay};
 use crate::reconcile::schema::report::status::verdict;
-use crate::reconcile::{Progress, Truth};
+use crate::reconcile::{ConditionStatus, Progress};
 
 const EARLIER: Plan = Plan::InSync(InSync::EarlierVersion);
 const VERSION_1: EarlierVersion = EarlierVersion { version: 1, id: 100 };
@@ -142,7 +142,7 @@ fn earlier_version_keeps_the_verdict_and_the_record_of_the_higher_version() {
     assert_eq!(status.earlier_version, Some(VERSION_1));
     assert_eq!(status.last_applied.map(|applied| applied.version), Some(2));
     assert_eq!(status.compatibility.unwrap().compatible, Some(false));
-    assert!(matches!(verdict(&observed, &EARLIER).compatible, Some((Truth::False, Reason::Incompatible, _))));
+    assert!(matches!(verdict(&observed, &EARLIER).compatible, Some((ConditionStatus::False, Reason::Incompatible, _))));
 }
 
 #[rstest]
@@ -158,7 +158,7 @@ fn message_names_the_revert_or_the_way_out(#[case] observed: Observed, #[case] p
 }
 
 /// The change waits for a consumer with `minReadySeconds: 300`.
-fn awaiting(awaited: Awaited) -> Scenario {
+fn awaiting(awaited: RolloutDelay) -> Scenario {
     let harm = Harm::NotRolledOut { awaited: awaited.clone(), loss: Loss::Held };
     changed().consumer(Enforcement::Block, harm).with(|observed| {
         let consumer = &mut observed.consumers.verdicts.as_mut().unwrap().affected[0].consumer;
@@ -167,15 +167,15 @@ fn awaiting(awaited: Awaited) -> Scenario {
     })
 }
 
-fn old_pod() -> Awaited {
-    Awaited::EarlierPods { pods: PodNames { first: vec!["old".into()], count: 1 }, match_current: false }
+fn old_pod() -> RolloutDelay {
+    RolloutDelay::EarlierPods { pods: PodNames { first: vec!["old".into()], count: 1 }, match_current: false }
 }
 
 #[rstest]
 #[case::rollout_in_time(awaiting(old_pod()), 599, Progress::Reconciling)]
 #[case::stuck_rollout(awaiting(old_pod()), 600, Progress::Overdue)]
-#[case::min_ready_does_not_count(awaiting(Awaited::MinReady { until: Timestamp::MAX }), 899, Progress::Reconciling)]
-#[case::min_ready_starts_again_and_again(awaiting(Awaited::MinReady { until: Timestamp::MAX }), 900, Progress::Overdue)]
+#[case::min_ready_does_not_count(awaiting(RolloutDelay::MinReady { until: Timestamp::MAX }), 899, Progress::Reconciling)]
+#[case::min_ready_starts_again_and_again(awaiting(RolloutDelay::MinReady { until: Timestamp::MAX }), 900, Progress::Overdue)]
 #[case::outage(changed().registry(unavailable(true)), 600, Progress::Overdue)]
 #[case::config(changed().with(|observed| observed.config = ConfigView::Unsettled), 600, Progress::Overdue)]
 #[case::write_after_a_long_wait(changed().with(unread(1)), 6000, Progress::Reconciling)]

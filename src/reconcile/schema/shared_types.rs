@@ -6,13 +6,13 @@ use crate::api::SchemaType;
 use crate::compat::advice::{self, Advice};
 use crate::compat::assess::Versions;
 use crate::reconcile::history::History;
-use crate::reconcile::history::references::Named;
+use crate::reconcile::history::references::NamedReference;
 use crate::schema::CanonicalForm;
 
 /// The advice for a candidate with this text and these references.
-pub fn same_text_with_other_data(text: &str, references: &[Named], history: &History) -> Option<Advice> {
+pub fn same_text_with_other_data(text: &str, references: &[NamedReference], history: &History) -> Option<Advice> {
     let latest = history.numbers().pop()?;
-    let differs = |new: &&Named| {
+    let differs = |new: &&NamedReference| {
         let mut before = history.references(latest).iter().filter(|old| old.name == new.name);
         before.any(|old| old.stored.text != new.stored.text && encoding(&old.stored.text) != encoding(&new.stored.text))
     };

@@ -1,11 +1,7 @@
 //! The in-memory state of one Schema between reconciles.
 //!
-//! "The spec" is the schema that the resource declares. The *candidate* is the schema that would become the next
-//! version. The *last applied* version is the one that the resource last registered or adopted. A *form* is a schema's
-//! canonical form, and a *fingerprint* is its hash. The *engine* is the operator's own compatibility checker.
-//!
-//! A registry node may lag behind, so a write counts only once it is *read back*. It moves from `unread_write` (sent)
-//! to `shown` and `unreported` (a read has returned it), and is forgotten once status records it.
+//! A write moves from `unread_write` (sent) to `shown` and `unreported` (a read has returned it), and is forgotten once
+//! status records it.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -22,9 +18,9 @@ use crate::api::{Level, SchemaStatus};
 use crate::compat::model::profile::Policy;
 use crate::reconcile::consumer::impact::Consumer;
 use crate::reconcile::history::Texts;
-use crate::reconcile::producer::running_builds::Registered;
+use crate::reconcile::producer::running_builds::ComparedVersion;
 use crate::reconcile::settings::Tracker;
-use crate::reconcile::{Failed, Failures, InputError, RunSettings, Written};
+use crate::reconcile::{FailedWrite, Failures, InputError, RunSettings, WrittenStatus};
 use crate::registry::{Placement, Stored};
 use crate::schema::{CanonicalForm, Fingerprint, SchemaId, Subject, TextError, Version};
 
@@ -35,7 +31,7 @@ pub type ReadForm = Result<(Arc<CanonicalForm>, Fingerprint), TextError>;
 #[derive(Debug, Default)]
 pub struct SchemaState {
     /// The status as last written by this process.
-    pub written: Option<Written<SchemaStatus>>,
+    pub written: Option<WrittenStatus<SchemaStatus>>,
     /// The form of the spec at a generation.
     pub form: Option<(i64, ReadForm)>,
     /// The SHA-256 of the text behind `form`. Text in a ConfigMap changes without a new generation.
@@ -67,7 +63,7 @@ pub struct SchemaState {
     /// Cached to check whether producers still find these versions. Only for a Schema with `metadata` or a `ruleSet`.
     pub(crate) recent_versions: Option<Box<RecentVersions>>,
     /// The last search of the history for the spec.
-    pub(crate) search: Option<Search>,
+    pub(crate) search: Option<OlderVersionSearch>,
     /// The writes of the subject's settings.
     pub(crate) settings: Tracker,
     /// Whether an override may have left the subject's level at NONE.
@@ -109,7 +105,7 @@ pub struct SchemaState {
 pub(crate) struct RecentVersions {
     pub latest_id: SchemaId,
     pub numbers: Vec<Version>,
-    pub versions: Vec<Registered>,
+    pub versions: Vec<ComparedVersion>,
 }
 
 /// What this process knows about an override, which records the level in status, lowers it to NONE for one request, and
@@ -195,7 +191,7 @@ impl SchemaState {
     }
 
     /// The registry's last error for the current spec.
-    pub fn failed(&self, observed: &Observed, now: Instant) -> Option<Failed> {
+    pub fn failed(&self, observed: &Observed, now: Instant) -> Option<FailedWrite> {
         self.failures.of(&failure_key(observed)?, now)
     }
 
@@ -330,7 +326,7 @@ pub struct EvaluationKey {
 pub(crate) type ConsumersKey = (Option<(Version, SchemaId)>, Vec<(Consumer, u64)>);
 
 /// A search of the history: its inputs and its result.
-pub type Search = (SearchKey, Found);
+pub type OlderVersionSearch = (SearchKey, MatchingVersions);
 
 /// Everything that a search of the history depends on.
 #[derive(Debug, PartialEq)]
@@ -343,7 +339,7 @@ pub struct SearchKey {
 
 /// The newest older versions that match the spec.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Found {
+pub struct MatchingVersions {
     /// The newest version with the spec's schema and contract.
     pub spec: Option<Version>,
     /// The newest version with the spec's schema, ignoring its contract.

@@ -1,7 +1,4 @@
 //! The subject and the candidate of one reconcile, with the registry session that serves them.
-//!
-//! The *candidate* is the schema that would become the next version. A *contract* is a version's `metadata` and
-//! `ruleSet`. A *lookup* is the request that asks the registry which version has a given text.
 
 use std::sync::Arc;
 
@@ -11,7 +8,7 @@ use super::timeouts::TimedOut;
 use crate::api::{ReferenceStatus, SchemaType};
 use crate::reconcile::connection::subject_lock::SubjectGuard;
 use crate::reconcile::connection::version_cache::PLANNED_ID;
-use crate::reconcile::history::references::{self, Named, Unresolved};
+use crate::reconcile::history::references::{self, NamedReference, Unresolved};
 use crate::reconcile::history::{self, History, Selection, Texts};
 use crate::reconcile::{Result, Session};
 use crate::registry::contract::Contract;
@@ -49,7 +46,7 @@ pub struct Target {
     /// The form in which the registry stores the candidate, if that is known to be another one.
     pub spelling: std::sync::OnceLock<CanonicalForm>,
     /// The inputs of the first compatibility check, kept to show a violation in its source text.
-    pub compared: std::sync::OnceLock<Arc<crate::reconcile::schema::evaluate::Work>>,
+    pub compared: std::sync::OnceLock<Arc<crate::reconcile::schema::evaluate::ComparisonInput>>,
     /// False if requests with this text keep timing out, so that it is no longer sent.
     pub may_send: bool,
     pub timed_out: TimedOut,
@@ -208,7 +205,7 @@ impl Target {
 
     /// Every version that the candidate references, directly or indirectly. The outer error is transient, and the inner
     /// one says why a reference cannot be resolved.
-    pub async fn referenced(&self) -> Result<Result<Vec<Named>, Unresolved>> {
+    pub async fn referenced(&self) -> Result<Result<Vec<NamedReference>, Unresolved>> {
         references::resolve(self.subject.as_str(), &self.stored_references(), &self.session.connection, None).await
     }
 }

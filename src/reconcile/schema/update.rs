@@ -1,21 +1,17 @@
 //! The results of observing and applying, and the one function that merges them into [`Observed`].
-//!
-//! [`Observed`] is the planner's input for one Schema. The *candidate* is the schema that would become the next
-//! version. The *engine* is the operator's own compatibility checker. An *override* (`spec.override`) permits one
-//! breaking change, if necessary by lowering the level to NONE for one request.
 
 use std::time::Duration;
 
-use super::contract::{Difference, Entry};
+use super::contract::{ContractEntry, Difference};
 use super::observed::{ConsumerVerdicts, Findability, Levels, RecordedIds, SubjectSnapshot, Takeover, Unread};
-use super::references::Declared;
+use super::references::DeclaredReference;
 use super::{Answer, Applied, ConfigView, Declarer, Evaluation, Observed, RegistryView};
 use crate::api::{
     AdviceStatus, BrokenDependent, DriftPolicy, Level, Management, Mode, Reason, ReferenceStatus, SchemaType,
 };
 use crate::policy::PolicyReview;
 use crate::reconcile::common::deadline::Deadline;
-use crate::reconcile::{Failed, InputError, NoSession, RegistryFailure};
+use crate::reconcile::{FailedWrite, InputError, NoSession, RegistryFailure};
 use crate::registry::{LevelInForce, LevelSource};
 use crate::schema::Fingerprint;
 
@@ -34,7 +30,7 @@ pub enum Update {
         /// The write that is still waiting to be read back, if any.
         unread_write: Option<Unread>,
     },
-    Assumed(Assumed),
+    Assumed(PlannedEffect),
     /// The declared levels, the SubjectConfig's state, the effective level if known, and the remaining grace period.
     Levels(Box<Levels>, ConfigView, Option<LevelInForce>, Option<Duration>),
     /// `spec.compatibility` could not be written or read back.
@@ -59,7 +55,7 @@ pub enum Update {
     CheckDenied,
     /// The outcome of earlier requests with the candidate.
     Attempts {
-        last_failure: Option<Failed>,
+        last_failure: Option<FailedWrite>,
         has_unread_write: bool,
     },
     /// A revert was sent.
@@ -104,7 +100,7 @@ pub struct SessionFacts {
 /// The outcome of resolving references.
 #[derive(Default)]
 pub struct Resolution {
-    pub declared: Vec<Declared>,
+    pub declared: Vec<DeclaredReference>,
     /// The chosen versions, and the fingerprint of the spec with them.
     pub resolved: Option<(Vec<ReferenceStatus>, Fingerprint)>,
     /// Why a reference cannot be resolved, and how long that has lasted.
@@ -119,7 +115,7 @@ pub struct SubjectRead {
     pub last_applied: Option<Applied>,
     pub difference: Difference,
     pub lost: Difference,
-    pub undeclared: Vec<Entry>,
+    pub undeclared: Vec<ContractEntry>,
     pub type_clash: Option<SchemaType>,
     pub undefined: Option<String>,
     pub override_fingerprints: OverrideFingerprints,
@@ -137,7 +133,7 @@ pub struct OverrideFingerprints {
 
 /// The effect of the settings that a dry run would write before the Schema.
 #[derive(Default)]
-pub struct Assumed {
+pub struct PlannedEffect {
     pub level: Option<Level>,
     pub mode: Option<Mode>,
     /// Whether other settings change, so that the registry's check would use the wrong ones.
@@ -309,7 +305,7 @@ impl Observed {
         Ok(())
     }
 
-    fn merge_assumed(&mut self, assumed: Assumed) -> Result<(), SubjectNotRead> {
+    fn merge_assumed(&mut self, assumed: PlannedEffect) -> Result<(), SubjectNotRead> {
         let snapshot = self.snapshot_mut()?;
         if let Some(level) = assumed.level {
             snapshot.level = LevelInForce { level, source: LevelSource::Planned, ..snapshot.level };

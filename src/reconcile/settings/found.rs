@@ -2,14 +2,12 @@
 //!
 //! Confluent takes a whole config from the narrowest scope that has one: the subject, then its context or else the
 //! global scope, then `:.__GLOBAL:`. A config without a level has the server's default level, not its parent's.
-//!
-//! A *scope* is a subject, a context or the whole registry. Its *parent* is the scope that it inherits from.
 
 use serde_json::Value;
 
 use crate::api::{Level, Mode, Reason};
 use crate::reconcile::{Connection, Result, Session};
-use crate::registry::admin::{LEVEL, MODE, Scope, Section, level_of, mode_of};
+use crate::registry::admin::{LEVEL, MODE, Section, SettingsScope, level_of, mode_of};
 use crate::registry::contract::normalized;
 use crate::registry::settings::{INHERITABLE, Settings};
 use crate::registry::{GlobalSettings, LevelInForce, LevelSource};
@@ -17,7 +15,7 @@ use crate::schema::Subject;
 
 /// The settings of one scope, as read.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Found {
+pub struct FoundSettings {
     /// Its own config, including the level. None if it has none.
     pub own: Option<Settings>,
     /// The config that it would inherit. None if that cannot be read.
@@ -36,7 +34,7 @@ pub struct Found {
     pub hides_unset: bool,
 }
 
-impl Found {
+impl FoundSettings {
     /// The config in force.
     pub fn effective(&self) -> Settings {
         self.own.clone().unwrap_or_else(|| self.next_parent())
@@ -73,20 +71,20 @@ impl Found {
 }
 
 /// Reads a scope's config. `known` is a subject's own config, if the caller has just read it.
-pub async fn read(session: &Session, scope: Scope<'_>, known: Option<Settings>) -> Result<Found> {
+pub async fn read(session: &Session, scope: SettingsScope<'_>, known: Option<Settings>) -> Result<FoundSettings> {
     let connection = &session.connection;
     let capabilities = connection.capabilities();
-    let found = Found {
+    let found = FoundSettings {
         has_settings: connection.has_settings(),
         has_modes: capabilities.enforces_mode,
         hides_unset: capabilities.unset_level_reads_none,
-        ..Found::default()
+        ..FoundSettings::default()
     };
-    if let Scope::Subject(subject) = scope {
+    if let SettingsScope::Subject(subject) = scope {
         return with_subject_config(session, subject, known, found).await;
     }
     let (own, parent) = own_or_inherited(connection, Section::Config, scope).await?;
-    Ok(Found { own, parent, ..found })
+    Ok(FoundSettings { own, parent, ..found })
 }
 
 /// Adds a subject's own config, and the one that it would inherit.
@@ -94,13 +92,15 @@ async fn with_subject_config(
     session: &Session,
     subject: &Subject,
     known: Option<Settings>,
-    mut found: Found,
-) -> Result<Found> {
+    mut found: FoundSettings,
+) -> Result<FoundSettings> {
     let connection = &session.connection;
     if found.has_settings {
         let own = match known {
             Some(own) => own,
-            None => connection.read_settings(Section::Config, Scope::Subject(subject), /* inherit */ false).await?,
+            None => {
+                connection.read_settings(Section::Config, SettingsScope::Subject(subject), /* inherit */ false).await?
+            }
         };
         if !own.is_empty() {
             found.own = Some(own);
@@ -110,7 +110,7 @@ async fn with_subject_config(
     let mut parent = session.parent_config(subject).await?;
     if parent.is_none() && found.has_settings && found.own.is_none() {
         // An account that may read only its subjects still sees what they inherit.
-        parent = connection.inherited(Section::Config, Scope::Subject(subject)).await?;
+        parent = connection.inherited(Section::Config, SettingsScope::Subject(subject)).await?;
     }
     found.parent = parent.map(inheritable);
 
@@ -130,7 +130,12 @@ async fn with_subject_config(
 }
 
 /// Adds the scope's own and effective mode. Unless `manages_mode`, a denied read is not an error.
-pub async fn with_modes(connection: &Connection, scope: Scope<'_>, found: Found, manages_mode: bool) -> Result<Found> {
+pub async fn with_modes(
+    connection: &Connection,
+    scope: SettingsScope<'_>,
+    found: FoundSettings,
+    manages_mode: bool,
+) -> Result<FoundSettings> {
     let (own, inherited) = match own_or_inherited(connection, Section::Mode, scope).await {
         // The write itself then reports a read-only scope.
         Err(failure) if failure.reason == Reason::RegistryUnauthorized && !manages_mode => (None, None),
@@ -138,7 +143,7 @@ pub async fn with_modes(connection: &Connection, scope: Scope<'_>, found: Found,
     };
     let own_mode = own.as_ref().and_then(mode_of);
     let inherited_mode = inherited.as_ref().and_then(mode_of);
-    Ok(Found { own_mode, mode: own_mode.or(mode_of(&found.planned)).or(inherited_mode), ..found })
+    Ok(FoundSettings { own_mode, mode: own_mode.or(mode_of(&found.planned)).or(inherited_mode), ..found })
 }
 
 /// Returns `(own, inherited)`, of which at most one is set. A global scope without a config answers with the server's
@@ -146,10 +151,10 @@ pub async fn with_modes(connection: &Connection, scope: Scope<'_>, found: Found,
 async fn own_or_inherited(
     connection: &Connection,
     section: Section,
-    scope: Scope<'_>,
+    scope: SettingsScope<'_>,
 ) -> Result<(Option<Settings>, Option<Settings>)> {
     let own = connection.read_settings(section, scope, /* inherit */ false).await?;
-    let may_inherit = own.is_empty() || (matches!(scope, Scope::Global) && connection.has_contexts());
+    let may_inherit = own.is_empty() || (matches!(scope, SettingsScope::Global) && connection.has_contexts());
     let effective = if may_inherit { connection.inherited(section, scope).await? } else { None };
     Ok(match effective {
         Some(effective) if effective != own => (None, Some(inheritable(effective))),

@@ -2,13 +2,13 @@
 
 use std::sync::Arc;
 
-use super::{Assessment, Goal, Record, Removal, Task, Tracker, declared};
+use super::{Assessment, Record, Removal, SettingsGoal, Task, Tracker, declared};
 use crate::api::{AppliedSettings, Reason, SchemaRegistry, SchemaRegistrySpec};
 use crate::reconcile::{
     Connection, Env, ObjectKey, RegistryFailure, Result, Session, context_of, key_of, registry_name,
 };
 use crate::registry::Priority;
-use crate::registry::admin::{LEVEL, Scope};
+use crate::registry::admin::{LEVEL, SettingsScope};
 
 /// The task that applies a registry resource's `spec.global`.
 pub fn task<'a>(session: &'a Session, spec: &'a SchemaRegistrySpec) -> Result<Task<'a>> {
@@ -19,11 +19,11 @@ pub fn task<'a>(session: &'a Session, spec: &'a SchemaRegistrySpec) -> Result<Ta
         };
         return Err(RegistryFailure::permanent(Reason::NotHeld, message));
     }
-    Ok(Task::new(session, scope_of(spec), Goal::Declared(declared(&spec.global), None)))
+    Ok(Task::new(session, scope_of(spec), SettingsGoal::Declared(declared(&spec.global), None)))
 }
 
-pub fn scope_of(spec: &SchemaRegistrySpec) -> Scope<'_> {
-    context_of(spec).map_or(Scope::Global, Scope::Context)
+pub fn scope_of(spec: &SchemaRegistrySpec) -> SettingsScope<'_> {
+    context_of(spec).map_or(SettingsScope::Global, SettingsScope::Context)
 }
 
 /// Writes the `spec.global` of a connection's registry resource, and reads it back. `applied` is the record in its

@@ -1,12 +1,9 @@
 //! The writes that would take a scope from its current settings to a goal. Pure.
 //!
 //! They depend only on what was read, so an interrupted sequence continues from wherever it stopped.
-//!
-//! A *scope* is a subject, a context or the whole registry. Its settings have two *sections*, `/config` and `/mode`. A
-//! subject with its own config inherits nothing, so the operator writes *copies* of the inherited settings into it.
 
 use super::inheritance::is_unchanged_copy;
-use super::{Copying, Found, Inheritance, differing, only_level};
+use super::{CopyRecord, FoundSettings, Inheritance, differing, only_level};
 use crate::api::Level;
 use crate::registry::admin::{LEVEL, MODE, Section, level_of, mode_of};
 use crate::registry::contract::normalized;
@@ -14,10 +11,10 @@ use crate::registry::settings::Settings;
 
 /// The state that a scope should reach.
 #[derive(Clone, Debug)]
-pub enum Goal {
-    /// The scope has these settings, and its other effective settings are unchanged. With `Copying`, the others follow
+pub enum SettingsGoal {
+    /// The scope has these settings, and its other effective settings are unchanged. With `CopyRecord`, the others follow
     /// the parent scope.
-    Declared(Settings, Option<Copying>),
+    Declared(Settings, Option<CopyRecord>),
     /// The scope inherits these settings again, unless another client changed them. The list is
     /// `status.inheritedSettings`.
     Reset(Settings, Vec<String>),
@@ -49,7 +46,7 @@ pub struct Changes {
 
 impl Changes {
     /// The level in force once the config is written, if that write sets or removes one.
-    pub fn next_level(&self, found: &Found) -> Option<Level> {
+    pub fn next_level(&self, found: &FoundSettings) -> Option<Level> {
         let inherited = || level_of(&found.next_parent());
         match self.config.as_ref()? {
             Step::Set(_, settings) if settings.contains_key(LEVEL) => level_of(settings).or_else(inherited),
@@ -59,21 +56,21 @@ impl Changes {
     }
 }
 
-impl Goal {
+impl SettingsGoal {
     pub fn is_of_override(&self) -> bool {
-        matches!(self, Goal::Lowered | Goal::Restored { .. })
+        matches!(self, SettingsGoal::Lowered | SettingsGoal::Restored { .. })
     }
 
     pub fn has_mode(&self) -> bool {
-        matches!(self, Goal::Declared(settings, _) | Goal::Reset(settings, _) if settings.contains_key(MODE))
+        matches!(self, SettingsGoal::Declared(settings, _) | SettingsGoal::Reset(settings, _) if settings.contains_key(MODE))
     }
 
-    pub fn changes(&self, found: &Found) -> Changes {
+    pub fn changes(&self, found: &FoundSettings) -> Changes {
         match self {
-            Goal::Declared(settings, copying) => declare(settings, copying.as_ref(), found),
-            Goal::Reset(settings, copies) => reset(settings, copies, found),
-            Goal::Lowered => declare(&only_level(Level::None), None, found),
-            Goal::Restored { level, was_inherited } => restore(*level, *was_inherited, found),
+            SettingsGoal::Declared(settings, copying) => declare(settings, copying.as_ref(), found),
+            SettingsGoal::Reset(settings, copies) => reset(settings, copies, found),
+            SettingsGoal::Lowered => declare(&only_level(Level::None), None, found),
+            SettingsGoal::Restored { level, was_inherited } => restore(*level, *was_inherited, found),
         }
     }
 }
@@ -84,13 +81,13 @@ fn set(section: Section, settings: Settings) -> Option<Step> {
 }
 
 /// The scope's own settings of both sections.
-fn own_settings(found: &Found) -> Settings {
+fn own_settings(found: &FoundSettings) -> Settings {
     let mode = found.own_mode.map(|mode| (MODE.to_owned(), mode.to_string().into()));
     found.own.clone().into_iter().flatten().chain(mode).collect()
 }
 
 /// The writes that give a scope the declared settings, without changing the others that are in force.
-fn declare(settings: &Settings, copying: Option<&Copying>, found: &Found) -> Changes {
+fn declare(settings: &Settings, copying: Option<&CopyRecord>, found: &FoundSettings) -> Changes {
     let (declared, mut unsupported): (Settings, Settings) =
         settings.clone().into_iter().partition(|(name, _)| found.supports(name));
     // Turning off a setting that the registry does not have is not an error.
@@ -122,7 +119,7 @@ fn declare(settings: &Settings, copying: Option<&Copying>, found: &Found) -> Cha
 }
 
 /// The writes that make a scope inherit the `declared` settings again.
-fn reset(declared: &Settings, copies: &[String], found: &Found) -> Changes {
+fn reset(declared: &Settings, copies: &[String], found: &FoundSettings) -> Changes {
     let mut own = own_settings(found);
     let requested = settings_to_reset(declared, &own, found);
     let resets_mode = mode_of(&own).is_some() && requested.contains_key(MODE);
@@ -146,7 +143,7 @@ fn reset(declared: &Settings, copies: &[String], found: &Found) -> Changes {
 }
 
 /// Returns the declared settings that no other client has changed, each with the parent's value or null.
-fn settings_to_reset(declared: &Settings, own: &Settings, found: &Found) -> Settings {
+fn settings_to_reset(declared: &Settings, own: &Settings, found: &FoundSettings) -> Settings {
     let parent = found.next_parent();
     let mut changed_by_others = differing(declared, own);
     // The first step of `remove_config` replaces NONE with the parent's level. That change is ours.
@@ -162,7 +159,7 @@ fn settings_to_reset(declared: &Settings, own: &Settings, found: &Found) -> Sett
 
 /// The writes that undo an override. Keeps another client's changes: a level that is neither NONE nor the saved one,
 /// and any setting that the parent does not have.
-fn restore(saved: Level, was_inherited: bool, found: &Found) -> Changes {
+fn restore(saved: Level, was_inherited: bool, found: &FoundSettings) -> Changes {
     let own = found.own.clone().unwrap_or_default();
     let parent = found.parent.as_ref();
     let level = if was_inherited { parent.and_then(level_of).unwrap_or(saved) } else { saved };
@@ -178,7 +175,7 @@ fn restore(saved: Level, was_inherited: bool, found: &Found) -> Changes {
 }
 
 /// The next step towards having no config. `assumed` stands in for a parent that cannot be read.
-fn remove_config(found: &Found, assumed: Level) -> Step {
+fn remove_config(found: &FoundSettings, assumed: Level) -> Step {
     let inherited = found.parent.as_ref().and_then(level_of).unwrap_or(assumed);
     let own_level = found.own.as_ref().and_then(level_of);
     // Apicurio shows an unset level as NONE, and ignores the deletion of NONE. So another level has to be set first.

@@ -1,15 +1,15 @@
 //! Decides which inherited settings to copy into a subject's config, so that a level changes nothing else. Pure.
 //!
-//! In Confluent, a subject with its own config inherits nothing. Setting its level would turn off a global
-//! `normalize: true`, for example. So the operator writes a *copy* of each inherited setting, records the copies in
-//! status, and updates them when the parent scope changes.
+//! In Confluent, a subject with its own config inherits nothing. Setting its level would turn off a global `normalize:
+//! true`, for example. So the operator writes a copy of each inherited setting, records the copies in status, and
+//! updates them when the parent scope changes.
 
 use std::collections::BTreeSet;
 
 use serde_json::Value;
 use sha2::{Digest, Sha256};
 
-use super::Found;
+use super::FoundSettings;
 use crate::api::{AdviceStatus, Level};
 use crate::codes::{INHERITED_SETTINGS_LOST, LEVEL_PINNED};
 use crate::registry::admin::{LEVEL, level_of};
@@ -20,7 +20,7 @@ const MAX_COPIES: usize = 16;
 
 /// What a resource knows about the inherited settings that were copied into its subject's config.
 #[derive(Clone, Debug, Default)]
-pub struct Copying {
+pub struct CopyRecord {
     /// `status.inheritedSettings`.
     pub recorded: Option<Vec<String>>,
     /// Whether the resource has not written these settings to its status yet.
@@ -46,7 +46,7 @@ pub struct Inheritance {
 
 impl Inheritance {
     /// Decides which undeclared settings are copies of the parent's, and which of those copies to update.
-    pub(crate) fn of(found: &Found, declared: &Settings, copying: &Copying) -> Inheritance {
+    pub(crate) fn of(found: &FoundSettings, declared: &Settings, copying: &CopyRecord) -> Inheritance {
         let parent = match &found.parent {
             Some(parent) if found.has_settings => parent.clone(),
             // The parent cannot be read, or the registry has only levels, so keep the record as it is.
@@ -228,16 +228,17 @@ mod tests {
         #[case] is_new: bool,
         #[case] expected: Value,
     ) {
-        let scopes = Found {
+        let scopes = FoundSettings {
             own: from_value(own).unwrap(),
             parent: from_value(json!({"a": 1})).unwrap(),
             has_settings: true,
-            ..Found::default()
+            ..FoundSettings::default()
         };
         let copies: Option<Vec<String>> =
             copies.as_object().map(|all| all.iter().map(|(name, value)| entry(name, value)).collect());
         let declared = crate::reconcile::settings::found::only_level(Level::Full);
-        let found = Inheritance::of(&scopes, &declared, &Copying { recorded: copies, is_new, ..Copying::default() });
+        let found =
+            Inheritance::of(&scopes, &declared, &CopyRecord { recorded: copies, is_new, ..CopyRecord::default() });
         let names: Option<std::collections::BTreeSet<_>> =
             found.copies.as_ref().map(|all| all.iter().map(|copy| &copy[..1]).collect());
         assert_eq!(json!([names, found.changes, found.lost]), expected);
@@ -247,10 +248,11 @@ mod tests {
     fn copied_setting_follows_a_parent_that_changes_again_before_the_read_back() {
         let state = |own: i32, parent: i32| {
             let [own, parent] = [own, parent].map(|value| from_value(json!({"a": value})).unwrap());
-            Found { own, parent, has_settings: true, ..Found::default() }
+            FoundSettings { own, parent, has_settings: true, ..FoundSettings::default() }
         };
-        let after =
-            |found, recorded| Inheritance::of(&found, &Settings::new(), &Copying { recorded, ..Copying::default() });
+        let after = |found, recorded| {
+            Inheritance::of(&found, &Settings::new(), &CopyRecord { recorded, ..CopyRecord::default() })
+        };
         let sent = after(state(1, 2), Some(vec![entry("a", &json!(1))]));
         assert_eq!(json!(after(state(2, 3), sent.copies).changes), json!({"a": 3}));
     }
@@ -269,9 +271,10 @@ mod tests {
         #[case] expected: (bool, bool),
     ) {
         let parent = from_value(json!({"compatibility": "FULL"})).unwrap();
-        let found = Found { own: from_value(own).unwrap(), parent, has_settings: true, ..Found::default() };
+        let found =
+            FoundSettings { own: from_value(own).unwrap(), parent, has_settings: true, ..FoundSettings::default() };
         let declared = from_value(json!({"normalize": true})).unwrap();
-        let result = Inheritance::of(&found, &declared, &Copying { is_new, ..Copying::default() });
+        let result = Inheritance::of(&found, &declared, &CopyRecord { is_new, ..CopyRecord::default() });
         let is_copy = result.copies.iter().flatten().any(|copy| copy.starts_with(LEVEL));
         assert_eq!((is_copy, result.advice().iter().any(|advice| advice.code == LEVEL_PINNED)), expected);
     }

@@ -1,6 +1,4 @@
 //! Plans a change of a level, whichever resource asks for it. Pure.
-//!
-//! A *loosening* is a change to a level that does not imply the one in force.
 
 use crate::api::Level;
 
@@ -61,7 +59,7 @@ pub fn list_loosenings_by_entries(changes: &[(String, LevelChange)]) -> Option<S
 
 /// A reason not to loosen a level.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Doubt {
+pub struct ReasonToWait {
     /// The level that another resource may want. None if it could be any.
     pub level: Option<Level>,
     /// The cause, and what to do about it.
@@ -70,9 +68,9 @@ pub struct Doubt {
     pub is_brief: bool,
 }
 
-impl Doubt {
-    pub fn unknown_level(message: String) -> Doubt {
-        Doubt { level: None, message, is_brief: false }
+impl ReasonToWait {
+    pub fn unknown_level(message: String) -> ReasonToWait {
+        ReasonToWait { level: None, message, is_brief: false }
     }
 
     fn concerns(&self, in_force: Option<Level>, wanted: Level) -> bool {
@@ -86,11 +84,11 @@ pub enum LevelPlan {
     Keep,
     Tighten,
     Loosen,
-    Wait(Doubt),
+    Wait(ReasonToWait),
 }
 
 /// `in_force` is None if the level cannot be read, so that any write may loosen it.
-pub fn plan_level(in_force: Option<Level>, wanted: Level, doubts: impl FnOnce() -> Vec<Doubt>) -> LevelPlan {
+pub fn plan_level(in_force: Option<Level>, wanted: Level, doubts: impl FnOnce() -> Vec<ReasonToWait>) -> LevelPlan {
     match in_force {
         Some(level) if level == wanted => LevelPlan::Keep,
         Some(level) if wanted.implies(level) => LevelPlan::Tighten,
@@ -108,8 +106,8 @@ mod tests {
     use super::*;
     use crate::api::Level::{Backward, Forward, Full, FullTransitive};
 
-    fn doubt(level: Option<Level>) -> Doubt {
-        Doubt { level, message: String::new(), is_brief: false }
+    fn doubt(level: Option<Level>) -> ReasonToWait {
+        ReasonToWait { level, message: String::new(), is_brief: false }
     }
 
     #[rstest]
@@ -122,7 +120,11 @@ mod tests {
     #[case::stricter_declaration(Some(Full), Some(doubt(Some(Full))), LevelPlan::Wait(doubt(Some(Full))))]
     #[case::declaration_is_satisfied(Some(Full), Some(doubt(Some(Backward))), LevelPlan::Loosen)]
     #[case::declaration_is_not_in_force(Some(Full), Some(doubt(Some(FullTransitive))), LevelPlan::Loosen)]
-    fn change_to_backward(#[case] in_force: Option<Level>, #[case] given: Option<Doubt>, #[case] expected: LevelPlan) {
+    fn change_to_backward(
+        #[case] in_force: Option<Level>,
+        #[case] given: Option<ReasonToWait>,
+        #[case] expected: LevelPlan,
+    ) {
         assert_eq!(plan_level(in_force, Backward, || Vec::from_iter(given)), expected);
     }
 

@@ -1,4 +1,4 @@
-//! Levels, modes and other settings of a *scope*: a subject, a context or the whole registry.
+//! Levels, modes and other settings of a subject, a context or the whole registry.
 //!
 //! `found` reads a scope, `goal` works out the writes that it needs, and `record_plan` adds those for removed
 //! declarations. `plan` chooses the next one, and `level` says whether it may loosen the level. `task` runs these steps
@@ -16,9 +16,9 @@ mod record_plan;
 pub mod task;
 pub mod tracker;
 
-pub use found::{Found, declared, differing, only_level};
-pub use goal::{Goal, Step};
-pub use inheritance::{Copying, Inheritance};
+pub use found::{FoundSettings, declared, differing, only_level};
+pub use goal::{SettingsGoal, Step};
+pub use inheritance::{CopyRecord, Inheritance};
 pub use level::LevelChange;
 pub use plan::Decision;
 pub use record::{Record, Removal};

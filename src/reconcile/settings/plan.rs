@@ -1,14 +1,11 @@
 //! Chooses the next write of a scope's settings, or says why there is none. Pure.
-//!
-//! A *scope* is a subject, a context or the whole registry. A subject with its own config inherits nothing, so the
-//! operator writes *copies* of the inherited settings into it.
 
 use super::goal::Changes;
-use super::level::Doubt;
+use super::level::ReasonToWait;
 use super::record::is_read_only;
-use super::{Found, Step};
+use super::{FoundSettings, Step};
 use crate::api::{Management, Mode};
-use crate::reconcile::Failed;
+use crate::reconcile::FailedWrite;
 use crate::registry::admin::{MODE, Section, mode_of};
 
 /// The result of the last attempt at a step that is still pending.
@@ -22,7 +19,7 @@ pub enum Attempt {
     /// The registry accepted the step, but reads never showed it.
     Ignored,
     /// The step failed, and the backoff has not expired.
-    Failed(Failed),
+    Failed(FailedWrite),
 }
 
 /// What to do next about a scope.
@@ -34,13 +31,13 @@ pub enum Decision {
     /// `management: Observe`: there would be writes.
     Planned,
     /// The next write would loosen the level, which has to wait.
-    Wait(Doubt),
+    Wait(ReasonToWait),
     /// The effective mode forbids changing the config.
     ReadOnly(Mode),
     /// A write was accepted, and reads do not show it yet.
     Readback,
     /// A write failed, and its backoff has not expired.
-    Failing(Failed),
+    Failing(FailedWrite),
     /// The registry does not apply these requested settings.
     NotHeld(Vec<String>),
 }
@@ -62,7 +59,12 @@ impl Decision {
 }
 
 /// Decides on the first step of `changes` that is still pending. `attempt` says what became of a step so far.
-pub fn plan(changes: &Changes, found: &Found, management: Management, attempt: impl Fn(&Step) -> Attempt) -> Decision {
+pub fn plan(
+    changes: &Changes,
+    found: &FoundSettings,
+    management: Management,
+    attempt: impl Fn(&Step) -> Attempt,
+) -> Decision {
     let mut pending = Vec::new();
     let mut ignored = Vec::new();
     for step in changes.config.iter().chain(&changes.mode) {
@@ -99,7 +101,7 @@ pub fn plan(changes: &Changes, found: &Found, management: Management, attempt: i
 
 /// Whether the step removes a config that reads the same before and after, as on Apicurio, which shows an unset level
 /// as NONE.
-fn is_invisible_removal(step: &Step, found: &Found) -> bool {
+fn is_invisible_removal(step: &Step, found: &FoundSettings) -> bool {
     *step == Step::Remove(Section::Config) && found.hides_unset && found.own == found.parent
 }
 

@@ -7,44 +7,44 @@ use serde_json::{Value, from_value, json};
 
 use super::*;
 use crate::api::Level;
-use crate::reconcile::settings::goal::Goal;
-use crate::reconcile::settings::inheritance::{Copying, Inheritance};
+use crate::reconcile::settings::goal::SettingsGoal;
+use crate::reconcile::settings::inheritance::{CopyRecord, Inheritance};
 use crate::registry::admin::LEVEL;
 
 /// A writable scope on Confluent whose parent has FULL and `normalize`.
-fn confluent(own: Value) -> Found {
+fn confluent(own: Value) -> FoundSettings {
     let parent = from_value(json!({LEVEL: "FULL", "normalize": true})).unwrap();
-    Found {
+    FoundSettings {
         own: from_value(own).unwrap(),
         parent,
         mode: Some(Mode::Readwrite),
         has_settings: true,
         has_modes: true,
-        ..Found::default()
+        ..FoundSettings::default()
     }
 }
 
-fn apicurio(own: &str) -> Found {
+fn apicurio(own: &str) -> FoundSettings {
     let [own, parent] = [own, "FULL"].map(|level| from_value(json!({LEVEL: level})).unwrap());
-    Found { own, parent, hides_unset: true, ..Found::default() }
+    FoundSettings { own, parent, hides_unset: true, ..FoundSettings::default() }
 }
 
-fn in_mode(own_mode: Option<Mode>, mode: Mode, found: Found) -> Found {
-    Found { own_mode, mode: Some(mode), ..found }
+fn in_mode(own_mode: Option<Mode>, mode: Mode, found: FoundSettings) -> FoundSettings {
+    FoundSettings { own_mode, mode: Some(mode), ..found }
 }
 
-fn declared(settings: Value) -> Goal {
-    Goal::Declared(from_value(settings).unwrap(), None)
+fn declared(settings: Value) -> SettingsGoal {
+    SettingsGoal::Declared(from_value(settings).unwrap(), None)
 }
 
-fn reset(settings: Value) -> Goal {
+fn reset(settings: Value) -> SettingsGoal {
     let copies =
-        Inheritance::of(&confluent(json!(null)), &from_value(settings.clone()).unwrap(), &Copying::default()).copies;
-    Goal::Reset(from_value(settings).unwrap(), copies.unwrap())
+        Inheritance::of(&confluent(json!(null)), &from_value(settings.clone()).unwrap(), &CopyRecord::default()).copies;
+    SettingsGoal::Reset(from_value(settings).unwrap(), copies.unwrap())
 }
 
-fn restored(was_inherited: bool) -> Goal {
-    Goal::Restored { level: if was_inherited { Level::Full } else { Level::Forward }, was_inherited }
+fn restored(was_inherited: bool) -> SettingsGoal {
+    SettingsGoal::Restored { level: if was_inherited { Level::Full } else { Level::Forward }, was_inherited }
 }
 
 fn config(settings: Value) -> Decision {
@@ -89,15 +89,15 @@ const READWRITE: Mode = Mode::Readwrite;
 #[case::restore_keeps_another_clients_level(restored(true), confluent(json!({LEVEL: "BACKWARD"})), DONE)]
 #[case::restore_of_a_level_that_was_not_lowered(restored(true), confluent(json!(null)), DONE)]
 fn next_settings_write_is_derived_from_the_goal_and_the_current_state(
-    #[case] goal: Goal,
-    #[case] found: Found,
+    #[case] goal: SettingsGoal,
+    #[case] found: FoundSettings,
     #[case] expected: Decision,
 ) {
     assert_eq!(plan(&goal.changes(&found), &found, Management::Full, |_| Attempt::Due), expected);
 }
 
-fn failed() -> Failed {
-    Failed { times: 1, message: "500".into(), rest: Some(Duration::from_secs(1)) }
+fn failed() -> FailedWrite {
+    FailedWrite { times: 1, message: "500".into(), rest: Some(Duration::from_secs(1)) }
 }
 
 #[rstest]
@@ -106,13 +106,13 @@ fn failed() -> Failed {
 #[case::ignored(declared(json!({LEVEL: "NONE"})), confluent(json!(null)), Attempt::Ignored, Decision::NotHeld(vec![LEVEL.into()]))]
 #[case::ignored_config_does_not_hold_back_the_mode(declared(json!({LEVEL: "NONE", MODE: "READONLY"})), confluent(json!(null)), Attempt::Ignored, mode("READONLY"))]
 #[case::ignored_copy_is_only_advice(
-    Goal::Declared(from_value(json!({LEVEL: "NONE"})).unwrap(), Some(Copying { recorded: Some(Vec::new()), ..Copying::default() })),
+    SettingsGoal::Declared(from_value(json!({LEVEL: "NONE"})).unwrap(), Some(CopyRecord { recorded: Some(Vec::new()), ..CopyRecord::default() })),
     confluent(json!({LEVEL: "NONE"})), Attempt::Ignored, Decision::InSync(vec!["normalize".into()])
 )]
 #[case::removed_level_that_looks_set(restored(true), apicurio("FULL"), Attempt::Unread, DONE)]
 fn an_earlier_config_write_is_not_repeated(
-    #[case] goal: Goal,
-    #[case] found: Found,
+    #[case] goal: SettingsGoal,
+    #[case] found: FoundSettings,
     #[case] attempt: Attempt,
     #[case] expected: Decision,
 ) {

@@ -45,7 +45,7 @@ pub struct OtherDeclarations {
 
 /// A setting that stays although it is no longer declared.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Retained {
+pub enum SettingLeftBehind {
     Level { level: Level, instead_of: Level },
     Mode(Mode),
 }
@@ -55,22 +55,22 @@ pub fn is_read_only(mode: Mode) -> bool {
     matches!(mode, Mode::Readonly | Mode::ReadonlyOverride)
 }
 
-impl Retained {
+impl SettingLeftBehind {
     /// False for a level that is only stricter than the earlier one.
     pub fn is_warning(self) -> bool {
         match self {
-            Retained::Level { level, instead_of } => !level.implies(instead_of),
-            Retained::Mode(_) => true,
+            SettingLeftBehind::Level { level, instead_of } => !level.implies(instead_of),
+            SettingLeftBehind::Mode(_) => true,
         }
     }
 
     /// `scope` names what keeps the setting.
     pub fn advice(self, scope: &str, removal: Removal) -> AdviceStatus {
         let (code, setting, line) = match self {
-            Retained::Level { level, instead_of } => {
+            SettingLeftBehind::Level { level, instead_of } => {
                 (LEVEL_RETAINED, format!("the level {level}"), format!("compatibility: {instead_of}"))
             }
-            Retained::Mode(mode) => (MODE_RETAINED, format!("the mode {mode}"), "mode: READWRITE".to_owned()),
+            SettingLeftBehind::Mode(mode) => (MODE_RETAINED, format!("the mode {mode}"), "mode: READWRITE".to_owned()),
         };
         let place = match removal {
             Removal::Edit => "",
@@ -83,7 +83,7 @@ impl Retained {
     }
 }
 
-/// Whether an advice code is that of a [`Retained`] setting.
+/// Whether an advice code is that of a [`SettingLeftBehind`] setting.
 pub fn is_about_retained(advice: &AdviceStatus) -> bool {
     [LEVEL_RETAINED, MODE_RETAINED].contains(&advice.code.as_str())
 }

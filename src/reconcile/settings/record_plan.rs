@@ -1,9 +1,9 @@
 //! Plans the next record of a resource, and what happens to a setting that it no longer declares. Pure.
 
-use super::goal::{Changes, Goal, Step};
+use super::goal::{Changes, SettingsGoal, Step};
 use super::inheritance::entry;
-use super::record::{Record, Removal, Retained, is_read_only};
-use super::{Found, only_level};
+use super::record::{Record, Removal, SettingLeftBehind, is_read_only};
+use super::{FoundSettings, only_level};
 use crate::api::{AppliedSettings, Level, Mode};
 use crate::registry::admin::{LEVEL, MODE, Section, level_of, mode_of};
 use crate::registry::settings::Settings;
@@ -16,13 +16,13 @@ pub struct RecordPlan {
     pub resets: Changes,
     /// Whether those writes make the scope follow its parent's level.
     pub inherits: bool,
-    pub retained: Vec<Retained>,
+    pub retained: Vec<SettingLeftBehind>,
     /// Whether `resetRemovedSettings` would reset the removed level.
     pub is_resettable: bool,
 }
 
 impl Record {
-    pub fn plan(&self, declared: &Settings, found: &Found) -> RecordPlan {
+    pub fn plan(&self, declared: &Settings, found: &FoundSettings) -> RecordPlan {
         let mut plan = RecordPlan::default();
         match level_of(declared) {
             Some(level) => plan.applied = with_declared_level(self.applied, level, found),
@@ -37,7 +37,7 @@ impl Record {
         plan
     }
 
-    fn plan_removed_level(&self, declared: &Settings, found: &Found, plan: &mut RecordPlan) {
+    fn plan_removed_level(&self, declared: &Settings, found: &FoundSettings, plan: &mut RecordPlan) {
         let Some(level) = self.level_in_registry(found) else { return };
         if self.others.sets_level {
             return;
@@ -57,8 +57,8 @@ impl Record {
             && !self.denied_levels.contains(&target);
         if self.resets && plan.is_resettable {
             let goal = match own_level {
-                Some(own_level) => Goal::Declared(only_level(own_level), None),
-                None => Goal::Reset(only_level(level), self.removable_settings(declared, found)),
+                Some(own_level) => SettingsGoal::Declared(only_level(own_level), None),
+                None => SettingsGoal::Reset(only_level(level), self.removable_settings(declared, found)),
             };
             plan.resets = goal.changes(found);
             plan.inherits = own_level.is_none();
@@ -66,7 +66,7 @@ impl Record {
             // The entry declares the level from now on.
             return;
         } else if target != level {
-            plan.retained.push(Retained::Level { level, instead_of: target });
+            plan.retained.push(SettingLeftBehind::Level { level, instead_of: target });
         }
         // A stricter level that stays is forgotten, so that turning resets on later loosens nothing.
         let is_looser =
@@ -77,7 +77,7 @@ impl Record {
     }
 
     /// The applied level, unless another client has changed it.
-    fn level_in_registry(&self, found: &Found) -> Option<Level> {
+    fn level_in_registry(&self, found: &FoundSettings) -> Option<Level> {
         let own = level_of(found.own.as_ref()?)?;
         // On Apicurio, a reset of NONE first sets the parent's level, and then removes it.
         let is_half_reset = self.resets && found.hides_unset && Some(own) == level_of(&found.next_parent());
@@ -85,7 +85,7 @@ impl Record {
     }
 
     /// The level to set, or None if the scope is to inherit.
-    fn own_level_to_restore(&self, inherited: Option<Level>, found: &Found) -> Option<Level> {
+    fn own_level_to_restore(&self, inherited: Option<Level>, found: &FoundSettings) -> Option<Level> {
         let earlier = self.applied.earlier_own_level();
         match self.removal {
             Removal::Edit => earlier.filter(|earlier| inherited.is_none_or(|inherited| earlier.implies(inherited))),
@@ -96,7 +96,7 @@ impl Record {
     }
 
     /// The settings that may go with the level: the copies, and those that equal the parent's and are not declared.
-    fn removable_settings(&self, declared: &Settings, found: &Found) -> Vec<String> {
+    fn removable_settings(&self, declared: &Settings, found: &FoundSettings) -> Vec<String> {
         let parent = found.next_parent();
         let mut removable = self.copies.clone();
         for (name, value) in found.own.iter().flatten() {
@@ -108,14 +108,14 @@ impl Record {
         removable
     }
 
-    fn plan_removed_mode(&self, found: &Found, plan: &mut RecordPlan) {
+    fn plan_removed_mode(&self, found: &FoundSettings, plan: &mut RecordPlan) {
         let Some(mode) = self.applied.mode else { return };
         if found.own_mode != Some(mode) || self.others.settings.contains_key(MODE) {
             return;
         }
         plan.applied.mode = Some(mode);
         if !self.resets || self.removal == Removal::Deletion {
-            plan.retained.push(Retained::Mode(mode));
+            plan.retained.push(SettingLeftBehind::Mode(mode));
             return;
         }
         let writable = Settings::from([(MODE.to_owned(), Mode::Readwrite.to_string().into())]);
@@ -128,7 +128,7 @@ impl Record {
 }
 
 /// The record while a resource declares `level`.
-fn with_declared_level(mut applied: AppliedSettings, level: Level, found: &Found) -> AppliedSettings {
+fn with_declared_level(mut applied: AppliedSettings, level: Level, found: &FoundSettings) -> AppliedSettings {
     let own = found.own.as_ref().and_then(level_of);
     if own == Some(level) || (own.is_some() && own == applied.pending_level) {
         applied.level = own;

@@ -7,12 +7,12 @@ use super::Removal::{Deletion, Edit, Global};
 use super::*;
 use crate::reconcile::settings::record::OtherDeclarations;
 
-fn found(own: Value) -> Found {
+fn found(own: Value) -> FoundSettings {
     let own_mode = own.get(MODE).map(|mode| from_value(mode.clone()).unwrap());
     let mut own: Option<Settings> = from_value(own).unwrap();
     own.iter_mut().for_each(|own| drop(own.remove(MODE)));
     let parent = from_value(json!({LEVEL: "BACKWARD", "normalize": true})).unwrap();
-    Found { own, own_mode, parent, has_settings: true, has_modes: true, ..Found::default() }
+    FoundSettings { own, own_mode, parent, has_settings: true, has_modes: true, ..FoundSettings::default() }
 }
 
 /// `applied` is a level, optionally with `over` the earlier one, or `inherited` if that was inherited.
@@ -100,13 +100,13 @@ fn removed_level(#[case] record: Record, #[case] own: &str, #[case] expected: &s
 #[test]
 fn record_outlasts_a_parent_that_has_the_same_loose_level() {
     let record = without_resets(record("NONE inherited BACKWARD", Edit));
-    let found = Found { parent: Some(only_level(Level::None)), ..found(json!({LEVEL: "NONE"})) };
+    let found = FoundSettings { parent: Some(only_level(Level::None)), ..found(json!({LEVEL: "NONE"})) };
     assert_eq!(record.plan(&Settings::new(), &found).applied, record.applied);
 }
 
 #[test]
 fn global_none_without_a_record_is_reported_on_apicurio() {
-    let found = Found { hides_unset: true, parent: None, ..found(json!({LEVEL: "NONE"})) };
+    let found = FoundSettings { hides_unset: true, parent: None, ..found(json!({LEVEL: "NONE"})) };
     assert_eq!(describe(&record("NONE", Global).plan(&Settings::new(), &found)), "warn");
 }
 

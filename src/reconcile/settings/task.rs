@@ -1,21 +1,18 @@
 //! Observes, plans and applies the settings of one scope. Every write of a level, mode or other setting passes here.
-//!
-//! A *scope* is a subject, a context or the whole registry. A write is *read back* once a read returns it, and the
-//! `Tracker` remembers it until then.
 
 use super::global::check_owner;
 use super::goal::Changes;
-use super::level::{Doubt, LevelPlan, plan_level};
+use super::level::{LevelPlan, ReasonToWait, plan_level};
 use super::plan::plan;
-use super::record::Retained;
+use super::record::SettingLeftBehind;
 use super::record_plan::RecordPlan;
 use super::tracker::{LevelWrite, WriteCause};
-use super::{Decision, Found, Goal, LevelChange, Record, Removal, Step, Tracker, doubts, found};
+use super::{Decision, FoundSettings, LevelChange, Record, Removal, SettingsGoal, Step, Tracker, doubts, found};
 use crate::api::{AdviceStatus, AppliedSettings, Management, Mode, Reason};
 use crate::reconcile::connection::writer::Guard;
-use crate::reconcile::{FAILURE_TRIES, Failed, RegistryFailure, Result, Session, Writer, context_of, one_line};
+use crate::reconcile::{FAILURE_TRIES, FailedWrite, RegistryFailure, Result, Session, Writer, context_of, one_line};
 use crate::registry::LevelInForce;
-use crate::registry::admin::{LEVEL, Scope, Section, Written, level_of};
+use crate::registry::admin::{LEVEL, Section, SettingsScope, WriteResult, level_of};
 use crate::registry::settings::Settings;
 use crate::schema::Subject;
 
@@ -25,8 +22,8 @@ pub const MAX_WRITES: usize = 3;
 /// A goal for one scope.
 pub struct Task<'a> {
     pub session: &'a Session,
-    pub scope: Scope<'a>,
-    pub goal: Goal,
+    pub scope: SettingsScope<'a>,
+    pub goal: SettingsGoal,
     /// The subject's own config, if the caller has just read it. Such a task cannot read a write back.
     pub known_config: Option<Settings>,
     /// The effective mode, if the caller has just read it or has planned it.
@@ -38,7 +35,7 @@ pub struct Task<'a> {
 /// A scope as read, and the decision about it.
 #[derive(Clone, Debug)]
 pub struct Assessment {
-    pub found: Found,
+    pub found: FoundSettings,
     pub changes: Changes,
     pub decision: Decision,
     /// What the pending write of the config does to the level, if that is known.
@@ -59,17 +56,17 @@ pub struct RetainedSetting {
 }
 
 impl<'a> Task<'a> {
-    pub fn new(session: &'a Session, scope: Scope<'a>, goal: Goal) -> Task<'a> {
+    pub fn new(session: &'a Session, scope: SettingsScope<'a>, goal: SettingsGoal) -> Task<'a> {
         Task { session, scope, goal, known_config: None, known_mode: None, record: None }
     }
 
-    pub fn of(session: &'a Session, subject: &'a Subject, goal: Goal) -> Task<'a> {
-        Task::new(session, Scope::Subject(subject), goal)
+    pub fn of(session: &'a Session, subject: &'a Subject, goal: SettingsGoal) -> Task<'a> {
+        Task::new(session, SettingsScope::Subject(subject), goal)
     }
 
     /// The task for a scope of which the resource declares nothing any more.
-    pub fn of_removal(session: &'a Session, scope: Scope<'a>, record: Record) -> Task<'a> {
-        Task { record: Some(record), ..Task::new(session, scope, Goal::Declared(Settings::new(), None)) }
+    pub fn of_removal(session: &'a Session, scope: SettingsScope<'a>, record: Record) -> Task<'a> {
+        Task { record: Some(record), ..Task::new(session, scope, SettingsGoal::Declared(Settings::new(), None)) }
     }
 
     /// Reads the scope and plans. This is also the read-back of earlier writes.
@@ -132,7 +129,7 @@ impl<'a> Task<'a> {
         Ok(Assessment { found, changes, decision, level_change, applied, needs_record, retained })
     }
 
-    async fn read(&self) -> Result<Found> {
+    async fn read(&self) -> Result<FoundSettings> {
         let mut found = found::read(self.session, self.scope, self.known_config.clone()).await?;
         found.planned =
             planned_parent(self.session, self.scope).into_iter().filter(|(name, _)| found.supports(name)).collect();
@@ -148,9 +145,9 @@ impl<'a> Task<'a> {
     }
 
     /// The writes for the goal, after those that reset removed declarations.
-    fn changes(&self, found: &Found) -> (Changes, RecordPlan) {
+    fn changes(&self, found: &FoundSettings) -> (Changes, RecordPlan) {
         let mut changes = self.goal.changes(found);
-        let (Some(record), Goal::Declared(declared, _)) = (&self.record, &self.goal) else {
+        let (Some(record), SettingsGoal::Declared(declared, _)) = (&self.record, &self.goal) else {
             return (changes, RecordPlan::default());
         };
         let of_record = record.plan(declared, found);
@@ -172,15 +169,15 @@ impl<'a> Task<'a> {
         (changes, of_record)
     }
 
-    fn doubts(&self, is_reset: bool) -> Vec<Doubt> {
+    fn doubts(&self, is_reset: bool) -> Vec<ReasonToWait> {
         // The level that an override has replaced always returns.
-        if matches!(self.goal, Goal::Restored { .. }) {
+        if matches!(self.goal, SettingsGoal::Restored { .. }) {
             return Vec::new();
         }
         let mut doubts = doubts::about(self.scope, self.session);
         if is_reset && self.record.as_ref().is_some_and(|record| record.is_in_grace) {
             let message = "its declaration was just removed, and may only be moved".to_owned();
-            doubts.push(Doubt { level: None, message, is_brief: true });
+            doubts.push(ReasonToWait { level: None, message, is_brief: true });
         }
         doubts
     }
@@ -197,18 +194,19 @@ impl<'a> Task<'a> {
         LevelWrite { change, cause }
     }
 
-    fn report(&self, retained: Retained, is_level_resettable: bool) -> RetainedSetting {
+    fn report(&self, retained: SettingLeftBehind, is_level_resettable: bool) -> RetainedSetting {
         let record = self.record.clone().unwrap_or_default();
         let mut advice = retained.advice(&self.scope.to_string(), record.removal);
         // Only a record that stays in status lets the field act afterwards.
         let keeps_record = self.session.env.run.stores_statuses && record.removal != Removal::Deletion;
         let has_field = self.session.connection.resource.spec.resets_removed_settings();
-        if matches!(retained, Retained::Level { instead_of, .. } if record.denied_levels.contains(&instead_of)) {
+        if matches!(retained, SettingLeftBehind::Level { instead_of, .. } if record.denied_levels.contains(&instead_of))
+        {
             advice.message += ", once an access rule allows that level";
         } else if keeps_record
             && retained.is_warning()
             && !has_field
-            && (is_level_resettable || matches!(retained, Retained::Mode(_)))
+            && (is_level_resettable || matches!(retained, SettingLeftBehind::Mode(_)))
         {
             advice.message += ", or set resetRemovedSettings: true on the registry resource";
         }
@@ -223,30 +221,30 @@ impl<'a> Task<'a> {
         };
         // The guard blocks writes to a registry that may have lost data. Restoring a lowered level must never be
         // blocked.
-        let guard = if matches!(self.goal, Goal::Restored { .. }) { Guard::Waived } else { Guard::Required };
+        let guard = if matches!(self.goal, SettingsGoal::Restored { .. }) { Guard::Waived } else { Guard::Required };
         let registry = &self.session.connection.registry.name;
         let scope = self.scope;
         if section == Section::Config && !self.goal.is_of_override() {
             tracker.send_config();
         }
         match writer.settings((section, scope), settings, guard).await? {
-            Written::Absent if settings.is_some() => {
+            WriteResult::Absent if settings.is_some() => {
                 let message = format!(
                     "registry {registry:?} accepts no level before the first version of {scope}; it is set as soon as there is one"
                 );
                 Err(RegistryFailure::transient(Reason::SubjectMissing, message))
             }
             // Removing something that is absent succeeds. The read-back shows whether the step had its effect.
-            Written::Done | Written::Absent | Written::Referenced => {
+            WriteResult::Done | WriteResult::Absent | WriteResult::Referenced => {
                 tracker.accept(step);
                 Ok(true)
             }
-            Written::Failed(why) => {
+            WriteResult::Failed(why) => {
                 tracker.fail(step, why);
                 Ok(false)
             }
-            Written::ReadOnly(why) => Err(self.read_only(&one_line(&why, 300))),
-            Written::Rejected(why) => {
+            WriteResult::ReadOnly(why) => Err(self.read_only(&one_line(&why, 300))),
+            WriteResult::Rejected(why) => {
                 let what = if section == Section::Mode { "mode" } else { "configuration" };
                 let message = format!("registry {registry:?} rejected the {what} of {scope}: {}", one_line(&why, 300));
                 Err(RegistryFailure::permanent(Reason::RegistryError, message))
@@ -311,11 +309,11 @@ impl<'a> Task<'a> {
                 let message = format!("registry {registry:?} accepted {what} for {scope} but does not return it yet");
                 RegistryFailure::transient(Reason::AwaitingReadback, message)
             }
-            Decision::Failing(Failed { times, message, .. }) if *times < FAILURE_TRIES => {
+            Decision::Failing(FailedWrite { times, message, .. }) if *times < FAILURE_TRIES => {
                 let message = format!("registry {registry:?} did not confirm {what} of {scope} ({message})");
                 RegistryFailure::transient(Reason::RegistryError, message)
             }
-            Decision::Failing(Failed { message, .. }) => {
+            Decision::Failing(FailedWrite { message, .. }) => {
                 let message = format!(
                     "registry {registry:?} repeatedly fails to set {what} of {scope} ({message}); see the registry's log"
                 );
@@ -328,12 +326,12 @@ impl<'a> Task<'a> {
     }
 
     /// Explains that the registry does not apply the settings with these names.
-    fn not_held_message(&self, names: &[String], found: &Found) -> String {
+    fn not_held_message(&self, names: &[String], found: &FoundSettings) -> String {
         let registry = &self.session.connection.registry.name;
         let product = self.session.server.implementation;
         let scope = self.scope;
         let listed = names.join(", ");
-        if matches!(self.goal, Goal::Reset(..)) {
+        if matches!(self.goal, SettingsGoal::Reset(..)) {
             return format!(
                 "registry {registry:?} accepted the reset but kept {listed}, as Confluent does before 7.7.4, 7.8.3 and \
                  7.9.2; to finish it, delete the subject's config in the registry and set its other settings again"
@@ -360,11 +358,11 @@ impl<'a> Task<'a> {
     fn read_only(&self, why: &str) -> RegistryFailure {
         let registry = &self.session.connection.registry.name;
         let scope = self.scope;
-        let place = if matches!(scope, Scope::Subject(_)) { "its SubjectConfig" } else { "spec.global" };
+        let place = if matches!(scope, SettingsScope::Subject(_)) { "its SubjectConfig" } else { "spec.global" };
         let remedy = format!(
             ", or set mode: READWRITE in {place} and afterwards READONLY (removing the field would leave READWRITE)"
         );
-        let remedy = if matches!(self.goal, Goal::Declared(..)) { &remedy } else { "" };
+        let remedy = if matches!(self.goal, SettingsGoal::Declared(..)) { &remedy } else { "" };
         let message =
             format!("registry {registry:?} is read-only for {scope} ({why}); wait until the mode is READWRITE{remedy}");
         RegistryFailure::permanent(Reason::RegistryReadOnly, message)
@@ -382,8 +380,8 @@ fn describe(requested: &Settings) -> String {
 }
 
 /// Returns the `spec.global` settings that a dry run would write, if the scope is a subject that inherits from them.
-pub fn planned_parent(Session { connection, env, .. }: &Session, scope: Scope<'_>) -> Settings {
-    let Scope::Subject(subject) = scope else { return Settings::new() };
+pub fn planned_parent(Session { connection, env, .. }: &Session, scope: SettingsScope<'_>) -> Settings {
+    let SettingsScope::Subject(subject) = scope else { return Settings::new() };
     let spec = &connection.resource.spec;
     let is_planned = spec.management == Management::Observe && !connection.is_replica();
     let inherits = !connection.has_contexts() || subject.context() == context_of(spec);

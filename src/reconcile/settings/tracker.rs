@@ -1,7 +1,6 @@
 //! Remembers the writes to one scope until they are read back.
 //!
-//! A *scope* is a subject, a context or the whole registry. A `Step` is one request that changes its settings. A
-//! registry may accept a step and show it late, or never.
+//! A registry may accept a write and show it late, or never.
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -12,7 +12,7 @@ use super::state::{ConfigState, LevelSet};
 use crate::api::{AppliedSettings, SubjectConfig, SubjectConfigStatus};
 use crate::reconcile::connection::session;
 use crate::reconcile::levels::owner::request_level;
-use crate::reconcile::producer::obstacle::Obstacle;
+use crate::reconcile::producer::obstacle::LookupProblem;
 use crate::reconcile::settings::task::MAX_WRITES;
 use crate::reconcile::settings::{Step, Task};
 use crate::reconcile::{Claim, Env, NoSession, ObjectState, Result, Writer, newest, within_the_hour};
@@ -20,7 +20,7 @@ use crate::registry::Priority;
 use crate::registry::admin::Section;
 
 /// The result of one reconcile, ready to be reported.
-pub struct Outcome {
+pub struct ConfigOutcome {
     /// The status before this reconcile.
     pub before: SubjectConfigStatus,
     pub observed: Observed,
@@ -33,10 +33,10 @@ pub struct Outcome {
     /// The next `status.appliedSettings`.
     pub applied: Option<AppliedSettings>,
     /// What the settings do to producers. None if that is not known.
-    pub(crate) obstacles: Option<Vec<Obstacle>>,
+    pub(crate) obstacles: Option<Vec<LookupProblem>>,
 }
 
-impl Outcome {
+impl ConfigOutcome {
     pub(crate) fn is_for_new_subject(&self) -> bool {
         let has_versions = self.observed.snapshot().and_then(|snapshot| snapshot.has_versions);
         has_versions == Some(false) || matches!(self.audit, Audit::NoVersions)
@@ -44,7 +44,7 @@ impl Outcome {
 }
 
 /// Brings the subject's settings in line with the resource.
-pub async fn drive(config: &SubjectConfig, env: &Arc<Env>, state: &mut ObjectState<ConfigState>) -> Outcome {
+pub async fn drive(config: &SubjectConfig, env: &Arc<Env>, state: &mut ObjectState<ConfigState>) -> ConfigOutcome {
     let before =
         newest(config.status.as_ref(), config.metadata.resource_version.as_deref(), state.own.written.as_ref());
     let mut before = before.cloned().unwrap_or_default();
@@ -66,7 +66,7 @@ pub async fn drive(config: &SubjectConfig, env: &Arc<Env>, state: &mut ObjectSta
         Ok(opened) => opened,
         Err(why) => {
             let observed = Observed { registry: Err(why), ..unread };
-            return Outcome {
+            return ConfigOutcome {
                 copies: before.inherited_settings.clone(),
                 applied: before.applied_settings,
                 before,
@@ -127,7 +127,7 @@ pub async fn drive(config: &SubjectConfig, env: &Arc<Env>, state: &mut ObjectSta
         Some(_) => hidden_versions::observe(&observed, subject, &session, state).await.ok(),
         None => None,
     };
-    Outcome { before, observed, plan, audit, level_set, copies, applied: record.applied.for_status(), obstacles }
+    ConfigOutcome { before, observed, plan, audit, level_set, copies, applied: record.applied.for_status(), obstacles }
 }
 
 async fn apply(

@@ -3,8 +3,8 @@
 use super::plan::Observed;
 use super::state::ConfigState;
 use crate::reconcile::Session;
-use crate::reconcile::producer::lookup::{Asked, Unanswered, finds_with_own_contract};
-use crate::reconcile::producer::obstacle::Obstacle;
+use crate::reconcile::producer::lookup::{LookupResult, NoAnswerReason, finds_with_own_contract};
+use crate::reconcile::producer::obstacle::LookupProblem;
 use crate::reconcile::producer::running_builds::{NORMALIZE, RECENT_VERSIONS, normalizes};
 use crate::schema::Subject;
 
@@ -14,7 +14,7 @@ pub async fn observe(
     subject: &Subject,
     session: &Session,
     state: &mut ConfigState,
-) -> Asked<Vec<Obstacle>> {
+) -> LookupResult<Vec<LookupProblem>> {
     if normalizes(&observed.declared) != Some(true) || !session.quirks().normalizes_like_confluent {
         return Ok(Vec::new());
     }
@@ -28,14 +28,14 @@ pub async fn observe(
     }
     let mut hidden = Vec::new();
     for &version in recent {
-        let stored = connection.version(subject, version).await?.ok_or(Unanswered::NotAskable)?;
+        let stored = connection.version(subject, version).await?.ok_or(NoAnswerReason::NotAskable)?;
         if !finds_with_own_contract(connection, &stored, true).await? {
             hidden.push(format!("version {version}"));
         }
     }
     let mut obstacles = Vec::new();
     if !hidden.is_empty() {
-        obstacles.push(Obstacle::HiddenBySetting { setting: NORMALIZE, versions: hidden.join(" or ") });
+        obstacles.push(LookupProblem::HiddenBySetting { setting: NORMALIZE, versions: hidden.join(" or ") });
     }
     state.hidden_versions = Some((recent.to_vec(), obstacles.clone()));
     Ok(obstacles)

@@ -9,9 +9,9 @@ use crate::reconcile::common::naming::config_subject;
 use crate::reconcile::levels::owner::entry_for;
 use crate::reconcile::levels::records;
 use crate::reconcile::schema::overrides;
-use crate::reconcile::settings::{Copying, Goal, Record, Task, Tracker, declared, found, only_level};
+use crate::reconcile::settings::{CopyRecord, Record, SettingsGoal, Task, Tracker, declared, found, only_level};
 use crate::reconcile::{Env, NoSession, Result, Session, Timings, key_of, within_the_hour};
-use crate::registry::admin::Scope;
+use crate::registry::admin::SettingsScope;
 use crate::schema::Subject;
 
 pub fn subject(config: &SubjectConfig, env: &Env) -> Result<Subject, String> {
@@ -45,16 +45,16 @@ pub fn observed(
 }
 
 /// The goal of a SubjectConfig. `recorded` names its copies of inherited settings.
-pub fn goal(config: &SubjectConfig, recorded: Option<Vec<String>>, is_new: bool, env: &Env) -> Goal {
+pub fn goal(config: &SubjectConfig, recorded: Option<Vec<String>>, is_new: bool, env: &Env) -> SettingsGoal {
     let read = |schema: &Schema| {
         (schema.spec.compatibility, schema.status.as_ref().and_then(overrides::in_progress).is_some())
     };
     let (level, is_overriding) =
         env.schema_of(&key_of(config)).and_then(|key| env.with_schema(&key, read)).unwrap_or_default();
     let level = level.or_else(|| level_of_entry(config, env));
-    let copying = Copying { recorded, is_new, reserved: level.map(only_level).unwrap_or_default() };
+    let copying = CopyRecord { recorded, is_new, reserved: level.map(only_level).unwrap_or_default() };
     // Do not maintain copies during an override: its level NONE would look like another client's edit of a copy.
-    Goal::Declared(declared(&config.spec), Some(copying).filter(|_| !is_overriding))
+    SettingsGoal::Declared(declared(&config.spec), Some(copying).filter(|_| !is_overriding))
 }
 
 /// What a SubjectConfig has applied according to `status`.
@@ -86,7 +86,7 @@ pub async fn snapshot(
     let connection = &task.session.connection;
     let settings = task.assess(tracker).await?;
     let level = match settings.found.alias().map(|target| Subject::parse(&subject.qualify(target))) {
-        Some(Ok(target)) => match found::read(task.session, Scope::Subject(&target), None).await {
+        Some(Ok(target)) => match found::read(task.session, SettingsScope::Subject(&target), None).await {
             Err(failure) if failure.is_of_subject => None,
             result => result?.level(),
         },

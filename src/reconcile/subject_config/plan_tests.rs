@@ -6,8 +6,8 @@ use rstest::rstest;
 
 use super::*;
 use crate::api::Management;
-use crate::reconcile::settings::found::{Found, only_level};
-use crate::reconcile::settings::goal::Goal;
+use crate::reconcile::settings::found::{FoundSettings, only_level};
+use crate::reconcile::settings::goal::SettingsGoal;
 use crate::reconcile::settings::plan::{self, Attempt};
 use crate::registry::LevelSource;
 
@@ -16,8 +16,8 @@ pub fn in_sync() -> Observed {
 }
 
 fn given(declared: Settings, own: Settings) -> Observed {
-    let found = Found { own: Some(own), has_settings: true, ..Found::default() };
-    let changes = Goal::Declared(declared.clone(), None).changes(&found);
+    let found = FoundSettings { own: Some(own), has_settings: true, ..FoundSettings::default() };
+    let changes = SettingsGoal::Declared(declared.clone(), None).changes(&found);
     let (level, decision) = (found.level(), plan::plan(&changes, &found, Management::Full, |_| Attempt::Due));
     let applied = Default::default();
     let settings =

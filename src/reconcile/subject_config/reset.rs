@@ -9,10 +9,10 @@ use super::state::ConfigState;
 use crate::api::{
     AppliedSettings, Level, Management, Reason, SchemaRegistry, SubjectConfig, condition, find_condition,
 };
-use crate::reconcile::common::deletion::{Obstacle, open_as_owner};
-use crate::reconcile::settings::{Goal, Record, Removal, Step, Task, declared};
+use crate::reconcile::common::deletion::{DeletionError, open_as_owner};
+use crate::reconcile::settings::{Record, Removal, SettingsGoal, Step, Task, declared};
 use crate::reconcile::{Env, ObjectState, Timings, key_of};
-use crate::registry::admin::Scope;
+use crate::registry::admin::SettingsScope;
 use crate::schema::Subject;
 
 /// Restores the inherited value of each setting that still has the declared one. Returns the event message.
@@ -20,17 +20,17 @@ pub async fn drive(
     config: &SubjectConfig,
     env: &Arc<Env>,
     state: &mut ObjectState<ConfigState>,
-) -> Result<String, Obstacle> {
+) -> Result<String, DeletionError> {
     let status = config.status.clone().unwrap_or_default();
     let was_applied = status.compatibility.is_some()
         || find_condition(&status.conditions, condition::READY).is_some_and(|it| it.status == "True");
     let Some(subject) =
         status.subject.filter(|_| was_applied || state.own.resetting.is_some()).and_then(|it| Subject::parse(&it).ok())
     else {
-        return Err(Obstacle::Keep("this resource was never applied".into()));
+        return Err(DeletionError::Keep("this resource was never applied".into()));
     };
     let (session, mut writer, _guard) = open_as_owner(env, config, &subject, state.deleting_since).await?;
-    let goal = Goal::Reset(declared(&config.spec), status.inherited_settings.unwrap_or_default());
+    let goal = SettingsGoal::Reset(declared(&config.spec), status.inherited_settings.unwrap_or_default());
     let (task, state) = (Task::of(&session, &subject, goal), &mut state.own);
     let assessment = task.assess(&mut state.settings).await?;
     let names = assessment.changes.requested.keys().cloned().collect::<Vec<_>>().join(", ");
@@ -41,16 +41,18 @@ pub async fn drive(
     let may_be_stale = state.absent_since.is_some_and(|since| since.elapsed() < readback_timeout);
     let names = match state.resetting.clone() {
         Some(names) => names,
-        None if may_be_stale => return Err(Obstacle::waiting("the registry has no config for it; confirming that")),
-        None => return Err(Obstacle::Keep("no setting has the declared value".into())),
+        None if may_be_stale => {
+            return Err(DeletionError::waiting("the registry has no config for it; confirming that"));
+        }
+        None => return Err(DeletionError::Keep("no setting has the declared value".into())),
     };
     if assessment.found.parent.is_none() && matches!(assessment.changes.config, Some(Step::Set(..))) {
-        return Err(Obstacle::Keep("the account cannot read the settings that it would inherit".into()));
+        return Err(DeletionError::Keep("the account cannot read the settings that it would inherit".into()));
     }
     match task.converge(assessment, &mut writer, &mut state.settings).await {
         Ok(()) => Ok(format!("reset {names} of subject {:?}", subject.as_str())),
         // The registry would ignore the same request again, so waiting would only delay the deletion.
-        Err(failure) if failure.reason == Reason::NotHeld => Err(Obstacle::Keep(failure.message)),
+        Err(failure) if failure.reason == Reason::NotHeld => Err(DeletionError::Keep(failure.message)),
         Err(failure) => Err(failure.into()),
     }
 }
@@ -79,28 +81,28 @@ pub async fn restore_level(
     config: &SubjectConfig,
     env: &Arc<Env>,
     state: &mut ObjectState<ConfigState>,
-) -> Result<Option<String>, Obstacle> {
+) -> Result<Option<String>, DeletionError> {
     let status = config.status.as_ref();
     let Some(Ok(subject)) = status.and_then(|status| status.subject.as_deref()).map(Subject::parse) else {
         return Ok(None);
     };
     let (session, mut writer, _guard) = match open_as_owner(env, config, &subject, state.deleting_since).await {
         // Another SubjectConfig takes over, or this one may not write.
-        Err(Obstacle::Keep(_)) => return Ok(None),
+        Err(DeletionError::Keep(_)) => return Ok(None),
         // Nobody has asked for this finalizer, so it waits for no person.
-        Err(Obstacle::Blocked(why) | Obstacle::Unable(why)) => {
-            return Err(Obstacle::Keep(format!("{why}, so the subject keeps its looser level")));
+        Err(DeletionError::Blocked(why) | DeletionError::Unable(why)) => {
+            return Err(DeletionError::Keep(format!("{why}, so the subject keeps its looser level")));
         }
         opened => opened?,
     };
     let record = Record { removal: Removal::Deletion, ..record_of(config, status, &subject, &session) };
-    let task = Task::of_removal(&session, Scope::Subject(&subject), record);
+    let task = Task::of_removal(&session, SettingsScope::Subject(&subject), record);
     let tracker = &mut state.own.settings;
     match task.converge(task.assess(tracker).await?, &mut writer, tracker).await {
         Ok(()) => {}
         // Neither ends by waiting.
         Err(failure) if matches!(failure.reason, Reason::NotHeld | Reason::RegistryReadOnly) => {
-            return Err(Obstacle::Keep(failure.message));
+            return Err(DeletionError::Keep(failure.message));
         }
         Err(failure) => return Err(failure.into()),
     }

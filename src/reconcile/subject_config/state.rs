@@ -4,15 +4,15 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use tokio::time::Instant;
 
 use crate::api::{Level, SubjectConfigStatus};
-use crate::reconcile::Written;
-use crate::reconcile::producer::obstacle::Obstacle;
+use crate::reconcile::WrittenStatus;
+use crate::reconcile::producer::obstacle::LookupProblem;
 use crate::reconcile::settings::Tracker;
 use crate::schema::Version;
 
 /// The in-memory state of one SubjectConfig between reconciles.
 #[derive(Debug, Default)]
 pub struct ConfigState {
-    pub(crate) written: Option<Written<SubjectConfigStatus>>,
+    pub(crate) written: Option<WrittenStatus<SubjectConfigStatus>>,
     pub(crate) settings: Tracker,
     /// A write of the declared level that has not been reported yet.
     pub(crate) level_set: Option<LevelSet>,
@@ -25,7 +25,7 @@ pub struct ConfigState {
     /// Since when the deletion policy has found no config.
     pub(crate) absent_since: Option<Instant>,
     /// The versions that were last looked up with normalization, and the result.
-    pub(crate) hidden_versions: Option<(Vec<Version>, Vec<Obstacle>)>,
+    pub(crate) hidden_versions: Option<(Vec<Version>, Vec<LookupProblem>)>,
 }
 
 /// A write of the declared level.

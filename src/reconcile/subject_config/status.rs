@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use super::audit_history::Audit;
-use super::drive::Outcome;
+use super::drive::ConfigOutcome;
 use super::plan::{Observed, Plan};
 use crate::api::{AdviceStatus, LevelStatus, Reason, SubjectConfigStatus};
 use crate::codes::{NOT_FINDABLE, WILDCARD_IN_SUBJECT};
@@ -11,18 +11,18 @@ use crate::compat::advice::Code;
 use crate::reconcile::common::deadline::Deadline;
 use crate::reconcile::common::messages::paused_message;
 use crate::reconcile::common::missing_registry;
-use crate::reconcile::producer::obstacle::Obstacle;
+use crate::reconcile::producer::obstacle::LookupProblem;
 use crate::reconcile::settings::Inheritance;
 use crate::reconcile::settings::record::is_about_retained;
-use crate::reconcile::{Progress, Truth, Verdict, conditions, frozen, one_line};
+use crate::reconcile::{ConditionStatus, Progress, Verdict, conditions, frozen, one_line};
 use crate::registry::LevelInForce;
 
 /// The CRD's limit for `status.plan`.
 const MAX_PLAN: usize = 1024;
 
 /// The status to write, or None to keep the current one.
-pub fn status(outcome: &Outcome) -> Option<SubjectConfigStatus> {
-    let (Outcome { before, observed, plan, audit, copies, .. }, verdict) = (outcome, verdict(outcome));
+pub fn status(outcome: &ConfigOutcome) -> Option<SubjectConfigStatus> {
+    let (ConfigOutcome { before, observed, plan, audit, copies, .. }, verdict) = (outcome, verdict(outcome));
     let planned = match plan {
         Plan::Keep => return None,
         // The registry resource may be missing only briefly, during a namespace deletion or an apply.
@@ -44,7 +44,7 @@ pub fn status(outcome: &Outcome) -> Option<SubjectConfigStatus> {
         None => advice.extend(before.advice.iter().filter(|advice| is_about_retained(advice)).cloned()),
     }
     match &outcome.obstacles {
-        Some(obstacles) => advice.extend(obstacles.iter().map(Obstacle::advice)),
+        Some(obstacles) => advice.extend(obstacles.iter().map(LookupProblem::advice)),
         None => advice.extend(before.advice.iter().filter(|advice| advice.code == NOT_FINDABLE).cloned()),
     }
     let has_versions = match audit {
@@ -99,25 +99,27 @@ pub fn level_status(level: LevelInForce) -> LevelStatus {
 }
 
 /// An edit starts a new wait.
-fn deadline(Outcome { before, observed, .. }: &Outcome) -> Deadline {
+fn deadline(ConfigOutcome { before, observed, .. }: &ConfigOutcome) -> Deadline {
     let is_edited = before.observed_generation != Some(observed.generation);
     Deadline::of(if is_edited { &[] } else { &before.conditions }, observed.timings.wait_deadline, &observed.now)
 }
 
 /// The content of the conditions.
-pub fn verdict(outcome: &Outcome) -> Verdict {
-    let Outcome { before, observed, plan, audit, .. } = outcome;
+pub fn verdict(outcome: &ConfigOutcome) -> Verdict {
+    let ConfigOutcome { before, observed, plan, audit, .. } = outcome;
     let (name, registry) = (observed.name(), &observed.registry_name);
     match plan {
         Plan::Keep | Plan::Paused => Verdict::new(
-            Truth::Unknown,
+            ConditionStatus::Unknown,
             Progress::Settled,
             Reason::Paused,
             paused_message(observed.paused_by.as_deref()),
         ),
-        Plan::InSync => Verdict::new(Truth::True, Progress::Settled, Reason::InSync, in_sync(observed, audit)),
+        Plan::InSync => {
+            Verdict::new(ConditionStatus::True, Progress::Settled, Reason::InSync, in_sync(observed, audit))
+        }
         Plan::Write(_) => Verdict::new(
-            Truth::False,
+            ConditionStatus::False,
             Progress::Reconciling,
             Reason::Progressing,
             format!("applying the settings of subject {name}"),
@@ -127,7 +129,7 @@ pub fn verdict(outcome: &Outcome) -> Verdict {
             let progress = if may_arrive { Progress::Reconciling } else { Progress::Stalled };
             let was_connected = before.compatibility.is_some();
             let message = missing_registry::message(registry, &observed.other_registries, was_connected);
-            Verdict::new(Truth::False, progress, Reason::RegistryNotFound, message)
+            Verdict::new(ConditionStatus::False, progress, Reason::RegistryNotFound, message)
         }
         Plan::Report(failure) => deadline(outcome).apply(Verdict::of(failure), Duration::ZERO, &observed.now),
     }

@@ -3,7 +3,7 @@
 use serde::Deserialize;
 use serde_json::Value;
 
-use super::model::{Archived, ArchivedReference, OwnSettings};
+use super::model::{ArchivedReference, ArchivedVersion, OwnSettings};
 use super::reader::{PAGE, Reader};
 use crate::registry::admin::LEVEL;
 use crate::registry::base_url::segment;
@@ -70,7 +70,7 @@ impl Reader {
     }
 
     /// A version of a soft-deleted subject, which the Confluent API lists but does not return.
-    pub async fn disabled_version(&self, subject: &str, number: i64) -> Result<Option<Archived>, RegistryError> {
+    pub async fn disabled_version(&self, subject: &str, number: i64) -> Result<Option<ArchivedVersion>, RegistryError> {
         let group = self.group()?.unwrap_or_else(|| DEFAULT_GROUP.to_owned());
         let path = format!("/groups/{}/artifacts/{}/versions/{number}", segment(&group), segment(subject));
         let reply = self.native("/groups/{group}/artifacts/{subject}/versions/{version}", &path, "").await?;
@@ -82,11 +82,19 @@ impl Reader {
             return Ok(None);
         };
         let (subject, id) = (subject.to_owned(), native.content_id);
-        self.content(Archived { subject, version: number, id, schema_type, deleted: true, ..Archived::default() }).await
+        self.content(ArchivedVersion {
+            subject,
+            version: number,
+            id,
+            schema_type,
+            deleted: true,
+            ..ArchivedVersion::default()
+        })
+        .await
     }
 
     /// `like` with the text and references that its id has. The content of a permanently deleted version may remain.
-    pub async fn content(&self, like: Archived) -> Result<Option<Archived>, RegistryError> {
+    pub async fn content(&self, like: ArchivedVersion) -> Result<Option<ArchivedVersion>, RegistryError> {
         let path = format!("/ids/contentIds/{}", like.id);
         let text = self.native("/ids/contentIds/{id}", &path, "").await?;
         match text.status {
@@ -110,7 +118,7 @@ impl Reader {
             id: None,
         };
         let references = self.absolute(&like.subject, listed.list()?.into_iter().map(reference).collect());
-        Ok(Some(Archived { schema: String::from_utf8_lossy(&text.body).into(), references, ..like }))
+        Ok(Some(ArchivedVersion { schema: String::from_utf8_lossy(&text.body).into(), references, ..like }))
     }
 
     /// A subject's own level. Apicurio has no other setting, and enforces no mode.

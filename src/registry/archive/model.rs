@@ -8,7 +8,7 @@ use sha2::{Digest, Sha256};
 use wildmatch::WildMatch;
 
 use crate::api::SchemaType;
-use crate::registry::admin::Scope;
+use crate::registry::admin::SettingsScope;
 use crate::registry::settings::Settings;
 use crate::registry::{Stored, StoredReference};
 use crate::schema::Subject;
@@ -29,7 +29,7 @@ pub const READWRITE: &str = "READWRITE";
 /// A version with everything that is needed to import it.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Archived {
+pub struct ArchivedVersion {
     pub subject: String,
     pub version: i64,
     pub id: i64,
@@ -76,7 +76,7 @@ impl fmt::Display for VersionKey {
     }
 }
 
-impl Archived {
+impl ArchivedVersion {
     /// None if its number is not that of a version.
     pub fn into_stored(self) -> Option<Stored> {
         let reference = |ArchivedReference { name, subject, version, .. }| StoredReference {
@@ -166,7 +166,7 @@ pub fn describe_scope(scope: &str) -> String {
 
 /// A scope that requests can address.
 pub(in crate::registry) enum Addressed<'a> {
-    Wide(Scope<'a>),
+    Wide(SettingsScope<'a>),
     Subject(Subject),
 }
 
@@ -174,16 +174,16 @@ impl<'a> Addressed<'a> {
     /// None for a subject name that cannot be put in a URL.
     pub fn parse(scope: &'a str) -> Option<Addressed<'a>> {
         match scope {
-            GLOBAL => Some(Addressed::Wide(Scope::Global)),
+            GLOBAL => Some(Addressed::Wide(SettingsScope::Global)),
             _ if is_subject(scope) => Subject::parse(scope).ok().map(Addressed::Subject),
-            _ => Some(Addressed::Wide(Scope::Context(&scope[":.".len()..scope.len() - 1]))),
+            _ => Some(Addressed::Wide(SettingsScope::Context(&scope[":.".len()..scope.len() - 1]))),
         }
     }
 
-    pub fn scope(&self) -> Scope<'_> {
+    pub fn scope(&self) -> SettingsScope<'_> {
         match self {
             Addressed::Wide(scope) => *scope,
-            Addressed::Subject(subject) => Scope::Subject(subject),
+            Addressed::Subject(subject) => SettingsScope::Subject(subject),
         }
     }
 }
@@ -198,7 +198,7 @@ mod tests {
     #[case::other_context("orders", ":.eu:money", ":.eu:money")]
     #[case::explicit_default_context(":.eu:orders", ":.:money", "money")]
     fn a_reference_is_relative_to_the_context(#[case] from: &str, #[case] to: &str, #[case] expected: &str) {
-        let referrer = Archived { subject: from.into(), ..Archived::default() };
+        let referrer = ArchivedVersion { subject: from.into(), ..ArchivedVersion::default() };
         let reference = ArchivedReference { subject: to.into(), ..ArchivedReference::default() };
         assert_eq!(referrer.target_of(&reference).subject, expected);
     }

@@ -6,10 +6,10 @@ use serde::Deserialize;
 use serde_json::Value;
 
 use super::model::{
-    Addressed, Archived, ArchivedReference, GLOBAL, OwnSettings, READONLY_OVERRIDE, context_scope, is_subject,
+    Addressed, ArchivedReference, ArchivedVersion, GLOBAL, OwnSettings, READONLY_OVERRIDE, context_scope, is_subject,
 };
 use crate::api::SchemaType;
-use crate::registry::admin::{MODE, Scope, Section};
+use crate::registry::admin::{MODE, Section, SettingsScope};
 use crate::registry::base_url::segment;
 use crate::registry::calls::Endpoint;
 use crate::registry::client::Client;
@@ -33,8 +33,8 @@ const UNUSED_SUBJECT: &str = "schema-registrar.unused";
 pub struct Reader(pub(super) Client);
 
 /// An entry of `GET /schemas`.
-pub struct Listed {
-    pub version: Archived,
+pub struct ListedVersion {
+    pub version: ArchivedVersion,
     /// Karapace, and Confluent before 8.0, do not say whether an entry is soft-deleted.
     pub is_deletion_known: bool,
 }
@@ -75,7 +75,12 @@ impl Reader {
     }
 
     /// One page of all versions of all contexts. None if the registry has no such list.
-    pub async fn page(&self, offset: usize, limit: usize, deleted: bool) -> Result<Option<Vec<Listed>>, RegistryError> {
+    pub async fn page(
+        &self,
+        offset: usize,
+        limit: usize,
+        deleted: bool,
+    ) -> Result<Option<Vec<ListedVersion>>, RegistryError> {
         let query = format!("deleted={deleted}&subjectPrefix={}&offset={offset}&limit={limit}", segment(":*:"));
         let reply = self.0.request(Endpoint("GET", "/schemas"), "/schemas", &query, None).await?;
         if reply.is_missing_route() {
@@ -86,7 +91,7 @@ impl Reader {
         }
         let listed = |body: Body| {
             let is_deletion_known = body.deleted.is_some();
-            Some(Listed { version: self.archived(body)?, is_deletion_known })
+            Some(ListedVersion { version: self.archived(body)?, is_deletion_known })
         };
         Ok(reply.list()?.into_iter().map(listed).collect())
     }
@@ -123,7 +128,7 @@ impl Reader {
     }
 
     /// One version, live or soft-deleted. Only Confluent since 8.0 says which of the two it is.
-    pub async fn version(&self, subject: &Subject, number: i64) -> Result<Option<Archived>, RegistryError> {
+    pub async fn version(&self, subject: &Subject, number: i64) -> Result<Option<ArchivedVersion>, RegistryError> {
         let endpoint = Endpoint("GET", "/subjects/{subject}/versions/{version}");
         let path = versions_path(subject, Some(&number.to_string()));
         let reply = self.0.request(endpoint, &path, "deleted=true", None).await?;
@@ -137,7 +142,7 @@ impl Reader {
     }
 
     /// The schema that clients get for the id of `like`, which also supplies the subject and version.
-    pub async fn by_id(&self, like: &Archived) -> Result<Option<Archived>, RegistryError> {
+    pub async fn by_id(&self, like: &ArchivedVersion) -> Result<Option<ArchivedVersion>, RegistryError> {
         let Some(reply) = self.id_reply(context_scope(&like.subject), like.id, false).await? else { return Ok(None) };
         let (subject, version, id) = (Some(like.subject.clone()), Some(like.version), Some(like.id));
         Ok(self.archived(Body { subject, version, id, ..successful(&reply)? }))
@@ -181,7 +186,7 @@ impl Reader {
         // Google's registry reports NONE for a scope without a mode.
         let mode = mode.as_ref().and_then(Value::as_str).filter(|mode| *mode != "NONE").map(str::to_owned);
         if listing.subjects_report_global_mode && is_subject(name) && mode.is_some() {
-            let global = self.0.read_settings(Section::Mode, Scope::Global, false).await?;
+            let global = self.0.read_settings(Section::Mode, SettingsScope::Global, false).await?;
             let is_global = global.get(MODE).and_then(Value::as_str) == mode.as_deref();
             return Ok(OwnSettings { config, mode: mode.filter(|_| !is_global) });
         }
@@ -199,10 +204,10 @@ impl Reader {
         Ok(self.settings(UNUSED_SUBJECT).await?.mode.as_deref() == Some(READONLY_OVERRIDE))
     }
 
-    fn archived(&self, body: Body) -> Option<Archived> {
+    fn archived(&self, body: Body) -> Option<ArchivedVersion> {
         let subject = body.subject?;
         let references = self.absolute(&subject, body.references.unwrap_or_default());
-        Some(Archived {
+        Some(ArchivedVersion {
             subject,
             version: body.version?,
             id: body.id?,

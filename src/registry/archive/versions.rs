@@ -7,8 +7,8 @@ use futures::{StreamExt, TryStreamExt, stream};
 
 use crate::registry::RegistryError;
 use crate::registry::archive::apicurio::{ArtifactVersion, DEFAULT_GROUP};
-use crate::registry::archive::model::{Archived, VersionKey, digest, id_space, matches_any};
-use crate::registry::archive::reader::{Listed, MAX_VERSIONS, PAGE, Reader};
+use crate::registry::archive::model::{ArchivedVersion, VersionKey, digest, id_space, matches_any};
+use crate::registry::archive::reader::{ListedVersion, MAX_VERSIONS, PAGE, Reader};
 use crate::registry::products::ListMethod;
 use crate::schema::{CanonicalForm, Subject};
 
@@ -98,15 +98,18 @@ impl Inventory {
 }
 
 /// Passes each version to a new sink once. Starts again with another sink if the registry changed meanwhile.
-pub async fn read<S: Default + Extend<Archived>>(scan: Scan<'_>) -> Result<(S, Inventory), ReadError> {
+pub async fn read<S: Default + Extend<ArchivedVersion>>(scan: Scan<'_>) -> Result<(S, Inventory), ReadError> {
     read_into(scan, S::default).await
 }
 
 /// Like [`read`], with a function that makes each sink.
-pub async fn read_into<S: Extend<Archived>>(scan: Scan<'_>, sink: impl Fn() -> S) -> Result<(S, Inventory), ReadError> {
+pub async fn read_into<S: Extend<ArchivedVersion>>(
+    scan: Scan<'_>,
+    sink: impl Fn() -> S,
+) -> Result<(S, Inventory), ReadError> {
     let mut attempts = 0;
     loop {
-        let mut pass = Pass { scan, sink: sink(), inventory: Inventory::default() };
+        let mut pass = VersionScan { scan, sink: sink(), inventory: Inventory::default() };
         attempts += 1;
         match pass.read().await {
             Ok(()) => return Ok((pass.sink, pass.inventory)),
@@ -116,13 +119,13 @@ pub async fn read_into<S: Extend<Archived>>(scan: Scan<'_>, sink: impl Fn() -> S
     }
 }
 
-struct Pass<'a, S> {
+struct VersionScan<'a, S> {
     scan: Scan<'a>,
     sink: S,
     inventory: Inventory,
 }
 
-impl<S: Extend<Archived>> Pass<'_, S> {
+impl<S: Extend<ArchivedVersion>> VersionScan<'_, S> {
     async fn read(&mut self) -> Result<(), ReadError> {
         let reader = self.scan.reader;
         self.expect_ready().await?;
@@ -155,7 +158,7 @@ impl<S: Extend<Archived>> Pass<'_, S> {
         self.scan.only.is_none_or(|patterns| matches_any(patterns, subject))
     }
 
-    fn add(&mut self, version: Archived) -> Result<(), ReadError> {
+    fn add(&mut self, version: ArchivedVersion) -> Result<(), ReadError> {
         let (inventory, key) = (&mut self.inventory, version.key());
         if inventory.contains(&key) {
             return Ok(());
@@ -188,7 +191,8 @@ impl<S: Extend<Archived>> Pass<'_, S> {
     /// Pages are no snapshot: a permanent delete shifts the later ones, which then skip versions. So the list is read
     /// twice, and the second read must have everything that the first had. Returns false if there is no such list.
     async fn read_pages(&mut self) -> Result<bool, ReadError> {
-        let identity = |listed: &Listed| digest(&(&listed.version.subject, listed.version.version, listed.version.id));
+        let identity =
+            |listed: &ListedVersion| digest(&(&listed.version.subject, listed.version.version, listed.version.id));
         let mut expected = HashSet::new();
         let mut pages = Pages::new(self.scan.reader);
         while let Some(page) = pages.next().await? {
@@ -227,10 +231,10 @@ impl<S: Extend<Archived>> Pass<'_, S> {
         self.add_listed(all).await.map(|()| true)
     }
 
-    async fn add_listed(&mut self, page: Vec<Listed>) -> Result<(), ReadError> {
+    async fn add_listed(&mut self, page: Vec<ListedVersion>) -> Result<(), ReadError> {
         let unsure = page.iter().filter(|listed| !listed.is_deletion_known);
         let live = self.version_numbers(unsure.map(|listed| listed.version.subject.clone()).collect(), false).await?;
-        for Listed { mut version, .. } in page {
+        for ListedVersion { mut version, .. } in page {
             if let Some(numbers) = live.get(&version.subject) {
                 version.deleted = !numbers.contains(&version.version);
             }
@@ -317,7 +321,8 @@ impl<S: Extend<Archived>> Pass<'_, S> {
             };
             let (subject, id, deleted) = (native.artifact_id, native.content_id, native.state == "DISABLED");
             let global_id = Some(native.global_id);
-            let outline = Archived { subject, version, id, global_id, schema_type, deleted, ..Archived::default() };
+            let outline =
+                ArchivedVersion { subject, version, id, global_id, schema_type, deleted, ..ArchivedVersion::default() };
             if native.global_id != id {
                 probe = Some(outline.clone());
             }
@@ -356,7 +361,7 @@ impl<'a> Pages<'a> {
     }
 
     /// A short page proves nothing, because a registry silently lowers the limit. Only an empty one ends the list.
-    async fn next(&mut self) -> Result<Option<Vec<Listed>>, ReadError> {
+    async fn next(&mut self) -> Result<Option<Vec<ListedVersion>>, ReadError> {
         loop {
             match self.reader.page(self.offset, self.limit, true).await {
                 Err(RegistryError::ReplyTooLarge { .. }) if self.limit > 1 => self.limit = self.limit.div_ceil(4),
@@ -373,7 +378,7 @@ impl<'a> Pages<'a> {
 }
 
 /// The versions of one subject, or only the one with this number.
-async fn read_subject(reader: &Reader, name: String, only: Option<i64>) -> Result<Vec<Archived>, ReadError> {
+async fn read_subject(reader: &Reader, name: String, only: Option<i64>) -> Result<Vec<ArchivedVersion>, ReadError> {
     let Ok(subject) = Subject::parse(&name) else { return Err(ReadError::Cut(name)) };
     let mut numbers = reader.version_numbers(&subject, true).await?;
     numbers.retain(|number| only.is_none_or(|only| only == *number));
@@ -385,7 +390,7 @@ async fn read_subject(reader: &Reader, name: String, only: Option<i64>) -> Resul
         if bytes > MAX_BYTES {
             return Err(ReadError::TooLarge);
         }
-        versions.push(Archived { deleted: !live.contains(&number), ..version });
+        versions.push(ArchivedVersion { deleted: !live.contains(&number), ..version });
     }
     Ok(versions)
 }
@@ -415,8 +420,8 @@ async fn list_artifact_versions(reader: &Reader) -> Result<Vec<ArtifactVersion>,
 }
 
 /// Fails if clients get another schema for a content id. In legacy id mode, they use global ids.
-async fn expect_content_ids(reader: &Reader, probe: Archived) -> Result<(), ReadError> {
-    let form = |version: &Archived| CanonicalForm::read(version.schema_type, &version.schema).ok();
+async fn expect_content_ids(reader: &Reader, probe: ArchivedVersion) -> Result<(), ReadError> {
+    let form = |version: &ArchivedVersion| CanonicalForm::read(version.schema_type, &version.schema).ok();
     let native = reader.content(probe).await?.ok_or(ReadError::Unstable)?;
     match reader.by_id(&native).await? {
         Some(served) if form(&served) == form(&native) => Ok(()),

@@ -13,7 +13,7 @@ use zip::write::SimpleFileOptions;
 
 use crate::api::SchemaType;
 use crate::registry::archive::apicurio::DEFAULT_GROUP;
-use crate::registry::archive::model::{Archived, ArchivedReference};
+use crate::registry::archive::model::{ArchivedReference, ArchivedVersion};
 use crate::registry::text::one_line;
 
 const OWNER: &str = "schema-registrar";
@@ -24,7 +24,7 @@ const UNPACK_FOLDER: &str = "apicurio-import_";
 /// `latest` branch only once. All versions of an id, and of a subject, must therefore be in one bundle.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Bundle {
-    pub versions: Vec<Arc<Archived>>,
+    pub versions: Vec<Arc<ArchivedVersion>>,
     /// The ids whose content also has another id. Apicurio skips content with a known hash, so they get another hash.
     pub duplicates: BTreeSet<i64>,
     /// The canonical texts of the ids that have references. Apicurio hashes the others correctly by itself.
@@ -97,7 +97,7 @@ pub(super) fn zip(bundle: &Bundle, group: Option<&str>) -> ZipResult<Vec<u8>> {
     Ok(zip.finish()?.into_inner())
 }
 
-fn content(version: &Archived, group: Option<&str>, bundle: &Bundle) -> Value {
+fn content(version: &ArchivedVersion, group: Option<&str>, bundle: &Bundle) -> Value {
     let native = |reference: &'_ ArchivedReference| {
         let artifact_id = version.target_of(reference).subject;
         let native = NativeReference {

@@ -6,9 +6,9 @@ use std::sync::Arc;
 use serde_json::{Value, json};
 
 use super::apicurio::{self, Bundle};
-use crate::registry::admin::{MODE, Section, Written, written};
+use crate::registry::admin::{MODE, Section, WriteResult, written};
 use crate::registry::archive::apicurio::NATIVE;
-use crate::registry::archive::model::{Addressed, Archived, VersionKey, describe_scope};
+use crate::registry::archive::model::{Addressed, ArchivedVersion, VersionKey, describe_scope};
 use crate::registry::calls::Endpoint;
 use crate::registry::client::Client;
 use crate::registry::error::RegistryError;
@@ -31,7 +31,7 @@ pub enum Write {
         config: Settings,
     },
     /// Imports a version as a live one. Its subject must be in IMPORT mode.
-    Import(Arc<Archived>),
+    Import(Arc<ArchivedVersion>),
     SoftDelete(VersionKey),
     /// Imports versions through Apicurio's native API.
     Bundle(Bundle),
@@ -105,20 +105,20 @@ impl Client {
                 let path = versions_path(&subject, Some(&key.version.to_string()));
                 let reply = self.request(endpoint, &path, "", None).await?;
                 // A request of an interrupted run may have arrived late.
-                if reply.code() == Some(ALREADY_SOFT_DELETED) { Written::Done } else { written(&reply)? }
+                if reply.code() == Some(ALREADY_SOFT_DELETED) { WriteResult::Done } else { written(&reply)? }
             }
             Write::Bundle(bundle) => return self.import_bundle(bundle).await,
         };
         Ok(match written {
-            Written::Done => Answer::Accepted,
-            Written::Absent if matches!(write, Write::Mode { mode: None, .. }) => Answer::Accepted,
-            Written::Absent => Answer::Rejected("it does not exist".to_owned()),
-            Written::Referenced => Answer::Rejected("a live version references it".to_owned()),
-            Written::ReadOnly(why) | Written::Rejected(why) | Written::Failed(why) => Answer::Rejected(why),
+            WriteResult::Done => Answer::Accepted,
+            WriteResult::Absent if matches!(write, Write::Mode { mode: None, .. }) => Answer::Accepted,
+            WriteResult::Absent => Answer::Rejected("it does not exist".to_owned()),
+            WriteResult::Referenced => Answer::Rejected("a live version references it".to_owned()),
+            WriteResult::ReadOnly(why) | WriteResult::Rejected(why) | WriteResult::Failed(why) => Answer::Rejected(why),
         })
     }
 
-    async fn import(&self, subject: &Subject, version: &Archived) -> Result<Answer, RegistryError> {
+    async fn import(&self, subject: &Subject, version: &ArchivedVersion) -> Result<Answer, RegistryError> {
         let mut body = json!({
             "id": version.id,
             "version": version.version,

@@ -1,12 +1,12 @@
 //! Apicurio Registry, through its `ccompat` API. Whole lists and imports need its native API.
 
 use super::dialect::{
-    BlockingReferrers, Capabilities, Dialect, IdWithoutVersion, Import, ImportMethod, ListMethod, Listing,
+    BlockingReferrers, Capabilities, Dialect, IdWithoutVersion, Import, ImportMethod, ListMethod, ListingRules,
     MissedLookup, Quirks,
 };
 use crate::api::Level;
 use crate::compat::model::profile::APICURIO_3;
-use crate::registry::profile::Chosen;
+use crate::registry::profile::ChosenProfile;
 use crate::registry::release::Release;
 
 pub(super) fn dialect(release: Option<Release>) -> Dialect {
@@ -14,7 +14,7 @@ pub(super) fn dialect(release: Option<Release>) -> Dialect {
     let is_before = |first| release.is_some_and(|release| release < first);
     Dialect {
         // Measured on 3.3.3. Release 3.0 parses more leniently, but compares alike.
-        profile: Chosen { profile: &APICURIO_3, is_known: matches!(release, Some(Release(3, ..))) },
+        profile: ChosenProfile { profile: &APICURIO_3, is_known: matches!(release, Some(Release(3, ..))) },
         capabilities: Capabilities {
             check_gives_reasons: false,
             enforces_mode: false,
@@ -36,7 +36,7 @@ pub(super) fn dialect(release: Option<Release>) -> Dialect {
             lists_purged_referrers: true,
             ..assumed.quirks
         },
-        listing: Listing {
+        listing: ListingRules {
             method: ListMethod::Native,
             native_api: if is_before(Release(3, 0, 0)) { "v2" } else { "v3" },
             id_without_version: IdWithoutVersion::Orphaned,

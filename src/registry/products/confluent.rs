@@ -1,9 +1,9 @@
 //! Confluent Schema Registry: Platform, and Cloud, which hides its release and is current.
 
-use super::dialect::{Capabilities, Dialect, IdWithoutVersion, Import, ImportMethod, Listing, Quirks};
+use super::dialect::{Capabilities, Dialect, IdWithoutVersion, Import, ImportMethod, ListingRules, Quirks};
 use crate::compat::model::profile::{CONFLUENT_7_9, CONFLUENT_8_3, CONFLUENT_NEXT};
 use crate::registry::features::{Contexts, Contracts, Features};
-use crate::registry::profile::Chosen;
+use crate::registry::profile::ChosenProfile;
 use crate::registry::release::Release;
 
 const BEYOND_PLATFORM: &str = "exporters and topic associations";
@@ -37,7 +37,7 @@ pub(super) fn dialect(release: Option<Release>) -> Dialect {
             stores_rules: release.is_none(),
             ..assumed.quirks
         },
-        listing: Listing {
+        listing: ListingRules {
             is_cheap: true,
             lists_latest_versions: true,
             id_without_version: IdWithoutVersion::Forgotten,
@@ -70,7 +70,7 @@ pub(super) fn dialect(release: Option<Release>) -> Dialect {
 }
 
 /// Each range starts at the first final release with a changed verdict.
-fn profile(release: Option<Release>) -> Chosen {
+fn profile(release: Option<Release>) -> ChosenProfile {
     let (profile, is_known) = match release.map(|Release(major, minor, patch)| (major, minor, patch)) {
         Some((7, 6, 0)) => (&CONFLUENT_7_9, false),
         Some((7, 6..=9, patch)) => (&CONFLUENT_7_9, patch < 10),
@@ -81,7 +81,7 @@ fn profile(release: Option<Release>) -> Chosen {
         Some(_) => (&CONFLUENT_NEXT, false),
         None => (&CONFLUENT_8_3, false),
     };
-    Chosen { profile, is_known }
+    ChosenProfile { profile, is_known }
 }
 
 /// Whether a release has the fix of `version: -1`. Without it, producers cannot look the schema up afterwards.

@@ -3,18 +3,18 @@
 use crate::api::Level;
 use crate::compat::model::profile::CONFLUENT_8_3;
 use crate::registry::features::{Contexts, Contracts, Features};
-use crate::registry::profile::Chosen;
+use crate::registry::profile::ChosenProfile;
 
 /// The description of one release of a product.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Dialect {
     /// The product's name in status, in messages and in backups.
     pub name: &'static str,
-    pub profile: Chosen,
+    pub profile: ChosenProfile,
     pub capabilities: Capabilities,
     pub features: Features,
     pub quirks: Quirks,
-    pub listing: Listing,
+    pub listing: ListingRules,
     pub import: Import,
 }
 
@@ -23,7 +23,7 @@ impl Dialect {
     pub(super) fn assumed(name: &'static str) -> Dialect {
         Dialect {
             name,
-            profile: Chosen { profile: &CONFLUENT_8_3, is_known: false },
+            profile: ChosenProfile { profile: &CONFLUENT_8_3, is_known: false },
             capabilities: Capabilities {
                 check_all_versions: true,
                 check_gives_reasons: true,
@@ -38,7 +38,7 @@ impl Dialect {
             },
             features: Features { contexts: Contexts::Absent, contracts: Contracts::None },
             quirks: Quirks::default(),
-            listing: Listing::default(),
+            listing: ListingRules::default(),
             import: Import::default(),
         }
     }
@@ -86,6 +86,9 @@ pub(crate) struct Quirks {
     pub may_be_cloud: bool,
     /// It answers while it replays its storage, and reports that only on its health route.
     pub serves_while_loading: bool,
+    /// It checks the account, then the version number, and only then whether the subject exists. So version 0 is "not
+    /// found" only if the subject is hidden.
+    pub invalid_version_shows_access: bool,
 
     /// A config holds more than a level.
     pub has_settings: bool,
@@ -158,7 +161,7 @@ pub(crate) enum FeatureProbe {
 
 /// How all versions and settings of a registry are read.
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Listing {
+pub(crate) struct ListingRules {
     pub method: ListMethod,
     /// A listing is known to be cheaper than reading many ids one by one.
     pub is_cheap: bool,

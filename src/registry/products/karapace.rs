@@ -1,11 +1,11 @@
 //! Karapace, which Aiven also runs.
 
 use super::dialect::{
-    BlockingReferrers, Capabilities, Dialect, FeatureProbe, Import, ImportMethod, ListMethod, Listing, MissedLookup,
-    Quirks,
+    BlockingReferrers, Capabilities, Dialect, FeatureProbe, Import, ImportMethod, ListMethod, ListingRules,
+    MissedLookup, Quirks,
 };
 use crate::compat::model::profile::KARAPACE_6;
-use crate::registry::profile::Chosen;
+use crate::registry::profile::ChosenProfile;
 use crate::registry::release::Release;
 
 /// The first release with IMPORT mode. It also stopped inverting `deleted` in `GET /schemas`.
@@ -21,7 +21,7 @@ pub(super) fn dialect(release: Option<Release>) -> Dialect {
     let may_have_modes = has_modes || release.is_none();
     Dialect {
         // Measured on 6.2.0.
-        profile: Chosen { profile: &KARAPACE_6, is_known: matches!(release, Some(Release(6, ..))) },
+        profile: ChosenProfile { profile: &KARAPACE_6, is_known: matches!(release, Some(Release(6, ..))) },
         capabilities: Capabilities {
             check_all_versions: false,
             enforces_mode: has_modes,
@@ -33,6 +33,8 @@ pub(super) fn dialect(release: Option<Release>) -> Dialect {
             // A newer release may have contexts, each with its own ids.
             feature_probe: (release > Some(WITH_MODES)).then_some(FeatureProbe::ContextsRoute),
             serves_while_loading: true,
+            // If a later release changed that order, every new subject would look hidden.
+            invalid_version_shows_access: matches!(release, Some(Release(6, 2, _))),
             one_type_a_text: true,
             may_freeze_on_protobuf: true,
             missed_lookups: &[
@@ -43,7 +45,7 @@ pub(super) fn dialect(release: Option<Release>) -> Dialect {
             deletes_referenced_subjects: true,
             ..assumed.quirks
         },
-        listing: Listing {
+        listing: ListingRules {
             method: ListMethod::Whole,
             is_cheap: true,
             // Only the release shows how to leave out deleted versions.

@@ -1,9 +1,9 @@
 //! The registry inside Redpanda. It reports no release.
 
-use super::dialect::{Capabilities, Dialect, FeatureProbe, Import, ImportMethod, ListMethod, Listing, Quirks};
+use super::dialect::{Capabilities, Dialect, FeatureProbe, Import, ImportMethod, ListMethod, ListingRules, Quirks};
 use crate::compat::model::profile::REDPANDA_25;
 use crate::registry::features::{Contexts, Contracts, Features};
-use crate::registry::profile::Chosen;
+use crate::registry::profile::ChosenProfile;
 
 const WITHOUT_CONTEXTS: &str = "this Redpanda has no contexts, or the account may not read its global level; \
     remove spec.global, or enable schema_registry_enable_qualified_subjects (26.1 or later)";
@@ -11,7 +11,7 @@ const WITHOUT_CONTEXTS: &str = "this Redpanda has no contexts, or the account ma
 pub(super) fn dialect() -> Dialect {
     let assumed = Dialect::assumed("Redpanda");
     Dialect {
-        profile: Chosen { profile: &REDPANDA_25, is_known: true },
+        profile: ChosenProfile { profile: &REDPANDA_25, is_known: true },
         capabilities: Capabilities {
             check_all_versions: false,
             invalid_schema_is_500: true,
@@ -29,7 +29,7 @@ pub(super) fn dialect() -> Dialect {
             unfollowed_reference_error: Some("schema pointer not found"),
             ..assumed.quirks
         },
-        listing: Listing {
+        listing: ListingRules {
             method: ListMethod::BySubject,
             unknown_id_may_be_forbidden: true,
             has_modes: true,

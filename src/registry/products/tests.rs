@@ -5,9 +5,9 @@ use rstest::rstest;
 use super::{Capabilities, Dialect, Implementation};
 use crate::api::VerdictChoice;
 use crate::compat::model::profile::{CONFLUENT_7_9, CONFLUENT_8_3, CONFLUENT_NEXT, Profile};
-use crate::registry::profile::Chosen;
+use crate::registry::profile::ChosenProfile;
 
-fn choose(implementation: Implementation, version: Option<&str>) -> Chosen {
+fn choose(implementation: Implementation, version: Option<&str>) -> ChosenProfile {
     Dialect::of(implementation, version).profile
 }
 
@@ -26,7 +26,7 @@ fn confluent_profile_is_chosen_by_release(
     #[case] profile: &'static Profile,
     #[case] is_known: bool,
 ) {
-    assert_eq!(choose(Implementation::Confluent, version), Chosen { profile, is_known });
+    assert_eq!(choose(Implementation::Confluent, version), ChosenProfile { profile, is_known });
 }
 
 #[rstest]

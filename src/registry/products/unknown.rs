@@ -1,6 +1,6 @@
 //! Another server with Confluent's API, or one that a gateway hides. The client corrects its capabilities from responses.
 
-use super::dialect::{Capabilities, Dialect, Listing, Quirks};
+use super::dialect::{Capabilities, Dialect, ListingRules, Quirks};
 use crate::registry::features::{Contexts, Contracts, Features};
 use crate::registry::release::Release;
 
@@ -11,7 +11,7 @@ pub(super) fn dialect(release: Option<Release>) -> Dialect {
         features: Features { contexts: Contexts::Present, contracts: Contracts::All },
         quirks: Quirks { may_be_cloud: release.is_none(), has_settings: true, ..assumed.quirks },
         // It may be an Apicurio whose URL does not show that.
-        listing: Listing {
+        listing: ListingRules {
             has_modes: true,
             may_be_filtered: true,
             native_api: "v3",

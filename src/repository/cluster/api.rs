@@ -17,7 +17,7 @@ const TIMEOUT: Duration = Duration::from_secs(30);
 const PAGE: u32 = 200;
 
 /// A kind with its plural.
-pub type Kind = (&'static str, &'static str);
+pub type ResourceKind = (&'static str, &'static str);
 
 pub struct Forbidden;
 
@@ -49,7 +49,7 @@ impl ApiServer {
     }
 
     /// All objects of a kind, in all namespaces. None if the kind is not installed.
-    pub async fn list_objects(&self, kind: Kind) -> Result<Option<Vec<Value>>, CommandError> {
+    pub async fn list_objects(&self, kind: ResourceKind) -> Result<Option<Vec<Value>>, CommandError> {
         let api = Api::<DynamicObject>::all_with(self.client.clone(), &api_resource(kind));
         let (mut all, mut params) = (Vec::new(), ListParams::default().limit(PAGE));
         loop {
@@ -70,7 +70,7 @@ impl ApiServer {
     }
 
     pub async fn config_map(&self, key: &ObjectKey) -> Result<Result<Option<Value>, Forbidden>, CommandError> {
-        const KIND: Kind = ("ConfigMap", "configmaps");
+        const KIND: ResourceKind = ("ConfigMap", "configmaps");
         let api = Api::<DynamicObject>::namespaced_with(self.client.clone(), &key.namespace, &api_resource(KIND));
         match tokio::time::timeout(TIMEOUT, api.get_opt(&key.name)).await.map_err(|_| self.timed_out())? {
             Ok(found) => Ok(Ok(found.map(|object| to_value(object, KIND)))),
@@ -108,21 +108,21 @@ impl ApiServer {
     }
 }
 
-fn is_built_in_kind((kind, _): Kind) -> bool {
+fn is_built_in_kind((kind, _): ResourceKind) -> bool {
     matches!(kind, "ConfigMap" | "Namespace")
 }
 
-fn api_resource(kind: Kind) -> ApiResource {
+fn api_resource(kind: ResourceKind) -> ApiResource {
     let (group, version) = if is_built_in_kind(kind) { ("", "v1") } else { (GROUP, "v1alpha1") };
     ApiResource::from_gvk_with_plural(&GroupVersionKind::gvk(group, version, kind.0), kind.1)
 }
 
-fn qualified_resource_name(kind: Kind) -> String {
+fn qualified_resource_name(kind: ResourceKind) -> String {
     if is_built_in_kind(kind) { kind.1.to_owned() } else { format!("{}.{GROUP}", kind.1) }
 }
 
 /// Converts an object, keeping only the metadata that checks and restores use. Sets the kind, which list items may lack.
-fn to_value(DynamicObject { metadata, mut data, .. }: DynamicObject, kind: Kind) -> Value {
+fn to_value(DynamicObject { metadata, mut data, .. }: DynamicObject, kind: ResourceKind) -> Value {
     data["apiVersion"] = api_resource(kind).api_version.into();
     data["kind"] = kind.0.into();
     let mut annotations = metadata.annotations.unwrap_or_default();

@@ -9,19 +9,19 @@ use std::rc::Rc;
 
 use serde_json::Value;
 
-use self::api::{ApiServer, Forbidden, Kind};
+use self::api::{ApiServer, Forbidden, ResourceKind};
 use super::formats::document::Document;
 use super::formats::validate::is_object_name;
 use super::resources::catalog::Catalog;
 use super::resources::deployed::{CLUSTER_PATH, blocks_in_cluster, is_from_cluster};
-use super::resources::resource::{Object, Resource, Role, Source};
+use super::resources::resource::{Resource, ResourceSource, Role, TypedResource};
 use crate::reconcile::ObjectKey;
 use crate::repository::error::CommandError;
 
 /// The kinds that name a subject.
-const KINDS_WITH_SUBJECT: [Kind; 3] =
+const KINDS_WITH_SUBJECT: [ResourceKind; 3] =
     [("Schema", "schemas"), ("SubjectConfig", "subjectconfigs"), ("SchemaConsumer", "schemaconsumers")];
-const REGISTRIES: [Kind; 2] =
+const REGISTRIES: [ResourceKind; 2] =
     [("SchemaRegistry", "schemaregistries"), ("ClusterSchemaRegistry", "clusterschemaregistries")];
 
 /// Reads the cluster of the current kubeconfig context.
@@ -48,7 +48,7 @@ fn resource_from_object(value: Value) -> Rc<Resource> {
     let text = |pointer| value.pointer(pointer).and_then(Value::as_str).unwrap_or_default();
     let name = [text("/metadata/namespace"), text("/metadata/name")].join("/");
     let name = format!("{} {} in the cluster", text("/kind"), name.trim_start_matches('/'));
-    Resource::new(Document::without_file(value, name), Source::new(Path::new(CLUSTER_PATH), Role::Cluster))
+    Resource::new(Document::without_file(value, name), ResourceSource::new(Path::new(CLUSTER_PATH), Role::Cluster))
 }
 
 impl ClusterReader {
@@ -79,7 +79,7 @@ impl ClusterReader {
             )));
         }
         if all.iter().chain(input).any(
-            |resource| matches!(&resource.object, Object::Registry(registry) if registry.spec.selects_namespaces()),
+            |resource| matches!(&resource.object, TypedResource::Registry(registry) if registry.spec.selects_namespaces()),
         ) {
             all.extend(
                 server.list_objects(("Namespace", "namespaces")).await?.into_iter().flatten().map(resource_from_object),
@@ -273,7 +273,7 @@ impl Cluster {
                 || subject.is_some_and(|subject| catalog.of_subject("Schema", &subject).any(is_new))
         };
         let convert = |old: &Rc<Resource>| match is_continued(old) {
-            true => Resource::new(old.document.clone(), Source::new(Path::new(CLUSTER_PATH), Role::Manifest)),
+            true => Resource::new(old.document.clone(), ResourceSource::new(Path::new(CLUSTER_PATH), Role::Manifest)),
             false => old.clone(),
         };
         self.resources.iter().map(convert).collect()

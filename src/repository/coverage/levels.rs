@@ -1,9 +1,6 @@
 //! Finds compatibility levels in the files that no environment has read.
 //!
 //! A helmfile or a script may give a Schema a stricter level than the one that it was judged at.
-//!
-//! An *environment* is a kustomization, chart or directory that the check knows. A *deployer* is a Flux or Argo CD
-//! object, and it was *followed* if the files that it applies were found in this repository.
 
 use std::collections::HashSet;
 use std::path::{Path, PathBuf};
@@ -13,7 +10,7 @@ use crate::repository::deployers::object::{is_unfollowed_deployer, kind_of};
 use crate::repository::formats::document::split_documents;
 use crate::repository::formats::level_words::find_levels;
 use crate::repository::formats::pinpoint::Location;
-use crate::repository::formats::position::Lines;
+use crate::repository::formats::position::LineIndex;
 use crate::repository::formats::source::extension;
 use crate::repository::paths;
 use crate::repository::renderers::cached_tree::CachedTree;
@@ -74,7 +71,7 @@ pub fn unread_levels<'a>(
                 }
                 let name = files.tree.name(file);
                 if !found.iter().any(|known| known.level == level && known.location.file == name) {
-                    let position = Lines::of(&text).position_of(document_start + offset);
+                    let position = LineIndex::of(&text).position_of(document_start + offset);
                     found.push(UnreadLevel::outside_environments(level, Location { file: name, position }));
                 }
             }

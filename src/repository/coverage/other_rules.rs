@@ -26,8 +26,8 @@ use crate::repository::renderers::cached_tree::CachedTree;
 use crate::repository::renderers::{chart, kustomization};
 use crate::repository::resources::catalog::Catalog;
 use crate::repository::resources::context::{Group, related_resources};
-use crate::repository::resources::resource::{Object, Resource, Source};
-use crate::repository::scope::Scope;
+use crate::repository::resources::resource::{Resource, ResourceSource, TypedResource};
+use crate::repository::scope::InputScope;
 use crate::repository::tree::Tree;
 use crate::repository::tree::disk::is_hidden;
 use crate::schema::Subject;
@@ -66,7 +66,7 @@ impl OtherRules {
     pub fn gather(
         plain: [&Inventory; 2],
         rendered: &[&Inventory],
-        scope: &Scope,
+        scope: &InputScope,
         listing: Option<&[PathBuf]>,
         files: &CachedTree<'_>,
     ) -> OtherRules {
@@ -115,7 +115,7 @@ impl OtherRules {
                         resources.extend(ours.map(|resource| {
                             Resource::new(
                                 resource.document.clone(),
-                                Source { overlay: overlay.clone(), ..resource.source.clone() },
+                                ResourceSource { overlay: overlay.clone(), ..resource.source.clone() },
                             )
                         }));
                     }
@@ -316,7 +316,7 @@ fn unreadable_files(inventory: &Inventory, tree: &dyn Tree) -> Vec<UnreadableFil
     for resource in
         inventory.resources.iter().filter(|resource| resource.document.is_ours() && resource.kind != "Schema")
     {
-        if let Object::Invalid(why) = &resource.object {
+        if let TypedResource::Invalid(why) = &resource.object {
             let error = format!("{}: {why}", resource.document.file_name());
             all.push(UnreadableFile { error, text: Some(resource.document.value.to_string()) });
         }

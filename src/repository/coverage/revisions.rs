@@ -8,9 +8,9 @@ use std::path::{Path, PathBuf};
 use serde_json::Value;
 
 use crate::repository::deployers::argo::application_set::expand;
-use crate::repository::deployers::surroundings::{Repository, Surroundings};
+use crate::repository::deployers::context::{DeployerContext, Repository};
 use crate::repository::environments::discovery::FoundEnvironments;
-use crate::repository::environments::relevance::Change;
+use crate::repository::environments::relevance::ChangedRevisions;
 use crate::repository::formats::document::{self, API_VERSION_PREFIX, Document};
 use crate::repository::formats::embedded::find_texts;
 use crate::repository::formats::file_names::is_yaml;
@@ -26,7 +26,11 @@ const POINTERS: [&str; 4] = ["/spec/chart/spec/version", "/spec/ref", "/spec/sou
 const GITOPS_GROUPS: [&str; 2] = ["toolkit.fluxcd.io", "argoproj.io"];
 
 /// Locates each changed version or revision that may affect our resources. `environments` are those that have some.
-pub fn changed_revisions(files: &[&PathBuf], change: &Change<'_>, environments: &[&Environment]) -> Vec<Location> {
+pub fn changed_revisions(
+    files: &[&PathBuf],
+    change: &ChangedRevisions<'_>,
+    environments: &[&Environment],
+) -> Vec<Location> {
     let names = names_in_use(environments);
     let mut found = Vec::new();
     for file in files.iter().filter(|file| is_yaml(file)) {
@@ -53,13 +57,13 @@ pub fn changed_revisions(files: &[&PathBuf], change: &Change<'_>, environments: 
 /// Like [`changed_revisions`], for the Applications of ApplicationSets. A generator may read a revision from a file.
 pub fn changed_generated_revisions(
     changed: &[&PathBuf],
-    change: &Change<'_>,
+    change: &ChangedRevisions<'_>,
     found: &FoundEnvironments,
 ) -> Vec<Location> {
     let names = names_in_use(&found.selected.iter().collect::<Vec<_>>());
     let repository = Repository::new(&found.top, &[], std::iter::empty());
     let expand_in = |set: &Document, files: &CachedTree<'_>| {
-        expand(&set.value, &Surroundings { files, repository: &repository, find_object: &|_, _| None })
+        expand(&set.value, &DeployerContext { files, repository: &repository, find_object: &|_, _| None })
     };
     let has_set = |file: &&PathBuf| {
         is_yaml(file)

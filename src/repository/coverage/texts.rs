@@ -1,13 +1,11 @@
 //! Finds the changed schema texts that got no verdict, such as a schema in a values file that no environment uses.
-//!
-//! A text is *judged* if it was checked as part of some resource. Its *form* is the text without layout and key order.
 
 use std::cell::OnceCell;
 use std::collections::HashSet;
 use std::path::{Path, PathBuf};
 
 use super::judged::{JudgedTexts, comparable_form};
-use crate::repository::environments::relevance::Change;
+use crate::repository::environments::relevance::ChangedRevisions;
 use crate::repository::formats::document::API_VERSION_PREFIX;
 use crate::repository::formats::embedded::{EmbeddedText, MAX_JSON_FINDS, find_texts, search};
 use crate::repository::formats::file_names::is_schema_name;
@@ -27,7 +25,7 @@ pub struct UnjudgedText {
 }
 
 #[derive(Default)]
-pub struct Unjudged {
+pub struct UncheckedTexts {
     pub texts: Vec<UnjudgedText>,
     /// The files that may have further texts, each with the reason why it was not searched to its end.
     pub unsearched: Vec<(PathBuf, String)>,
@@ -45,8 +43,8 @@ pub fn may_be_deployed(file: &Path) -> bool {
 }
 
 /// Searches the changed `files` for schema texts that changed and are not among the `judged` ones.
-pub fn unjudged_texts(files: &[&PathBuf], change: &Change<'_>, judged: &JudgedTexts) -> Unjudged {
-    let mut search = TextSearch { change, judged, deleted_forms: OnceCell::new(), unjudged: Unjudged::default() };
+pub fn unjudged_texts(files: &[&PathBuf], change: &ChangedRevisions<'_>, judged: &JudgedTexts) -> UncheckedTexts {
+    let mut search = TextSearch { change, judged, deleted_forms: OnceCell::new(), unjudged: UncheckedTexts::default() };
     for file in files.iter().filter(|file| may_be_deployed(file)) {
         search.search_file(file);
     }
@@ -54,11 +52,11 @@ pub fn unjudged_texts(files: &[&PathBuf], change: &Change<'_>, judged: &JudgedTe
 }
 
 struct TextSearch<'a> {
-    change: &'a Change<'a>,
+    change: &'a ChangedRevisions<'a>,
     judged: &'a JudgedTexts,
     /// The comparable form of each text in a deleted file.
     deleted_forms: OnceCell<HashSet<String>>,
-    unjudged: Unjudged,
+    unjudged: UncheckedTexts,
 }
 
 impl TextSearch<'_> {
@@ -164,7 +162,7 @@ fn may_have_schema(bytes: &[u8]) -> bool {
 }
 
 /// Whether a file still exists, but has fewer schema texts. A Schema that used one now gets another text, or none.
-pub fn has_lost_a_text(file: &Path, change: &Change<'_>) -> bool {
+pub fn has_lost_a_text(file: &Path, change: &ChangedRevisions<'_>) -> bool {
     if !may_be_deployed(file) || !change.head.has_file(file) {
         return false;
     }

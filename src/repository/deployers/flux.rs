@@ -4,49 +4,49 @@ use std::path::PathBuf;
 
 use serde_json::{Map, Value};
 
+use super::context::{AppliedFiles, DeployerContext, items, name_in, scalar_text};
 use super::flux_values::add_values;
 use super::options::{self, unknown_options};
 use super::source_ignore::ignored_files;
-use super::surroundings::{Applied, Surroundings, items, name_in, scalar_text};
 use crate::repository::formats::variables::Variables;
 use crate::repository::renderers::chart;
 use crate::repository::renderers::definition::{Environment, Settings};
 use crate::repository::renderers::kustomization::may_patch_our_resources;
 
-pub fn kustomization(object: &Value, surroundings: &Surroundings<'_>) -> Option<Applied> {
+pub fn kustomization(object: &Value, context: &DeployerContext<'_>) -> Option<AppliedFiles> {
     let spec = &object["spec"];
-    let directory = source_directory(&spec["sourceRef"], spec["path"].as_str().unwrap_or_default(), surroundings)?;
+    let directory = source_directory(&spec["sourceRef"], spec["path"].as_str().unwrap_or_default(), context)?;
     let mut fields = Map::new();
     for (field, key) in [("targetNamespace", "namespace"), ("namePrefix", "namePrefix"), ("nameSuffix", "nameSuffix")] {
         fields.extend(name_in(&spec[field]).map(|name| (key.to_owned(), name.into())));
     }
-    let components = surroundings.components(spec, &directory);
+    let components = context.components(spec, &directory);
     for (key, list) in [("components", components), ("patches", items(&spec["patches"]).cloned().collect())] {
         fields.extend((!list.is_empty()).then(|| (key.to_owned(), list.into())));
     }
-    let variables = variables_of(&spec["postBuild"], surroundings);
-    let generates_kustomization = surroundings.files.kustomization(&directory).is_none();
+    let variables = variables_of(&spec["postBuild"], context);
+    let generates_kustomization = context.files.kustomization(&directory).is_none();
     let mut settings = Settings { kustomization: fields, generates_kustomization, variables, ..Settings::default() };
     if generates_kustomization {
-        let spec_ignore = source_field(&spec["sourceRef"], "ignore", surroundings).unwrap_or_default();
-        settings.ignored_files = ignored_files(&directory, &spec_ignore, surroundings);
+        let spec_ignore = source_field(&spec["sourceRef"], "ignore", context).unwrap_or_default();
+        settings.ignored_files = ignored_files(&directory, &spec_ignore, context);
     }
     let has_old_patches =
         ["patchesStrategicMerge", "patchesJson6902"].iter().any(|key| may_patch_our_resources(&spec[key].to_string()));
-    Some(Applied {
+    Some(AppliedFiles {
         source: name_in(&spec["sourceRef"]["name"]),
         has_unapplied_patches: has_old_patches,
         unknown_options: unknown_options(object, options::KUSTOMIZATION),
-        may_be_elsewhere: may_be_elsewhere(&spec["sourceRef"], surroundings),
-        ..Applied::new(Environment { kustomize: Some(directory), settings, ..Environment::default() })
+        may_be_elsewhere: may_be_elsewhere(&spec["sourceRef"], context),
+        ..AppliedFiles::new(Environment { kustomize: Some(directory), settings, ..Environment::default() })
     })
 }
 
 /// Later sources win, and `substitute` wins over all of them. None if Flux substitutes nothing.
-fn variables_of(post_build: &Value, surroundings: &Surroundings<'_>) -> Option<Variables> {
+fn variables_of(post_build: &Value, context: &DeployerContext<'_>) -> Option<Variables> {
     let mut variables = Variables { is_complete: true, ..Variables::default() };
     for reference in items(&post_build["substituteFrom"]) {
-        let data = surroundings.data_of(reference);
+        let data = context.data_of(reference);
         variables.is_complete &= data.is_some();
         // Flux removes the line breaks from a value.
         variables.values.extend(data.into_iter().flatten().map(|(name, value)| (name, value.replace('\n', ""))));
@@ -57,17 +57,17 @@ fn variables_of(post_build: &Value, surroundings: &Surroundings<'_>) -> Option<V
     (may_have_any || post_build["substituteStrategy"] == "Always").then_some(variables)
 }
 
-pub fn helm_release(object: &Value, surroundings: &Surroundings<'_>) -> Option<Applied> {
+pub fn helm_release(object: &Value, context: &DeployerContext<'_>) -> Option<AppliedFiles> {
     let (spec, template) = (&object["spec"], &object["spec"]["chart"]["spec"]);
-    let chart = source_directory(&template["sourceRef"], template["chart"].as_str()?, surroundings)
-        .filter(|chart| surroundings.files.has_file(&chart.join(chart::FILE_NAME)))?;
+    let chart = source_directory(&template["sourceRef"], template["chart"].as_str()?, context)
+        .filter(|chart| context.files.has_file(&chart.join(chart::FILE_NAME)))?;
     let named = items(&template["valuesFiles"]).chain([&template["valuesFile"]]).filter_map(Value::as_str);
     let mut values: Vec<_> =
-        named.filter_map(|file| surroundings.path_in_repository(&surroundings.repository.top, file)).collect();
-    values.retain(|file| template["ignoreMissingValuesFiles"] != true || surroundings.files.has_file(file));
+        named.filter_map(|file| context.path_in_repository(&context.repository.top, file)).collect();
+    values.retain(|file| template["ignoreMissingValuesFiles"] != true || context.files.has_file(file));
 
     let mut settings = Settings { replaces_default_values: !values.is_empty(), ..Settings::default() };
-    let missing_values = add_values(spec, surroundings, &mut settings);
+    let missing_values = add_values(spec, context, &mut settings);
     if spec["install"]["disableSchemaValidation"] == true || spec["upgrade"]["disableSchemaValidation"] == true {
         settings.parameters.push("--skip-schema-validation".to_owned());
     }
@@ -83,33 +83,31 @@ pub fn helm_release(object: &Value, surroundings: &Surroundings<'_>) -> Option<A
         settings,
         ..Environment::default()
     };
-    Some(Applied {
+    Some(AppliedFiles {
         source: name_in(&template["sourceRef"]["name"]),
         missing_values,
-        may_be_elsewhere: may_be_elsewhere(&template["sourceRef"], surroundings),
+        may_be_elsewhere: may_be_elsewhere(&template["sourceRef"], context),
         has_unapplied_patches: may_patch_our_resources(&spec["postRenderers"].to_string()),
         unknown_options: unknown_options(object, options::HELM_RELEASE),
-        ..Applied::new(environment)
+        ..AppliedFiles::new(environment)
     })
 }
 
-fn source_directory(reference: &Value, path: &str, surroundings: &Surroundings<'_>) -> Option<PathBuf> {
+fn source_directory(reference: &Value, path: &str, context: &DeployerContext<'_>) -> Option<PathBuf> {
     let name = reference["name"].as_str().filter(|_| reference["kind"] != "HelmRepository")?;
     // `flux bootstrap` gives that name to the repository that holds the cluster's own files.
-    if name == "flux-system"
-        && surroundings.path_in_repository(&surroundings.repository.top, path)? == surroundings.repository.top
-    {
-        return Some(surroundings.repository.top.clone());
+    if name == "flux-system" && context.path_in_repository(&context.repository.top, path)? == context.repository.top {
+        return Some(context.repository.top.clone());
     }
-    surroundings.directory(source_field(reference, "url", surroundings).as_deref(), path)
+    context.directory(source_field(reference, "url", context).as_deref(), path)
 }
 
 /// A field of the GitRepository. None for an artifact, which may be built from this repository under any name.
-fn source_field(reference: &Value, field: &str, surroundings: &Surroundings<'_>) -> Option<String> {
+fn source_field(reference: &Value, field: &str, context: &DeployerContext<'_>) -> Option<String> {
     let kind = reference["kind"].as_str().filter(|kind| *kind == "GitRepository")?;
-    (surroundings.find_object)(kind, reference["name"].as_str()?)?["spec"][field].as_str().map(str::to_owned)
+    (context.find_object)(kind, reference["name"].as_str()?)?["spec"][field].as_str().map(str::to_owned)
 }
 
-fn may_be_elsewhere(reference: &Value, surroundings: &Surroundings<'_>) -> bool {
-    source_field(reference, "url", surroundings).is_some_and(|url| surroundings.repository.has_another_name_than(&url))
+fn may_be_elsewhere(reference: &Value, context: &DeployerContext<'_>) -> bool {
+    source_field(reference, "url", context).is_some_and(|url| context.repository.has_another_name_than(&url))
 }

@@ -2,26 +2,28 @@
 
 use serde_json::Value;
 
-use super::surroundings::{Surroundings, items, scalar_text};
+use super::context::{DeployerContext, items, scalar_text};
 use crate::repository::formats::document::parse_values_leniently;
 use crate::repository::renderers::definition::Settings;
 
 /// An entry of `valuesFrom`, with the text that it refers to.
-struct Source<'a> {
+struct ValuesSource<'a> {
     text: String,
     target_path: Option<&'a str>,
     is_literal: bool,
 }
 
 /// Adds the values to `settings`. Returns the ConfigMaps and Secrets that the repository does not have.
-pub fn add_values(spec: &Value, surroundings: &Surroundings<'_>, settings: &mut Settings) -> Vec<String> {
+pub fn add_values(spec: &Value, context: &DeployerContext<'_>, settings: &mut Settings) -> Vec<String> {
     let mut sources = Vec::new();
     let mut missing = Vec::new();
     for reference in items(&spec["valuesFrom"]) {
         let key = reference["valuesKey"].as_str().unwrap_or("values.yaml");
         let target_path = reference["targetPath"].as_str();
-        match surroundings.data_of(reference).into_iter().flatten().find(|(name, _)| name == key) {
-            Some((_, text)) => sources.push(Source { text, target_path, is_literal: reference["literal"] == true }),
+        match context.data_of(reference).into_iter().flatten().find(|(name, _)| name == key) {
+            Some((_, text)) => {
+                sources.push(ValuesSource { text, target_path, is_literal: reference["literal"] == true })
+            }
             None => missing.push(format!("{} {}", scalar_text(&reference["kind"]), reference["name"])),
         }
     }
@@ -39,7 +41,7 @@ pub fn add_values(spec: &Value, surroundings: &Surroundings<'_>, settings: &mut 
 }
 
 /// Whether another value replaces the one at a `targetPath`.
-fn is_overwritten(path: &str, earlier: &[Source<'_>], later: &[Source<'_>], inline: &Value) -> bool {
+fn is_overwritten(path: &str, earlier: &[ValuesSource<'_>], later: &[ValuesSource<'_>], inline: &Value) -> bool {
     if !has_path(inline, path) {
         return later.iter().any(|source| source.has_path(path));
     }
@@ -53,7 +55,7 @@ fn has_path(values: &Value, path: &str) -> bool {
     path.split('.').try_fold(values, |parent, key| parent.get(key)).is_some()
 }
 
-impl Source<'_> {
+impl ValuesSource<'_> {
     /// Whether it is a values document that sets this path. Helm reports an invalid one.
     fn has_path(&self, path: &str) -> bool {
         self.target_path.is_none()
@@ -93,7 +95,7 @@ mod tests {
         #[case] inline: Value,
         #[case] expected: bool,
     ) {
-        let source = |text: &str| [Source { text: text.to_owned(), target_path: None, is_literal: false }];
+        let source = |text: &str| [ValuesSource { text: text.to_owned(), target_path: None, is_literal: false }];
         assert_eq!(is_overwritten(path, &source(earlier), &source(later), &inline), expected);
     }
 }

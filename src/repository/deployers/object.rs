@@ -6,7 +6,7 @@ use std::sync::LazyLock;
 use regex::Regex;
 use serde_json::Value;
 
-use super::surroundings::{Applied, Surroundings};
+use super::context::{AppliedFiles, DeployerContext};
 use super::{argo, flux};
 
 const HELM_GROUP: &str = "helm.toolkit.fluxcd.io";
@@ -49,15 +49,13 @@ fn first_groups<'a>(pattern: &'static Option<Regex>, text: &'a str) -> impl Iter
 }
 
 /// What an object applies from this repository. Empty for any other kind of object.
-pub fn applied_by(object: &Value, surroundings: &Surroundings<'_>) -> Vec<Applied> {
+pub fn applied_by(object: &Value, context: &DeployerContext<'_>) -> Vec<AppliedFiles> {
     let group = object["apiVersion"].as_str().and_then(|version| version.split('/').next());
     match group.zip(object["kind"].as_str()) {
-        Some(("kustomize.toolkit.fluxcd.io", "Kustomization")) => {
-            Vec::from_iter(flux::kustomization(object, surroundings))
-        }
-        Some(("helm.toolkit.fluxcd.io", "HelmRelease")) => Vec::from_iter(flux::helm_release(object, surroundings)),
-        Some(("argoproj.io", "Application")) => argo::application(object, surroundings),
-        Some(("argoproj.io", "ApplicationSet")) => argo::application_set::applied_by_set(object, surroundings),
+        Some(("kustomize.toolkit.fluxcd.io", "Kustomization")) => Vec::from_iter(flux::kustomization(object, context)),
+        Some(("helm.toolkit.fluxcd.io", "HelmRelease")) => Vec::from_iter(flux::helm_release(object, context)),
+        Some(("argoproj.io", "Application")) => argo::application(object, context),
+        Some(("argoproj.io", "ApplicationSet")) => argo::application_set::applied_by_set(object, context),
         _ => Vec::new(),
     }
 }

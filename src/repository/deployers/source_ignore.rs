@@ -4,22 +4,22 @@ use std::path::{Path, PathBuf};
 
 use ignore::gitignore::{Gitignore, GitignoreBuilder};
 
-use super::surroundings::Surroundings;
+use super::context::DeployerContext;
 use crate::repository::paths;
 
 const FILE_NAME: &str = ".sourceignore";
 
 /// The ignored files below a directory. `spec_ignore` is the source's `spec.ignore`.
-pub fn ignored_files(directory: &Path, spec_ignore: &str, surroundings: &Surroundings<'_>) -> Vec<PathBuf> {
-    let top = &surroundings.repository.top;
-    let mut files = surroundings.files.files_below(directory);
+pub fn ignored_files(directory: &Path, spec_ignore: &str, context: &DeployerContext<'_>) -> Vec<PathBuf> {
+    let top = &context.repository.top;
+    let mut files = context.files.files_below(directory);
 
     let mut folders: Vec<_> = directory.ancestors().skip(1).filter(|folder| folder.starts_with(top)).collect();
     folders.extend(files.iter().filter(|file| file.ends_with(FILE_NAME)).map(|file| paths::parent(file)));
     folders.sort();
     let mut rules = Vec::new();
     for folder in folders {
-        rules.extend(rules_in(&surroundings.files.text(&folder.join(FILE_NAME)), folder));
+        rules.extend(rules_in(&context.files.text(&folder.join(FILE_NAME)), folder));
     }
     rules.extend(rules_in(spec_ignore, top));
 

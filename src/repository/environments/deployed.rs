@@ -1,8 +1,5 @@
 //! Finds the environments that Flux and Argo CD deploy.
 //!
-//! An *environment* is a kustomization, chart or directory that is deployed as a whole. A *deployer* is the Flux
-//! Kustomization, HelmRelease or Argo CD Application that applies one. *Our resources* are this operator's kinds.
-//!
 //! Deployers form trees: a Kustomization in `clusters/production` applies `apps/production`, whose HelmRelease applies
 //! a chart with Schemas. The search starts at the roots, which nothing includes, and goes down one level at a time.
 
@@ -11,14 +8,14 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use super::parent::{ParentEnvironment, ParentReader};
+use crate::repository::deployers::context::{AppliedFiles, Repository};
 use crate::repository::deployers::object::{may_deploy_a_directory, may_have_deployer};
-use crate::repository::deployers::surroundings::{Applied, Repository};
 use crate::repository::formats::document::{self, Document};
 use crate::repository::paths;
 use crate::repository::renderers::cached_tree::CachedTree;
 use crate::repository::renderers::chart;
 use crate::repository::renderers::definition::{Deployer, Environment, FileSelection, Settings};
-use crate::repository::renderers::inputs::Inputs;
+use crate::repository::renderers::inputs::RenderInputs;
 use crate::repository::renderers::outputs::Outputs;
 use crate::repository::renderers::selection::inputs_of;
 use crate::repository::renderers::values_files::named_variants;
@@ -27,7 +24,7 @@ use crate::repository::renderers::values_files::named_variants;
 const MAX_DEPTH: usize = 10;
 
 #[derive(Default)]
-pub struct Deployed {
+pub struct DeployedEnvironments {
     /// The environments that have our resources.
     pub environments: Vec<Environment>,
     /// The parent environments: those that have deployers.
@@ -74,7 +71,7 @@ pub struct DeployerSearch<'a> {
 /// An environment that a deployer applies.
 struct Node {
     environment: Environment,
-    inputs: Rc<Inputs>,
+    inputs: Rc<RenderInputs>,
     has_deployers: bool,
     /// The id of the outermost deployer that leads to it. The nodes that share it form a *branch* of the tree.
     branch: Vec<String>,
@@ -82,26 +79,27 @@ struct Node {
 }
 
 /// A parent environment that has not been read yet.
-struct Pending {
+struct UnreadParent {
     environment: Environment,
     parent: Option<Rc<ParentEnvironment>>,
 }
 
 impl DeployerSearch<'_> {
     /// Follows all deployers. `listing` has the YAML files, and `known` the environments that nothing includes.
-    pub fn follow(&self, listing: &[PathBuf], known: &[(&Environment, &Inputs)]) -> Deployed {
+    pub fn follow(&self, listing: &[PathBuf], known: &[(&Environment, &RenderInputs)]) -> DeployedEnvironments {
         // A file that is known to have only our resources need not be searched.
         let deployer_files: Vec<_> = listing
             .iter()
             .filter(|file| self.files.count_if_only_ours(file).is_none() && self.may_have_deployer(file))
             .collect();
         if deployer_files.is_empty() {
-            return Deployed::default();
+            return DeployedEnvironments::default();
         }
 
         let reader = self.parent_reader(listing);
         let mut roots = self.roots(&deployer_files, known);
-        let mut deployed = Deployed { parent_environments: roots.clone(), ..Deployed::default() };
+        let mut deployed =
+            DeployedEnvironments { parent_environments: roots.clone(), ..DeployedEnvironments::default() };
         roots.retain(|root| self.has_deployers(root, &inputs_of(root, self.files)));
         let nodes = self.descendants_of(roots, &reader, &mut deployed);
         deployed.resolved_names.retain(|name| !deployed.unresolved_sets.contains(name));
@@ -135,8 +133,14 @@ impl DeployerSearch<'_> {
     }
 
     /// Searches breadth first. Records in `deployed` which deployers were resolved, and which were not followed.
-    fn descendants_of(&self, roots: Vec<Environment>, reader: &ParentReader<'_>, deployed: &mut Deployed) -> Vec<Node> {
-        let mut pending: Vec<_> = roots.into_iter().map(|environment| Pending { environment, parent: None }).collect();
+    fn descendants_of(
+        &self,
+        roots: Vec<Environment>,
+        reader: &ParentReader<'_>,
+        deployed: &mut DeployedEnvironments,
+    ) -> Vec<Node> {
+        let mut pending: Vec<_> =
+            roots.into_iter().map(|environment| UnreadParent { environment, parent: None }).collect();
         let mut nodes = Vec::new();
         let mut seen = HashSet::new();
         for _ in 0..MAX_DEPTH {
@@ -149,7 +153,8 @@ impl DeployerSearch<'_> {
                         continue;
                     }
                     if node.has_deployers {
-                        pending.push(Pending { environment: node.environment.clone(), parent: Some(parent.clone()) });
+                        pending
+                            .push(UnreadParent { environment: node.environment.clone(), parent: Some(parent.clone()) });
                     }
                     nodes.push(node);
                 }
@@ -168,7 +173,7 @@ impl DeployerSearch<'_> {
     }
 
     /// Whether an environment may apply further files of this repository.
-    fn has_deployers(&self, environment: &Environment, inputs: &Inputs) -> bool {
+    fn has_deployers(&self, environment: &Environment, inputs: &RenderInputs) -> bool {
         let any_input = |test: fn(&str) -> bool| inputs.files.iter().any(|file| test(&self.files.text(file)));
         any_input(may_deploy_a_directory)
             || (any_input(may_have_deployer) && self.may_release_local_chart(environment, inputs))
@@ -185,7 +190,7 @@ impl DeployerSearch<'_> {
     }
 
     /// The known environments that have deployers, and an environment for each other file with one.
-    fn roots(&self, deployer_files: &[&PathBuf], known: &[(&Environment, &Inputs)]) -> Vec<Environment> {
+    fn roots(&self, deployer_files: &[&PathBuf], known: &[(&Environment, &RenderInputs)]) -> Vec<Environment> {
         let mut roots = Vec::new();
         let mut single_files: HashSet<_> = deployer_files.iter().copied().collect();
         let all_files = single_files.clone();
@@ -219,7 +224,7 @@ impl DeployerSearch<'_> {
     fn read_parents(
         &self,
         reader: &ParentReader<'_>,
-        level: Vec<Pending>,
+        level: Vec<UnreadParent>,
         failures: &mut Vec<ParentFailure>,
     ) -> Vec<Rc<ParentEnvironment>> {
         let inputs: Vec<_> = level.iter().map(|pending| inputs_of(&pending.environment, self.files)).collect();
@@ -228,7 +233,7 @@ impl DeployerSearch<'_> {
 
         let mut parents = Vec::new();
         for ((pending, inputs), manifests) in level.into_iter().zip(inputs).zip(rendered) {
-            let Pending { environment, parent } = pending;
+            let UnreadParent { environment, parent } = pending;
             let id = match &environment.deployer {
                 Some(deployer) => deployer.id.clone(),
                 None => vec![root_id(&environment)],
@@ -247,7 +252,7 @@ impl DeployerSearch<'_> {
         &self,
         parent: &Rc<ParentEnvironment>,
         reader: &ParentReader<'_>,
-        deployed: &mut Deployed,
+        deployed: &mut DeployedEnvironments,
     ) -> Vec<Node> {
         let root = std::iter::successors(Some(parent), |child| child.parent.as_ref()).last().unwrap_or(parent);
         let child_of_root = parent.chain().filter(|ancestor| ancestor.parent.is_some()).last();
@@ -298,7 +303,7 @@ impl DeployerSearch<'_> {
     /// Returns the applied environment with `document` as its deployer.
     fn with_deployer(
         &self,
-        applied: Applied,
+        applied: AppliedFiles,
         document: &Document,
         id: Vec<String>,
         parent: &ParentEnvironment,
@@ -340,7 +345,7 @@ impl DeployerSearch<'_> {
     }
 
     /// Picks the input file in which a rendered deployer was most likely written.
-    fn source_file_of(&self, deployer: &Document, inputs: &Inputs) -> PathBuf {
+    fn source_file_of(&self, deployer: &Document, inputs: &RenderInputs) -> PathBuf {
         let name = deployer.text("/metadata/name");
         let candidates = inputs.files.iter().filter(|file| self.may_have_deployer(file));
         let best = candidates.max_by_key(|file| {
@@ -354,7 +359,7 @@ impl DeployerSearch<'_> {
     }
 
     /// Whether registrar.yaml excludes the environment's deployer, or all its files with our resources.
-    fn is_left_out(&self, environment: &Environment, inputs: &Inputs) -> bool {
+    fn is_left_out(&self, environment: &Environment, inputs: &RenderInputs) -> bool {
         let is_excluded = |file: &PathBuf| (self.is_excluded)(file);
         environment.deployer.iter().any(|deployer| is_excluded(&deployer.file))
             || (inputs.has_our_resources() && inputs.with_our_resources.iter().all(is_excluded))

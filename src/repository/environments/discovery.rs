@@ -1,15 +1,12 @@
 //! Finds the environments of one revision, and decides which of them are checked.
 //!
-//! They have three sources: registrar.yaml *lists* some, Flux or Argo CD *deploys* some, and the remaining
-//! kustomizations, charts and directories are *discovered* from their files.
-//!
-//! An *environment* is deployed as a whole, and its *deployer* is the Flux or Argo CD object that applies it. Its
-//! *root* is the directory that is rendered, and its *inputs* are the files that rendering reads.
+//! Some are listed in registrar.yaml, and Flux or Argo CD deploys others. The remaining kustomizations, charts and
+//! directories are discovered from their files.
 
 use std::collections::{BTreeSet, HashSet};
 use std::path::{Path, PathBuf};
 
-use super::deployed::{Deployed, DeployerSearch};
+use super::deployed::{DeployedEnvironments, DeployerSearch};
 use super::names::assign_names;
 use super::other_tools::OtherTools;
 use crate::repository::formats::level_words::has_level;
@@ -18,17 +15,17 @@ use crate::repository::paths;
 use crate::repository::project::{MAX_PROJECT_FILE_MIB, Project};
 use crate::repository::renderers::cached_tree::CachedTree;
 use crate::repository::renderers::definition::{Environment, Settings};
-use crate::repository::renderers::inputs::Inputs;
+use crate::repository::renderers::inputs::RenderInputs;
 use crate::repository::renderers::kustomization::FILE_NAMES;
 use crate::repository::renderers::outputs::Outputs;
-use crate::repository::renderers::renderer::{PlainResource, Standing, Survey};
+use crate::repository::renderers::renderer::{DeploymentLikelihood, DiscoveryInput, PlainResource};
 use crate::repository::renderers::selection::{RENDERERS, inputs_of};
 use crate::repository::renderers::values_files::{named_variants, variants_by_content};
 use crate::repository::tree::disk::is_hidden;
 use crate::repository::tree::{Tree, git};
 
 /// What to look for. It is the same for every revision.
-pub struct Search {
+pub struct DiscoveryOptions {
     /// The paths on the command line. Only the environments that read a file below them are checked.
     named: Vec<PathBuf>,
     project_files: Vec<PathBuf>,
@@ -51,7 +48,7 @@ pub struct FoundEnvironments {
     pub outside: Vec<Environment>,
     /// The listed and discovered directories of manifests, whatever deploys them.
     pub directories: Vec<Environment>,
-    pub deployed: Deployed,
+    pub deployed: DeployedEnvironments,
     /// What unsupported tools, such as helmfile or scripts, seem to deploy.
     pub other_tools: OtherTools,
     /// The directory that the paths in deployers start from.
@@ -64,13 +61,13 @@ pub struct FoundEnvironments {
 struct Candidate {
     environment: Environment,
     /// Whether others include it: nothing includes an `Outermost` one, while others build on a `Base` or a `Part`.
-    standing: Standing,
-    inputs: Inputs,
+    standing: DeploymentLikelihood,
+    inputs: RenderInputs,
 }
 
 /// The search in one revision.
 struct RevisionSearch<'a> {
-    search: &'a Search,
+    search: &'a DiscoveryOptions,
     files: &'a CachedTree<'a>,
     projects: Vec<Project>,
     /// The environments that registrar.yaml lists.
@@ -81,12 +78,17 @@ struct RevisionSearch<'a> {
     yaml_files: Vec<PathBuf>,
 }
 
-impl Search {
-    pub fn new(tree: &dyn Tree, named: &[PathBuf], project_files: Vec<PathBuf>, plain: Vec<PlainResource>) -> Search {
+impl DiscoveryOptions {
+    pub fn new(
+        tree: &dyn Tree,
+        named: &[PathBuf],
+        project_files: Vec<PathBuf>,
+        plain: Vec<PlainResource>,
+    ) -> DiscoveryOptions {
         let named: Vec<_> = named.iter().filter(|path| path.is_absolute()).cloned().collect();
         let top = named.first().map_or(paths::current_directory(), |path| tree.top_of(path).unwrap_or(path)).to_owned();
         let remotes = if tree.is_top(&top) { git::remote_urls(&top) } else { Vec::new() };
-        Search { named, project_files, plain_resources: plain, top, remotes }
+        DiscoveryOptions { named, project_files, plain_resources: plain, top, remotes }
     }
 
     /// Whether some manifests declare the same resource, so that their folders may be environments.
@@ -220,10 +222,10 @@ impl RevisionSearch<'_> {
         let deployments: Vec<_> = found.deployed.environments.iter().filter(|other| other.root() == root).collect();
         let is_read_by_deployer = deployed_files.contains(&inputs.main_file);
         let is_covered_by_deployer =
-            !deployments.is_empty() || (is_read_by_deployer && standing == Standing::Outermost);
+            !deployments.is_empty() || (is_read_by_deployer && standing == DeploymentLikelihood::Outermost);
 
         // These are checked as part of another environment, but something else may also deploy them as they are.
-        if is_covered_by_deployer || standing == Standing::Base {
+        if is_covered_by_deployer || standing == DeploymentLikelihood::Base {
             let is_named_by_other_tool = !found.other_tools.files_naming(root, &self.search.top).is_empty();
             let deployers: Vec<_> = deployments.iter().filter_map(|other| other.deployer.as_ref()).collect();
             let may_be_other_repository =
@@ -237,7 +239,7 @@ impl RevisionSearch<'_> {
         // Once registrar.yaml lists environments, one that it leaves out is only a possible one.
         let project_lists_others = self.projects_around(root).any(|project| !project.environments.is_empty());
         let is_root_listed = self.listed.iter().any(|listed| listed.root() == root);
-        if is_read_by_deployer || project_lists_others || standing == Standing::Part || is_root_listed {
+        if is_read_by_deployer || project_lists_others || standing == DeploymentLikelihood::Part || is_root_listed {
             found.possible.push(environment);
         } else {
             found.selected.push(environment);
@@ -245,7 +247,7 @@ impl RevisionSearch<'_> {
     }
 
     fn discover(&self) -> Vec<Candidate> {
-        let survey = Survey { files: &self.yaml_files, plain_resources: &self.search.plain_resources };
+        let survey = DiscoveryInput { files: &self.yaml_files, plain_resources: &self.search.plain_resources };
         let discovered = RENDERERS.iter().flat_map(|renderer| renderer.discover(self.files, &survey));
         let candidates = discovered.map(|found| Candidate {
             inputs: inputs_of(&found.environment, self.files),
@@ -255,7 +257,12 @@ impl RevisionSearch<'_> {
         candidates.filter(|candidate| !self.is_excluded(&candidate.inputs.main_file)).collect()
     }
 
-    fn follow_deployers(&self, candidates: &[Candidate], outputs: Option<&Outputs>, is_earlier: bool) -> Deployed {
+    fn follow_deployers(
+        &self,
+        candidates: &[Candidate],
+        outputs: Option<&Outputs>,
+        is_earlier: bool,
+    ) -> DeployedEnvironments {
         let listed_inputs: Vec<_> = self.listed.iter().map(|environment| inputs_of(environment, self.files)).collect();
         let mut known: Vec<_> = self.listed.iter().zip(&listed_inputs).collect();
         for candidate in candidates.iter().filter(|candidate| candidate.standing.is_environment()) {
@@ -265,7 +272,7 @@ impl RevisionSearch<'_> {
             }
         }
 
-        let Search { top, remotes, .. } = self.search;
+        let DiscoveryOptions { top, remotes, .. } = self.search;
         let is_excluded = |file: &Path| self.is_excluded(file);
         let listing: Vec<_> = self.yaml_files.iter().filter(|file| !is_excluded(file)).cloned().collect();
         let search = DeployerSearch { files: self.files, outputs, is_earlier, top, remotes, is_excluded: &is_excluded };
@@ -311,7 +318,7 @@ impl RevisionSearch<'_> {
     }
 
     /// Whether an environment is defined below the named paths, or reads a file there.
-    fn is_in_scope(&self, environment: &Environment, inputs: &Inputs) -> bool {
+    fn is_in_scope(&self, environment: &Environment, inputs: &RenderInputs) -> bool {
         let is_below = |file: &Path| self.search.named.iter().any(|path| file.starts_with(path));
         let links_into_named_path =
             |file: &PathBuf| self.files.tree.file(file).is_some_and(|entry| is_below(&entry.real));

@@ -1,7 +1,4 @@
 //! Finds an environment in an earlier revision.
-//!
-//! An *environment* is a kustomization, chart or directory that is deployed as a whole. It is identified by its
-//! *deployer*, the Flux or Argo CD object that applies it, or else by its files.
 
 use super::discovery::{FoundEnvironments, read_project};
 use crate::repository::renderers::cached_tree::CachedTree;
@@ -11,7 +8,7 @@ use crate::repository::resources::place::Place;
 use crate::repository::tree::git;
 
 /// The state of an environment in an earlier revision.
-pub enum Counterpart {
+pub enum EarlierEnvironment {
     Exists(Box<Environment>),
     DidNotExist,
     /// The environment that would contain its deployer cannot be rendered, for this reason.
@@ -19,16 +16,20 @@ pub enum Counterpart {
 }
 
 /// Looks up an environment in an earlier revision. `files` and `found` belong to that revision.
-pub fn counterpart_of(environment: &Environment, files: &CachedTree<'_>, found: &FoundEnvironments) -> Counterpart {
+pub fn counterpart_of(
+    environment: &Environment,
+    files: &CachedTree<'_>,
+    found: &FoundEnvironments,
+) -> EarlierEnvironment {
     if environment.deployer.is_none() {
         return counterpart_without_deployer(environment, files);
     }
     if let Some(old) = found.deployed.environments.iter().find(|old| is_same_environment(old, environment)) {
-        return Counterpart::Exists(Box::new(Environment { name: environment.name.clone(), ..old.clone() }));
+        return EarlierEnvironment::Exists(Box::new(Environment { name: environment.name.clone(), ..old.clone() }));
     }
     match found.deployed.failures.iter().find(|failure| failure.leads_to(environment)) {
-        Some(failure) => Counterpart::Unknown(failure.why.clone()),
-        None => Counterpart::DidNotExist,
+        Some(failure) => EarlierEnvironment::Unknown(failure.why.clone()),
+        None => EarlierEnvironment::DidNotExist,
     }
 }
 
@@ -52,7 +53,7 @@ pub fn is_same_environment(one: &Environment, other: &Environment) -> bool {
 }
 
 /// Takes the definition from the earlier registrar.yaml, or else the current one, and checks that its files existed.
-fn counterpart_without_deployer(environment: &Environment, files: &CachedTree<'_>) -> Counterpart {
+fn counterpart_without_deployer(environment: &Environment, files: &CachedTree<'_>) -> EarlierEnvironment {
     let project = environment.project_file.as_ref().and_then(|file| read_project(files.tree, file));
     let listed = project.and_then(|project| project.environments.into_iter().find(|old| old.name == environment.name));
     let mut earlier = listed.unwrap_or_else(|| environment.clone());
@@ -63,9 +64,9 @@ fn counterpart_without_deployer(environment: &Environment, files: &CachedTree<'_
     let lacks_all_values = needs_values && earlier.values.is_empty();
 
     if !has_files(&earlier, files) || lacks_all_values {
-        return Counterpart::DidNotExist;
+        return EarlierEnvironment::DidNotExist;
     }
-    Counterpart::Exists(Box::new(earlier))
+    EarlierEnvironment::Exists(Box::new(earlier))
 }
 
 fn has_files(environment: &Environment, files: &CachedTree<'_>) -> bool {

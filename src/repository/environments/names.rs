@@ -1,7 +1,6 @@
 //! Names the environments that registrar.yaml does not list. No IO.
 //!
-//! An *environment* is a kustomization, chart or directory that is deployed as a whole, and its *deployer* is the Flux
-//! or Argo CD object that applies it. A chart `orders` that is deployed twice may give `orders-dev` and `orders-prod`.
+//! A chart `orders` that is deployed twice may give `orders-dev` and `orders-prod`.
 
 use std::collections::HashSet;
 use std::path::Path;

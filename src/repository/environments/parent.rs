@@ -3,9 +3,6 @@
 //! A parent environment contains deployers, which apply further environments. For example, `clusters/production` has
 //! a Flux Kustomization that applies `apps/production`, with variables from a ConfigMap. Each cluster may have a
 //! ConfigMap of that name, so the lookup only covers the objects that are deployed to the same cluster.
-//!
-//! An *environment* is a kustomization, chart or directory that is deployed as a whole. A *deployer* is a Flux
-//! Kustomization, a HelmRelease or an Argo CD Application.
 
 use std::cell::RefCell;
 use std::collections::HashMap;
@@ -14,13 +11,13 @@ use std::rc::Rc;
 
 use serde_json::Value;
 
+use crate::repository::deployers::context::{AppliedFiles, DeployerContext, Repository};
 use crate::repository::deployers::object::applied_by;
-use crate::repository::deployers::surroundings::{Applied, Repository, Surroundings};
 use crate::repository::formats::document::{self, Document};
 use crate::repository::formats::file_names::is_yaml;
 use crate::repository::renderers::cached_tree::CachedTree;
 use crate::repository::renderers::definition::Environment;
-use crate::repository::renderers::inputs::Inputs;
+use crate::repository::renderers::inputs::RenderInputs;
 use crate::repository::renderers::outputs::{Output, Outputs, read_output};
 use crate::repository::renderers::renderer::Request;
 use crate::repository::renderers::selection::inputs_of;
@@ -33,7 +30,7 @@ pub struct ParentEnvironment {
     /// The steps from the root to this environment. They are the same in every revision.
     pub id: Vec<String>,
     /// The files that rendering reads.
-    pub inputs: Inputs,
+    pub inputs: RenderInputs,
     pub output: Rc<Output>,
     /// The environment whose deployer applies this one. None for a root.
     pub parent: Option<Rc<ParentEnvironment>>,
@@ -90,7 +87,7 @@ pub struct ParentReader<'a> {
 
 impl ParentReader<'_> {
     /// Renders each environment, falling back to its manifests as they are written.
-    pub fn read_all(&self, environments: &[(&Environment, &Inputs)]) -> Vec<Manifests> {
+    pub fn read_all(&self, environments: &[(&Environment, &RenderInputs)]) -> Vec<Manifests> {
         let Some(outputs) = self.outputs else {
             return environments.iter().map(|(environment, inputs)| self.as_written(environment, inputs)).collect();
         };
@@ -110,7 +107,7 @@ impl ParentReader<'_> {
     }
 
     /// Parses an environment's manifests without rendering them. Skips the files that do not parse.
-    fn as_written(&self, environment: &Environment, inputs: &Inputs) -> Manifests {
+    fn as_written(&self, environment: &Environment, inputs: &RenderInputs) -> Manifests {
         let mut documents = Vec::new();
         for file in &inputs.manifests {
             if let Ok(parsed) = read_output(&self.files.text(file), environment) {
@@ -121,7 +118,7 @@ impl ParentReader<'_> {
     }
 
     /// Returns the environments that a deployer applies, without looking up its ConfigMaps and Secrets.
-    pub fn applied_without_values(&self, deployer: &Value, parent: &ParentEnvironment) -> Vec<Applied> {
+    pub fn applied_without_values(&self, deployer: &Value, parent: &ParentEnvironment) -> Vec<AppliedFiles> {
         let find_object = |kind: &str, name: &str| {
             if kind != "GitRepository" {
                 return None;
@@ -129,12 +126,12 @@ impl ParentReader<'_> {
             let found = self.find_in_ancestors(parent, ObjectName { kind, name, namespace: ANY_NAMESPACE })?;
             Some(found.value)
         };
-        let surroundings = Surroundings { files: self.files, repository: &self.repository, find_object: &find_object };
-        applied_by(deployer, &surroundings)
+        let context = DeployerContext { files: self.files, repository: &self.repository, find_object: &find_object };
+        applied_by(deployer, &context)
     }
 
     /// Returns the environments that a deployer applies, and the files of the objects that it refers to.
-    pub fn applied(&self, deployer: &Value, parent: &ParentEnvironment) -> (Vec<Applied>, Vec<PathBuf>) {
+    pub fn applied(&self, deployer: &Value, parent: &ParentEnvironment) -> (Vec<AppliedFiles>, Vec<PathBuf>) {
         let deployer_namespace = deployer["metadata"]["namespace"].as_str().unwrap_or_default();
         let referenced_files = RefCell::new(Vec::new());
         let find_object = |kind: &str, name: &str| {
@@ -146,8 +143,8 @@ impl ParentReader<'_> {
             Some(found.value)
         };
 
-        let surroundings = Surroundings { files: self.files, repository: &self.repository, find_object: &find_object };
-        let applied = applied_by(deployer, &surroundings);
+        let context = DeployerContext { files: self.files, repository: &self.repository, find_object: &find_object };
+        let applied = applied_by(deployer, &context);
         (applied, referenced_files.into_inner())
     }
 

@@ -1,7 +1,4 @@
 //! Decides, without rendering, whether a change can affect any environment.
-//!
-//! An *environment* is a kustomization, chart or directory that is deployed as a whole, and a *deployer* is the Flux or
-//! Argo CD object that applies one. A *plain file* is a schema in its own file, such as an `.avsc`.
 
 use std::collections::HashSet;
 use std::path::{Path, PathBuf};
@@ -16,20 +13,20 @@ use crate::repository::paths;
 use crate::repository::renderers::cached_tree::CachedTree;
 use crate::repository::renderers::chart;
 use crate::repository::renderers::definition::Environment;
-use crate::repository::renderers::inputs::Inputs;
+use crate::repository::renderers::inputs::RenderInputs;
 use crate::repository::renderers::kustomization::{FILE_NAMES, may_patch_our_resources};
 use crate::repository::renderers::selection::inputs_of;
 use crate::repository::tree::changes::Changes;
 use crate::repository::tree::disk::is_hidden;
 
 /// The working tree, and the revision that the change starts from.
-pub struct Change<'a> {
+pub struct ChangedRevisions<'a> {
     pub changes: &'a Changes,
     pub head: &'a CachedTree<'a>,
     pub before: &'a CachedTree<'a>,
 }
 
-impl Change<'_> {
+impl ChangedRevisions<'_> {
     /// Whether the change may affect any environment. `found` and `files` describe the working tree.
     pub fn may_affect_any(&self, found: &FoundEnvironments, files: &Inventory) -> bool {
         let mut environments = found.selected.iter().chain(&found.possible).chain(&found.deployed.parent_environments);
@@ -77,7 +74,7 @@ impl Change<'_> {
 
     /// Whether an input may have changed, apart from documentation and the files in `except`. Git reports no change
     /// to a file that it ignores, so an input that the earlier revision lacks counts as changed.
-    pub fn touches(&self, inputs: &Inputs, except: &[&Path]) -> bool {
+    pub fn touches(&self, inputs: &RenderInputs, except: &[&Path]) -> bool {
         let matters = |file: &Path| !matches!(&*extension(file), "md" | "rst" | "adoc") && !except.contains(&file);
         // Helm creates packaged dependencies and Chart.lock itself, so their absence from git is no change.
         let may_be_ignored =

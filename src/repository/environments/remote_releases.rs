@@ -7,11 +7,11 @@ use crate::repository::deployers::object::may_name_local_chart;
 use crate::repository::paths;
 use crate::repository::renderers::chart;
 use crate::repository::renderers::definition::Environment;
-use crate::repository::renderers::inputs::Inputs;
+use crate::repository::renderers::inputs::RenderInputs;
 
 impl DeployerSearch<'_> {
     /// Whether a HelmRelease in an environment may have a chart of this repository.
-    pub(super) fn may_release_local_chart(&self, environment: &Environment, inputs: &Inputs) -> bool {
+    pub(super) fn may_release_local_chart(&self, environment: &Environment, inputs: &RenderInputs) -> bool {
         let is_local = |path: &str| {
             let directory = paths::normalize(&self.top.join(path.trim_start_matches('/')));
             self.files.has_file(&directory.join(chart::FILE_NAME))
@@ -23,7 +23,7 @@ impl DeployerSearch<'_> {
     }
 
     /// Without those patches, clusters that differ only in them share one run of kustomize.
-    pub(super) fn drop_patches_of_remote_releases(&self, environment: &mut Environment, inputs: &Inputs) {
+    pub(super) fn drop_patches_of_remote_releases(&self, environment: &mut Environment, inputs: &RenderInputs) {
         // A replacement can copy a patched value into any resource.
         let has_replacements = self.files.text(&inputs.main_file).contains("replacements");
         if has_replacements || self.may_release_local_chart(environment, inputs) {

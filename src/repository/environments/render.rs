@@ -1,20 +1,17 @@
 //! Renders environments into inventories.
-//!
-//! An *environment* is a kustomization, chart or directory that is deployed as a whole, and its *deployer* is the Flux
-//! or Argo CD object that applies it. An [`Inventory`] has the resulting resources and the files that they come from.
 
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use super::discovery::{FoundEnvironments, Search};
-use super::earlier::{Counterpart, counterpart_of, most_similar};
+use super::discovery::{DiscoveryOptions, FoundEnvironments};
+use super::earlier::{EarlierEnvironment, counterpart_of, most_similar};
 use super::sources::SourceTracer;
 use crate::repository::error::CommandError;
 use crate::repository::inventory::Inventory;
 use crate::repository::inventory::reader::FileClassifier;
 use crate::repository::renderers::cached_tree::CachedTree;
 use crate::repository::renderers::definition::Environment;
-use crate::repository::renderers::outputs::{Outcome, Outputs};
+use crate::repository::renderers::outputs::{Outputs, RenderOutcome};
 use crate::repository::renderers::renderer::Request;
 use crate::repository::renderers::selection::inputs_of;
 use crate::repository::resources::resource::Resource;
@@ -22,7 +19,7 @@ use crate::repository::scope::Projects;
 use crate::repository::tree::Tree;
 
 pub struct EnvironmentReader {
-    pub search: Search,
+    pub search: DiscoveryOptions,
     /// Runs kustomize and Helm, and caches their output.
     pub outputs: Outputs,
     pub classifier: Rc<RefCell<FileClassifier>>,
@@ -70,7 +67,7 @@ impl EnvironmentReader {
         // Render the existing ones in one batch, and then put the results back in the order of `environments`.
         let mut existing = Vec::new();
         for counterpart in &counterparts {
-            if let Counterpart::Exists(old) = counterpart {
+            if let EarlierEnvironment::Exists(old) = counterpart {
                 existing.push(&**old);
             }
         }
@@ -80,9 +77,9 @@ impl EnvironmentReader {
         let mut renderings = Vec::new();
         for (counterpart, environment) in counterparts.into_iter().zip(environments) {
             match counterpart {
-                Counterpart::Exists(_) => renderings.extend(rendered.next()),
-                Counterpart::DidNotExist => renderings.push(Rendering::DidNotExist),
-                Counterpart::Unknown(why) => {
+                EarlierEnvironment::Exists(_) => renderings.extend(rendered.next()),
+                EarlierEnvironment::DidNotExist => renderings.push(Rendering::DidNotExist),
+                EarlierEnvironment::Unknown(why) => {
                     let error = CommandError::Render { environment: environment.name.clone(), why };
                     renderings.push(Rendering::Failed(error));
                 }
@@ -117,7 +114,7 @@ impl EnvironmentReader {
         }
     }
 
-    fn read_outcome(&self, request: &Request<'_>, outcome: Outcome) -> Rendering {
+    fn read_outcome(&self, request: &Request<'_>, outcome: RenderOutcome) -> Rendering {
         let Request { environment, files, .. } = *request;
         let output = match outcome {
             Ok(output) => output,

@@ -20,9 +20,9 @@ use crate::repository::paths;
 use crate::repository::renderers::cached_tree::CachedTree;
 use crate::repository::renderers::chart;
 use crate::repository::renderers::definition::Environment;
-use crate::repository::renderers::inputs::Inputs;
+use crate::repository::renderers::inputs::RenderInputs;
 use crate::repository::renderers::outputs::Output;
-use crate::repository::resources::resource::{Resource, Source};
+use crate::repository::resources::resource::{Resource, ResourceSource};
 
 /// A shorter text, such as `"string"`, is found inside other files by chance.
 const MIN_SEARCHED_LENGTH: usize = 24;
@@ -30,7 +30,7 @@ const MIN_SEARCHED_LENGTH: usize = 24;
 pub struct SourceTracer<'a> {
     environment: &'a Environment,
     /// The files that rendering the environment (a kustomization, chart or directory) reads.
-    inputs: &'a Inputs,
+    inputs: &'a RenderInputs,
     files: &'a CachedTree<'a>,
     /// The resources in the manifests that kustomizations list, by name.
     manifests: HashMap<String, Vec<Rc<Resource>>>,
@@ -51,7 +51,7 @@ struct InputFile<'a> {
 impl<'a> SourceTracer<'a> {
     pub fn new(
         environment: &'a Environment,
-        inputs: &'a Inputs,
+        inputs: &'a RenderInputs,
         files: &'a CachedTree<'a>,
         reader: &mut FileClassifier,
         project_sources: &'a [Rc<Resource>],
@@ -122,7 +122,7 @@ impl<'a> SourceTracer<'a> {
     fn locate_in_sources(
         &self,
         rendered: &Resource,
-        mut source: Source,
+        mut source: ResourceSource,
         text: Option<&str>,
         used: &mut BTreeSet<PathBuf>,
     ) -> Rc<Resource> {

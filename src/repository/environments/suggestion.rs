@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use super::discovery::Search;
+use super::discovery::DiscoveryOptions;
 use crate::repository::renderers::cached_tree::CachedTree;
 use crate::repository::renderers::definition::Environment;
 use crate::repository::renderers::values_files::{named_variants, stage_of};
@@ -20,7 +20,7 @@ pub struct Suggestion {
 pub fn suggest_environments(tree: &dyn Tree, directory: &Path) -> Suggestion {
     let files = CachedTree::new(tree);
     // Search the working tree without project files, and without running kustomize or Helm.
-    let search = Search::new(tree, &[directory.to_owned()], Vec::new(), Vec::new());
+    let search = DiscoveryOptions::new(tree, &[directory.to_owned()], Vec::new(), Vec::new());
     let is_earlier = false;
     let found = search.find(&files, None, is_earlier);
 

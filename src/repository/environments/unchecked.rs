@@ -1,16 +1,16 @@
 //! Finds the changes whose effect on an environment stays unknown because it is not rendered.
 //!
-//! Without `--render`, manifests are checked as they are written. That misses the effect of each *transformation*: a
-//! Helm template, a kustomize patch, or the settings of a *deployer* (the Flux or Argo CD object that applies them).
+//! Without `--render`, manifests are checked as they are written. That misses the effect of a Helm template, a
+//! kustomize patch, or the settings of a deployer.
 
 use std::path::PathBuf;
 
-use super::relevance::Change;
+use super::relevance::ChangedRevisions;
 use crate::repository::formats::file_names::is_candidate;
 use crate::repository::formats::source::extension;
 use crate::repository::renderers::cached_tree::CachedTree;
 use crate::repository::renderers::definition::{Environment, Settings};
-use crate::repository::renderers::inputs::Inputs;
+use crate::repository::renderers::inputs::RenderInputs;
 use crate::repository::renderers::kustomization::may_patch_our_resources;
 use crate::repository::renderers::selection::inputs_of;
 
@@ -27,7 +27,7 @@ pub struct UncheckedChange {
 /// SubjectConfig. Without rendering, that level would be applied to this environment's Schemas too.
 pub fn find_unchecked_change(
     environment: &Environment,
-    change: &Change<'_>,
+    change: &ChangedRevisions<'_>,
     foreign_level: Option<&PathBuf>,
 ) -> Option<UncheckedChange> {
     let inputs = inputs_of(environment, change.head);
@@ -64,7 +64,7 @@ fn may_have_values(text: &str) -> bool {
 }
 
 /// The templates, patches and deployers whose effect on our resources only rendering shows.
-pub fn transforming_files(environment: &Environment, inputs: &Inputs, files: &CachedTree<'_>) -> Vec<PathBuf> {
+pub fn transforming_files(environment: &Environment, inputs: &RenderInputs, files: &CachedTree<'_>) -> Vec<PathBuf> {
     inputs.transforming.iter().cloned().chain(transforming_deployer(environment, inputs, files)).collect()
 }
 
@@ -74,7 +74,7 @@ pub fn mentions_registry_settings(text: &str) -> bool {
 }
 
 /// The files of an environment that set a level for resources in other files.
-pub fn files_with_levels(inputs: &Inputs, files: &CachedTree<'_>) -> Vec<PathBuf> {
+pub fn files_with_levels(inputs: &RenderInputs, files: &CachedTree<'_>) -> Vec<PathBuf> {
     let has_level = |file: &&PathBuf| {
         let text = files.text(file);
         text.contains("compatibility") && (text.contains("SubjectConfig") || mentions_registry_settings(&text))
@@ -83,7 +83,7 @@ pub fn files_with_levels(inputs: &Inputs, files: &CachedTree<'_>) -> Vec<PathBuf
 }
 
 /// The file of a deployer that may give one of our resources another subject, text or level.
-fn transforming_deployer(environment: &Environment, inputs: &Inputs, files: &CachedTree<'_>) -> Option<PathBuf> {
+fn transforming_deployer(environment: &Environment, inputs: &RenderInputs, files: &CachedTree<'_>) -> Option<PathBuf> {
     let deployer = environment.deployer.as_ref()?;
     let Settings { kustomization, variables, values, parameters, .. } = &environment.settings;
     let has_variables =
@@ -97,13 +97,13 @@ fn transforming_deployer(environment: &Environment, inputs: &Inputs, files: &Cac
 }
 
 /// Whether an overlay has lost a patch, or has switched from one manifest to another, as a promotion does.
-fn has_dropped_a_source(now: &Inputs, earlier: &Inputs, head: &CachedTree<'_>) -> bool {
+fn has_dropped_a_source(now: &RenderInputs, earlier: &RenderInputs, head: &CachedTree<'_>) -> bool {
     earlier.transforming.iter().any(|path| !now.transforming.contains(path))
         || earlier.with_our_resources.iter().any(|path| !now.files.contains(path) && head.has_file(path))
 }
 
 /// The files that may hold our resources or their texts.
-fn schema_sources(environment: &Environment, inputs: &Inputs, files: &CachedTree<'_>) -> Vec<PathBuf> {
+fn schema_sources(environment: &Environment, inputs: &RenderInputs, files: &CachedTree<'_>) -> Vec<PathBuf> {
     if environment.chart.is_some() {
         // A template can read any file of its chart. Packaged dependencies are rarely in git.
         return inputs.files.iter().filter(|path| !matches!(&*extension(path), "tgz" | "md")).cloned().collect();

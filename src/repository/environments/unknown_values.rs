@@ -8,7 +8,7 @@ use regex::Regex;
 use crate::repository::formats::source::extension;
 use crate::repository::renderers::cached_tree::CachedTree;
 use crate::repository::renderers::definition::Environment;
-use crate::repository::renderers::inputs::Inputs;
+use crate::repository::renderers::inputs::RenderInputs;
 
 /// The fields of our resources that have no effect on a verdict. A name has the same stand-in in both revisions.
 pub const IRRELEVANT_TO_VERDICTS: &[&str] = &["metadata:", "urls:", "auth:", "tls:", "backup:", "pods:"];
@@ -20,7 +20,7 @@ pub const IRRELEVANT_TO_WRITES: &[&str] =
 /// The first unknown value that the templates of our resources use outside the `irrelevant` fields.
 pub fn first_used<'a>(
     environment: &'a Environment,
-    inputs: &Inputs,
+    inputs: &RenderInputs,
     files: &CachedTree<'_>,
     irrelevant: &[&str],
 ) -> Option<&'a String> {

@@ -12,7 +12,7 @@ use super::manifest;
 use super::outline::OriginalText;
 use super::outline::{Outline, SchemaFile};
 use super::pinpoint::Location;
-use super::position::{Lines, Position};
+use super::position::{LineIndex, Position};
 use crate::repository::error::CommandError;
 
 const GROUP: &str = "schemaregistrar.dev";
@@ -35,7 +35,7 @@ const MAX_VALUES: usize = 4_000_000;
 #[derive(Clone)]
 pub struct Document {
     pub value: Value,
-    origin: Rc<Origin>,
+    origin: Rc<DocumentOrigin>,
     /// Its JSON pointer within a List.
     prefix: String,
     /// The plain file that `spec.schema` comes from.
@@ -44,7 +44,7 @@ pub struct Document {
 
 /// One YAML document.
 #[derive(Default)]
-struct Origin {
+struct DocumentOrigin {
     file: String,
     text: Rc<str>,
     lines_before: usize,
@@ -95,7 +95,12 @@ fn parse_each_document(
         size.0 += usize::from(values.is_empty());
         values.iter().for_each(|value| count_values(value, &mut size));
         within_limits(size).map_err(|why| CommandError::for_file(file, why))?;
-        let origin = Rc::new(Origin { file: file.to_owned(), text: part.into(), lines_before, ..Origin::default() });
+        let origin = Rc::new(DocumentOrigin {
+            file: file.to_owned(),
+            text: part.into(),
+            lines_before,
+            ..DocumentOrigin::default()
+        });
         let document = |value, prefix| Document { value, prefix, origin: origin.clone(), schema_file: None };
         for mut value in values {
             let is_list = value["kind"].as_str().is_some_and(|kind| kind.ends_with("List"));
@@ -187,13 +192,14 @@ fn measure_json(text: &str) -> (usize, usize) {
 impl Document {
     /// The resource that stands for a plain schema file.
     pub fn for_plain_file(value: Value, file: SchemaFile) -> Document {
-        let origin = Origin { file: file.name.clone(), outline: Outline::default().into(), ..Origin::default() };
+        let origin =
+            DocumentOrigin { file: file.name.clone(), outline: Outline::default().into(), ..DocumentOrigin::default() };
         Document { value, origin: Rc::new(origin), prefix: String::new(), schema_file: Some(Rc::new(file)) }
     }
 
     /// A resource that is in no file. `name` stands for it in messages.
     pub fn without_file(value: Value, name: String) -> Document {
-        let origin = Origin { file: name, outline: Outline::default().into(), ..Origin::default() };
+        let origin = DocumentOrigin { file: name, outline: Outline::default().into(), ..DocumentOrigin::default() };
         Document { value, origin: Rc::new(origin), prefix: String::new(), schema_file: None }
     }
 
@@ -271,11 +277,11 @@ impl Document {
             let (name, position) = file.file_and_position(offset);
             return Location { file: name.to_owned(), position };
         }
-        let (field, Origin { text, lines_before, .. }) = (self.locate_field(pointer), &*self.origin);
+        let (field, DocumentOrigin { text, lines_before, .. }) = (self.locate_field(pointer), &*self.origin);
         let start: usize = text.split_inclusive('\n').take(field.position.line - lines_before - 1).map(str::len).sum();
         let lines = manifest::LineStarts::find(&text[start..], self.text(pointer));
         lines.map_or(field, |lines| {
-            self.location_at(Lines::of(text).position_of(start + lines.span_in_file(&(offset..offset)).start))
+            self.location_at(LineIndex::of(text).position_of(start + lines.span_in_file(&(offset..offset)).start))
         })
     }
 

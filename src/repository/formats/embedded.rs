@@ -23,11 +23,11 @@ pub struct EmbeddedText {
     pub place: String,
     pub schema_type: SchemaType,
     pub text: String,
-    pub owner: Owner,
+    pub owner: EnclosingResource,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub enum Owner {
+pub enum EnclosingResource {
     /// Nothing shows whose it is, or at which level it would be judged.
     Unknown,
     /// A Schema inside another object, with the level that it declares.
@@ -36,7 +36,7 @@ pub enum Owner {
     TemplatedSchema(Option<Level>),
 }
 
-pub struct Search {
+pub struct EmbeddedTexts {
     pub texts: Vec<EmbeddedText>,
     /// False if [`MAX_JSON_FINDS`] ended it early.
     pub is_complete: bool,
@@ -47,7 +47,7 @@ pub fn find_texts(path: &Path, text: &str) -> Vec<EmbeddedText> {
     search(path, text).texts
 }
 
-pub fn search(path: &Path, text: &str) -> Search {
+pub fn search(path: &Path, text: &str) -> EmbeddedTexts {
     let (mut found, mut is_complete) = (Vec::new(), true);
     let is_data = matches!(&*extension(path), "yaml" | "yml" | "json");
     for (number, part) in document::split_documents(text).enumerate() {
@@ -65,33 +65,37 @@ pub fn search(path: &Path, text: &str) -> Search {
         *count += 1;
         embedded.place += &format!(" {count}");
     }
-    Search { texts: found, is_complete }
+    EmbeddedTexts { texts: found, is_complete }
 }
 
 fn visit_document(value: &Value, number: usize, found: &mut Vec<EmbeddedText>) {
     if structured_type(value).is_none() {
         let place = identity(value).unwrap_or_else(|| number.to_string());
-        visit(value, &Position { place, key: "", owner: Owner::Unknown, is_top: true, nesting: 0 }, found);
+        visit(
+            value,
+            &ValuePosition { place, key: "", owner: EnclosingResource::Unknown, is_top: true, nesting: 0 },
+            found,
+        );
     }
 }
 
-struct Position<'a> {
+struct ValuePosition<'a> {
     place: String,
     key: &'a str,
-    owner: Owner,
+    owner: EnclosingResource,
     is_top: bool,
     nesting: usize,
 }
 
-impl Position<'_> {
-    fn below<'a>(&self, step: &str, key: &'a str, owner: Owner) -> Position<'a> {
-        Position { place: format!("{}/{step}", self.place), key, owner, is_top: false, nesting: self.nesting }
+impl ValuePosition<'_> {
+    fn below<'a>(&self, step: &str, key: &'a str, owner: EnclosingResource) -> ValuePosition<'a> {
+        ValuePosition { place: format!("{}/{step}", self.place), key, owner, is_top: false, nesting: self.nesting }
     }
 }
 
-fn visit(value: &Value, at: &Position<'_>, found: &mut Vec<EmbeddedText>) {
+fn visit(value: &Value, at: &ValuePosition<'_>, found: &mut Vec<EmbeddedText>) {
     let mut add = |schema_type, text| {
-        let owner = if at.key == "schema" { at.owner } else { Owner::Unknown };
+        let owner = if at.key == "schema" { at.owner } else { EnclosingResource::Unknown };
         found.push(EmbeddedText { place: at.place.clone(), schema_type, text, owner });
     };
     match value {
@@ -102,7 +106,7 @@ fn visit(value: &Value, at: &Position<'_>, found: &mut Vec<EmbeddedText>) {
                 && (text.contains('\n') || text.starts_with(['[', '{'])) =>
             {
                 let inner = document::parse_values_leniently(text).unwrap_or_default();
-                let at = Position { nesting: at.nesting + 1, ..at.below("", "", Owner::Unknown) };
+                let at = ValuePosition { nesting: at.nesting + 1, ..at.below("", "", EnclosingResource::Unknown) };
                 inner.iter().filter(|value| !value.is_string()).for_each(|value| visit(value, &at, found));
             }
             None => {}
@@ -120,7 +124,7 @@ fn visit(value: &Value, at: &Position<'_>, found: &mut Vec<EmbeddedText>) {
             for (index, item) in items.iter().enumerate() {
                 visit(
                     item,
-                    &at.below(&identity(item).unwrap_or_else(|| index.to_string()), at.key, Owner::Unknown),
+                    &at.below(&identity(item).unwrap_or_else(|| index.to_string()), at.key, EnclosingResource::Unknown),
                     found,
                 );
             }
@@ -130,17 +134,19 @@ fn visit(value: &Value, at: &Position<'_>, found: &mut Vec<EmbeddedText>) {
 }
 
 /// At the top of a file or in a patch, a Schema that got no verdict may be incomplete, so its level is not known.
-fn owner_of_object(object: &Value, at: &Position<'_>) -> Owner {
+fn owner_of_object(object: &Value, at: &ValuePosition<'_>) -> EnclosingResource {
     let spec = &object["spec"];
     let is_ours = object["kind"] == "Schema"
         && object["apiVersion"].as_str().is_some_and(|version| version.starts_with(API_VERSION_PREFIX));
     let is_patch = at.is_top || at.place.to_lowercase().contains("patch");
     if !is_ours || is_patch || !spec["override"].is_null() {
-        return Owner::Unknown;
+        return EnclosingResource::Unknown;
     }
     match spec["compatibility"].as_str() {
-        Some(word) => word.parse().map_or(Owner::Unknown, |level| Owner::NestedSchema(Some(level))),
-        None => Owner::NestedSchema(None),
+        Some(word) => {
+            word.parse().map_or(EnclosingResource::Unknown, |level| EnclosingResource::NestedSchema(Some(level)))
+        }
+        None => EnclosingResource::NestedSchema(None),
     }
 }
 
@@ -199,7 +205,7 @@ fn scan_text(part: &str, file: &str, found: &mut Vec<EmbeddedText>) -> bool {
         let block: String = std::iter::from_fn(|| lines.next_if(is_in_block)).flat_map(|line| [line, "\n"]).collect();
         match type_of_text(&block, key) {
             Some(schema_type) => {
-                let owner = if key == "schema" { owner_of_template(part, file) } else { Owner::Unknown };
+                let owner = if key == "schema" { owner_of_template(part, file) } else { EnclosingResource::Unknown };
                 found.push(EmbeddedText { place: format!("{name}/{key}"), schema_type, text: block, owner });
             }
             None => rest += &block,
@@ -230,23 +236,26 @@ fn scan_json(text: &str, name: &str, found: &mut Vec<EmbeddedText>) -> bool {
             place,
             schema_type,
             text: object.to_owned(),
-            owner: Owner::Unknown,
+            owner: EnclosingResource::Unknown,
         }));
         from = start + length;
     }
     false
 }
 
-fn owner_of_template(part: &str, file: &str) -> Owner {
+fn owner_of_template(part: &str, file: &str) -> EnclosingResource {
     let has_line = |wanted: &str| part.lines().any(|line| line.trim() == wanted);
     if !part.contains(API_VERSION_PREFIX) || !has_line("kind: Schema") || part.contains("override") {
-        return Owner::Unknown;
+        return EnclosingResource::Unknown;
     }
     let mut declared = part.lines().filter_map(|line| line.trim().strip_prefix("compatibility:"));
     match (declared.next(), declared.next()) {
-        (Some(word), None) => word.trim().parse().map_or(Owner::Unknown, |level| Owner::TemplatedSchema(Some(level))),
-        (None, _) if !file.contains("compatibility") => Owner::TemplatedSchema(None),
-        _ => Owner::Unknown,
+        (Some(word), None) => word
+            .trim()
+            .parse()
+            .map_or(EnclosingResource::Unknown, |level| EnclosingResource::TemplatedSchema(Some(level))),
+        (None, _) if !file.contains("compatibility") => EnclosingResource::TemplatedSchema(None),
+        _ => EnclosingResource::Unknown,
     }
 }
 
@@ -260,30 +269,34 @@ mod tests {
     const SCHEMA: &str = "apiVersion: schemaregistrar.dev/v1alpha1, kind: Schema";
 
     #[rstest]
-    #[case::string("a.yaml", format!("a: {{b: '{RECORD}'}}"), &[Owner::Unknown])]
-    #[case::json("a.json", serde_json::json!({"schema": RECORD}).to_string(), &[Owner::Unknown])]
-    #[case::written_as_yaml("a.yaml", format!("a: {RECORD}"), &[Owner::Unknown])]
-    #[case::protobuf("a.yaml", "a: |\n  syntax = \"proto3\";\n  message A {}\n".into(), &[Owner::Unknown])]
-    #[case::key_schema("a.yaml", "keySchema: '\"long\"'".into(), &[Owner::Unknown])]
-    #[case::no_longer_valid("a.yaml", format!("a: '{RECORD},'"), &[Owner::Unknown])]
-    #[case::in_a_patch("a.yaml", format!("patch: |\n  - {{op: add, value: '{RECORD}'}}\n"), &[Owner::Unknown])]
-    #[case::nested("a.yaml", format!("a: [{{{SCHEMA}, spec: {{schema: '{RECORD}'}}}}]"), &[Owner::NestedSchema(None)])]
+    #[case::string("a.yaml", format!("a: {{b: '{RECORD}'}}"), &[EnclosingResource::Unknown])]
+    #[case::json("a.json", serde_json::json!({"schema": RECORD}).to_string(), &[EnclosingResource::Unknown])]
+    #[case::written_as_yaml("a.yaml", format!("a: {RECORD}"), &[EnclosingResource::Unknown])]
+    #[case::protobuf("a.yaml", "a: |\n  syntax = \"proto3\";\n  message A {}\n".into(), &[EnclosingResource::Unknown])]
+    #[case::key_schema("a.yaml", "keySchema: '\"long\"'".into(), &[EnclosingResource::Unknown])]
+    #[case::no_longer_valid("a.yaml", format!("a: '{RECORD},'"), &[EnclosingResource::Unknown])]
+    #[case::in_a_patch("a.yaml", format!("patch: |\n  - {{op: add, value: '{RECORD}'}}\n"), &[EnclosingResource::Unknown])]
+    #[case::nested("a.yaml", format!("a: [{{{SCHEMA}, spec: {{schema: '{RECORD}'}}}}]"), &[EnclosingResource::NestedSchema(None)])]
     #[case::nested_with_a_level(
         "a.yaml",
         format!("a: [{{{SCHEMA}, spec: {{compatibility: FULL, schema: '{RECORD}'}}}}]"),
-        &[Owner::NestedSchema(Some(Level::Full))]
+        &[EnclosingResource::NestedSchema(Some(Level::Full))]
     )]
     #[case::template(
         "a.yaml",
         format!("{{{{ if .A }}}}\n{}\nspec:\n  schema: |\n    {RECORD}\n{{{{ end }}}}", SCHEMA.replace(", ", "\n")),
-        &[Owner::TemplatedSchema(None)]
+        &[EnclosingResource::TemplatedSchema(None)]
     )]
-    #[case::jsonnet("a.jsonnet", format!("{{ schema: |||\n {RECORD}\n||| }}"), &[Owner::Unknown])]
-    #[case::escaped("a.tf", format!("schema = {RECORD:?}"), &[Owner::Unknown])]
+    #[case::jsonnet("a.jsonnet", format!("{{ schema: |||\n {RECORD}\n||| }}"), &[EnclosingResource::Unknown])]
+    #[case::escaped("a.tf", format!("schema = {RECORD:?}"), &[EnclosingResource::Unknown])]
     #[case::the_file_itself("a.json", RECORD.into(), &[])]
     #[case::other_json("a.yaml", r#"a: '{"type": "graph", "title": "CPU"}'"#.into(), &[])]
     #[case::list_of_words("a.yaml", r#"a: '["null", "string"]'"#.into(), &[])]
-    fn texts_are_found_with_their_owner(#[case] name: &str, #[case] file: String, #[case] owners: &[Owner]) {
+    fn texts_are_found_with_their_owner(
+        #[case] name: &str,
+        #[case] file: String,
+        #[case] owners: &[EnclosingResource],
+    ) {
         let found: Vec<_> = find_texts(Path::new(name), &file).iter().map(|text| text.owner).collect();
         assert_eq!(found, owners);
     }

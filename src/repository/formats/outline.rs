@@ -6,7 +6,7 @@ use std::rc::Rc;
 use serde::de::{Deserialize, Deserializer, MapAccess, SeqAccess, Visitor};
 use serde_saphyr::Spanned;
 
-use super::position::{Lines, Position};
+use super::position::{LineIndex, Position};
 use crate::schema::json_text::{self, Json};
 
 /// The plain file that a Schema's text comes from.
@@ -58,7 +58,7 @@ impl SchemaFile {
         let json = Json::read(&self.text).ok();
         match (&self.original, &json) {
             (Some(OriginalText::Rendered(file)), _) => {
-                Lines::of(file).position_of(offset_in_copy(&self.text, offset, file).unwrap_or_default())
+                LineIndex::of(file).position_of(offset_in_copy(&self.text, offset, file).unwrap_or_default())
             }
             (Some(OriginalText::Yaml(file)), Some(json)) => {
                 let outline = serde_saphyr::from_str::<Outline>(file).unwrap_or_default();
@@ -67,9 +67,9 @@ impl SchemaFile {
             (Some(OriginalText::Idl(file)), Some(json)) => {
                 let nodes =
                     [json].into_iter().chain(nodes_down_to_offset(json, offset).into_iter().map(|(_, node)| node));
-                Lines::of(file).position_of(super::idl::offset_of_node(file, nodes))
+                LineIndex::of(file).position_of(super::idl::offset_of_node(file, nodes))
             }
-            _ => Lines::of(&self.text).position_of(offset),
+            _ => LineIndex::of(&self.text).position_of(offset),
         }
     }
 }

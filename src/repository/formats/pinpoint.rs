@@ -4,8 +4,8 @@ use std::fmt;
 
 use serde::Serialize;
 
-use super::position::{Lines, Position};
-use super::source::Source;
+use super::position::{LineIndex, Position};
+use super::source::LoadedSchema;
 use crate::api::SchemaType;
 use crate::compat::advice::Advice;
 use crate::compat::explain::locate::{Side, locate_all};
@@ -39,7 +39,7 @@ impl Location {
     }
 
     /// `at` is a byte offset in the schema text.
-    fn new(source: &Source, lines: &Lines, at: usize) -> Location {
+    fn new(source: &LoadedSchema, lines: &LineIndex, at: usize) -> Location {
         Location { file: source.name.clone(), position: lines.position_of(source.span_in_file(at..at).start) }
     }
 }
@@ -51,8 +51,8 @@ impl fmt::Display for Location {
 }
 
 /// Adds the location in the new schema to the advice whose path leads to one.
-pub fn locate_advice(source: &Source, all: Vec<Advice>) -> Vec<(Advice, Option<Location>)> {
-    let (json, lines) = (Json::read(&source.text).ok(), Lines::of(source.file_text()));
+pub fn locate_advice(source: &LoadedSchema, all: Vec<Advice>) -> Vec<(Advice, Option<Location>)> {
+    let (json, lines) = (Json::read(&source.text).ok(), LineIndex::of(source.file_text()));
     let protobuf = (source.schema_type == SchemaType::Protobuf).then(|| outline(&source.text).ok()).flatten();
     let locate = |path: &str| {
         let steps: Vec<&str> = path.split('/').skip(1).collect();
@@ -71,8 +71,8 @@ pub fn locate_advice(source: &Source, all: Vec<Advice>) -> Vec<(Advice, Option<L
 
 /// Searches the references that changed. A reference's own paths are suffixes of the path from the root.
 pub fn locate_in_changed_references(
-    old: &Source,
-    new: &Source,
+    old: &LoadedSchema,
+    new: &LoadedSchema,
     direction: Direction,
     difference: &Finding,
 ) -> Option<Location> {
@@ -85,14 +85,14 @@ pub fn locate_in_changed_references(
         let (_, before) = old.referenced.iter().find(|(other, before)| other == name && before.text != after.text)?;
         let place = locate_all(new.schema_type, &before.text, &after.text, &candidates).into_iter().flatten().next()?;
         let source = if place.side == Side::New { after } else { before };
-        Some(Location::new(source, &Lines::of(source.file_text()), place.span.start))
+        Some(Location::new(source, &LineIndex::of(source.file_text()), place.span.start))
     });
     // Return a location only if it is unique, instead of guessing between two files.
     found.next().filter(|_| found.next().is_none())
 }
 
 /// ` (at file:line:column)` for the field or type that an Avro error names. Lists up to three if the name is not unique.
-pub fn avro_error(mut source: &Source, profile: &Profile) -> Option<String> {
+pub fn avro_error(mut source: &LoadedSchema, profile: &Profile) -> Option<String> {
     use ParseError as E;
     let rules = profile.avro.filter(|_| source.schema_type == SchemaType::Avro)?;
     let mut error = avro::parse(&source.text, &source.references(), Reading::New, &rules.parsing).err()?;
@@ -100,7 +100,7 @@ pub fn avro_error(mut source: &Source, profile: &Profile) -> Option<String> {
         (source, error) = (&source.referenced.iter().find(|(name, _)| *name == reference)?.1, *inner);
     }
     let offsets = avro_offsets(&source.text, &error);
-    let lines = Lines::of(source.file_text());
+    let lines = LineIndex::of(source.file_text());
     let all: Vec<_> = offsets.iter().take(3).map(|at| Location::new(source, &lines, *at).to_string()).collect();
     (1..=3).contains(&offsets.len()).then(|| format!(" (at {})", all.join(" or ")))
 }

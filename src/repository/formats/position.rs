@@ -12,15 +12,15 @@ pub struct Position {
 }
 
 /// A text, and where its lines start.
-pub struct Lines<'t> {
+pub struct LineIndex<'t> {
     text: &'t str,
     starts: Vec<usize>,
 }
 
-impl<'t> Lines<'t> {
-    pub fn of(text: &'t str) -> Lines<'t> {
+impl<'t> LineIndex<'t> {
+    pub fn of(text: &'t str) -> LineIndex<'t> {
         let starts = std::iter::once(0).chain(text.match_indices('\n').map(|(at, _)| at + 1)).collect();
-        Lines { text, starts }
+        LineIndex { text, starts }
     }
 
     /// The byte at a line and column.
@@ -51,7 +51,7 @@ mod tests {
     #[case::after_crlf("a\r\nbc", 4, (2, 2))]
     #[case::end("a\n", 2, (2, 1))]
     fn lines_and_columns_start_at_one(#[case] text: &str, #[case] at: usize, #[case] expected: (usize, usize)) {
-        let Position { line, column } = Lines::of(text).position_of(at);
+        let Position { line, column } = LineIndex::of(text).position_of(at);
         assert_eq!((line, column), expected);
     }
 }

@@ -24,13 +24,13 @@ pub struct NamedFile {
 
 /// A schema and the file that it came from.
 #[derive(Debug)]
-pub struct Source {
+pub struct LoadedSchema {
     /// The file name for messages.
     pub name: String,
     pub schema_type: SchemaType,
     pub text: String,
     /// The schemas that it references, by name.
-    pub referenced: Vec<(String, Source)>,
+    pub referenced: Vec<(String, LoadedSchema)>,
     pub declared: DeclaredSettings,
     /// The whole file, if the schema is embedded in a manifest.
     manifest_file: Option<(String, manifest::LineStarts)>,
@@ -112,10 +112,10 @@ impl FromStr for NamedFile {
     }
 }
 
-impl Source {
+impl LoadedSchema {
     /// A schema that is the whole of its file.
-    pub fn from_whole_file(name: String, schema_type: SchemaType, text: String) -> Source {
-        Source {
+    pub fn from_whole_file(name: String, schema_type: SchemaType, text: String) -> LoadedSchema {
+        LoadedSchema {
             name,
             schema_type,
             text,
@@ -141,7 +141,7 @@ impl Source {
 }
 
 /// Reads both schemas, the older one first.
-pub fn read_old_and_new(files: &ComparedFiles<'_>) -> Result<[Source; 2], InputError> {
+pub fn read_old_and_new(files: &ComparedFiles<'_>) -> Result<[LoadedSchema; 2], InputError> {
     if files.schemas.iter().all(|file| is_standard_input(file)) {
         return Err(InputError::StandardInputTwice);
     }
@@ -204,11 +204,11 @@ fn source_from_text(
     schema_type: SchemaType,
     text: SchemaText,
     references: &[&NamedFile],
-) -> Result<Source, InputError> {
+) -> Result<LoadedSchema, InputError> {
     if schema_type == SchemaType::Protobuf && crate::schema::comment_hides_definitions(&text.schema) {
         return Err(InputError::NoSchema { file: display_name(file), error: ManifestError::FoldedComment });
     }
-    let mut read: Vec<(String, Source)> = Vec::with_capacity(references.len());
+    let mut read: Vec<(String, LoadedSchema)> = Vec::with_capacity(references.len());
     for NamedFile { name, file: path } in references {
         if read.iter().any(|(known, _)| known == name) {
             return Err(InputError::ReferenceTwice { name: name.clone(), file: display_name(file) });
@@ -216,7 +216,7 @@ fn source_from_text(
         read.push((name.clone(), source_from_text(path, schema_type, SchemaText::read(path, true)?, &[])?));
     }
     let name = text.part.map_or_else(|| display_name(file), |part| format!("{} ({part})", display_name(file)));
-    Ok(Source {
+    Ok(LoadedSchema {
         name,
         schema_type,
         text: text.schema,

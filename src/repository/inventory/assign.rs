@@ -1,10 +1,9 @@
 //! Decides which projects a plain schema file belongs to, and in which [`Role`].
 //!
-//! A *project* is a registrar.yaml. It owns the files below its `include`; a file that no project includes is *loose*.
+//! A project owns the files below its `include`; a file that no project includes is *loose*.
 //!
-//! A *plain* file has only a schema, like an `.avsc`. A path is *named* if it is on the command line. If nested
-//! projects both include a file, the inner one checks it, and for the outer one it is *shadowed*: usable only as a
-//! reference.
+//! If nested projects both include a file, the inner one checks it, and for the outer one it is *shadowed*: usable only
+//! as a reference.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::path::{Path, PathBuf};

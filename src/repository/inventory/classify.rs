@@ -1,6 +1,4 @@
 //! Decides what one file holds, from its name and its bytes. No IO.
-//!
-//! *Our resources* are those of this operator's API group. A *project rule* is an entry of `rules` in registrar.yaml.
 
 use std::path::Path;
 use std::rc::Rc;

@@ -22,7 +22,7 @@ use crate::repository::paths;
 use crate::repository::project::Project;
 use crate::repository::project::consumers::ProjectConsumer;
 use crate::repository::references::imports::ImportIndex;
-use crate::repository::resources::resource::{Resource, Role, Source};
+use crate::repository::resources::resource::{Resource, ResourceSource, Role};
 
 /// The schema files below each directory that has been searched.
 type FilesByDirectory = HashMap<PathBuf, Vec<PlainFile>>;
@@ -79,7 +79,11 @@ impl InventoryBuilder<'_> {
             original: own.body.original.clone(),
         };
         let document = Document::for_plain_file(manifest, file);
-        let source = Source { inputs, project: Some(project.clone()), ..Source::new(&entry.file, Role::Included) };
+        let source = ResourceSource {
+            inputs,
+            project: Some(project.clone()),
+            ..ResourceSource::new(&entry.file, Role::Included)
+        };
         Ok(Resource::new(document, source))
     }
 

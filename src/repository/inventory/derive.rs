@@ -1,7 +1,4 @@
 //! Turns the plain files of one project into Schemas, and into the SubjectConfigs that their settings need. No IO.
-//!
-//! A *plain file* has only a schema, like an `.avsc`. A *project* is a registrar.yaml, whose rules give each file one
-//! or more subjects.
 
 use std::collections::{HashMap, HashSet};
 use std::path::PathBuf;
@@ -18,7 +15,7 @@ use crate::repository::formats::validate::API_VERSION;
 use crate::repository::paths;
 use crate::repository::project::{AvroTypes, Project, RuleReference, SubjectPlacement, resource_name};
 use crate::repository::references::imports::ImportIndex;
-use crate::repository::resources::resource::{Resource, Role, Source};
+use crate::repository::resources::resource::{Resource, ResourceSource, Role};
 
 const NO_RECORD_NAME: &str =
     "it has no record name for {record}; correct the schema, or add a rule with another subject";
@@ -126,12 +123,17 @@ impl<'a> DerivedSubject<'a> {
             "metadata": {"name": self.resource_name(), "namespace": project.namespace},
             "spec": {"subject": self.subject, "registryRef": project.registry_ref, "compatibilityPolicy": policy},
         });
-        let source = Source { project: Some(project.clone()), ..Source::new(&plain.path, *role) };
+        let source = ResourceSource { project: Some(project.clone()), ..ResourceSource::new(&plain.path, *role) };
         Some(Resource::new(self.in_file(manifest), source))
     }
 
     /// Describes where the Schema comes from.
-    fn source(&self, project: &Rc<Project>, inlined: &HashSet<&String>, reference_problem: Option<String>) -> Source {
+    fn source(
+        &self,
+        project: &Rc<Project>,
+        inlined: &HashSet<&String>,
+        reference_problem: Option<String>,
+    ) -> ResourceSource {
         let plain = &self.member.plain;
         let role = if self.is_duplicate { Role::Incidental } else { self.member.role };
         let is_inlined = |record: &String| inlined.contains(record);
@@ -142,14 +144,14 @@ impl<'a> DerivedSubject<'a> {
             None if self.lacks_record => Some(NO_RECORD_NAME.to_owned()),
             problem => problem,
         };
-        Source {
+        ResourceSource {
             inputs: [&self.member.inputs[..], std::slice::from_ref(&project.file)].concat(),
             project: Some(project.clone()),
             plain: Some(plain.clone()),
             has_default_subject: self.is_default,
             is_only_inlined: self.is_default && (is_shared_type || plain.part.as_ref().is_some_and(is_inlined)),
             problem,
-            ..Source::new(&plain.path, role)
+            ..ResourceSource::new(&plain.path, role)
         }
     }
 }

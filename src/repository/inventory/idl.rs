@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use crate::repository::formats::idl::{is_definition, tokens};
 use crate::repository::formats::pinpoint::{Located, Location};
-use crate::repository::formats::position::Lines;
+use crate::repository::formats::position::LineIndex;
 use crate::repository::paths;
 use crate::repository::tree::Tree;
 use crate::schema::stack::on_large_stack;
@@ -25,7 +25,7 @@ const MAIN_FILE: usize = 0;
 /// A file and everything that it imports. The compiler reads from disk, so each import is replaced by a number,
 /// under which a copy is written to a temporary directory.
 #[derive(Clone, PartialEq, Eq, Hash)]
-pub struct Sources {
+pub struct IdlFiles {
     /// The index of a path is the file's number.
     pub paths: Vec<PathBuf>,
     /// The text of the main file, with its imports as written.
@@ -36,7 +36,7 @@ pub struct Sources {
     pub has_crlf_in_doc: bool,
 }
 
-impl Sources {
+impl IdlFiles {
     /// Adds a file unless it is known, and returns its number.
     fn add_path(&mut self, path: PathBuf) -> usize {
         if let Some(number) = self.paths.iter().position(|known| *known == path) {
@@ -54,9 +54,9 @@ pub type Schemas = Vec<(Option<String>, String)>;
 type Token<'a> = (&'a str, Range<usize>);
 
 /// Reads a file and all that it imports. Imports are relative to the importing file, or else to one of `roots`.
-pub fn collect_imports(tree: &dyn Tree, path: &Path, roots: &[PathBuf]) -> Result<Sources, Located> {
+pub fn collect_imports(tree: &dyn Tree, path: &Path, roots: &[PathBuf]) -> Result<IdlFiles, Located> {
     let mut sources =
-        Sources { paths: vec![path.to_owned()], own_text: "".into(), texts: Vec::new(), has_crlf_in_doc: false };
+        IdlFiles { paths: vec![path.to_owned()], own_text: "".into(), texts: Vec::new(), has_crlf_in_doc: false };
     let mut total_bytes = 0;
     let mut total_types = 0;
     // `paths` is also the queue: those without a text have yet to be read.
@@ -85,7 +85,7 @@ pub fn collect_imports(tree: &dyn Tree, path: &Path, roots: &[PathBuf]) -> Resul
         for (literal, span) in import_literals(&tokens).into_iter().rev() {
             let import = literal.trim_matches('"');
             let Some(found) = find_import(tree, import, &current, roots) else {
-                let location = Location { file: name, position: Lines::of(&text).position_of(span.start) };
+                let location = Location { file: name, position: LineIndex::of(&text).position_of(span.start) };
                 let why = format!("import {import:?} was not found; correct it, or add its directory to include");
                 return Err(Located { location, why });
             };
@@ -144,7 +144,7 @@ fn has_crlf_in_doc(tree: &dyn Tree, path: &Path) -> bool {
 }
 
 /// Returns the main schema of a file that has one, or else each record that the file itself declares.
-pub fn compile_idl(tree: &dyn Tree, sources: &Sources) -> Result<Schemas, Located> {
+pub fn compile_idl(tree: &dyn Tree, sources: &IdlFiles) -> Result<Schemas, Located> {
     let names: Vec<_> = sources.paths.iter().map(|path| tree.name(path)).collect();
     let failed = |why: &dyn std::fmt::Display| Located {
         location: Location::start_of(&names[MAIN_FILE]),
@@ -191,7 +191,7 @@ fn compile_in_directory(directory: &Path, texts: &[String], names: &[String]) ->
         && let Ok(span) = source_code.read_span(label.inner(), 0, 0)
         && let Some(number) = copies.iter().position(|copy| span.name() == Some(copy.as_str()))
     {
-        Location { file: names[number].clone(), position: Lines::of(&texts[number]).position_of(label.offset()) }
+        Location { file: names[number].clone(), position: LineIndex::of(&texts[number]).position_of(label.offset()) }
     } else {
         Location::start_of(&names[MAIN_FILE])
     };

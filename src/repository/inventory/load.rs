@@ -1,7 +1,4 @@
 //! Runs the steps that build an [`Inventory`], and adds the resources of manifests.
-//!
-//! A *plain file* has only a schema, like an `.avsc`. A *project* is a registrar.yaml: its *sources* are the plain
-//! files below its `include`, and its *output* is the directory of the manifests that `generate` writes for them.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::path::Path;
@@ -15,17 +12,17 @@ use super::{FileState, Inventory, kustomize};
 use crate::repository::error::CommandError;
 use crate::repository::paths;
 use crate::repository::project::Project;
-use crate::repository::resources::resource::{Resource, Role, Source};
-use crate::repository::scope::{Projects, Scope};
-use crate::repository::tree::{Listing, Tree};
+use crate::repository::resources::resource::{Resource, ResourceSource, Role};
+use crate::repository::scope::{InputScope, Projects};
+use crate::repository::tree::{Tree, TreeListing};
 
 impl Inventory {
     /// Loads the resources and plain files below the scope's paths, and those of each project that the paths touch.
-    pub fn load(tree: &dyn Tree, reader: &mut FileClassifier, scope: &Scope) -> Result<Inventory, CommandError> {
+    pub fn load(tree: &dyn Tree, reader: &mut FileClassifier, scope: &InputScope) -> Result<Inventory, CommandError> {
         let mut builder = InventoryBuilder::new(tree, reader, scope);
 
         // List the named paths, then the sources and outputs of their projects.
-        let mut listing = Listing::new();
+        let mut listing = TreeListing::new();
         builder.list_files(&scope.paths, &mut listing)?;
         let projects = Rc::new(Projects::find(tree, scope, &listing)?);
         // When loading an earlier revision, also list what the working tree includes, so that both can be compared.
@@ -67,12 +64,16 @@ impl Inventory {
     }
 
     /// Loads only the plain files below the scope's paths, with the settings of one project.
-    pub fn of_plain_files(tree: &dyn Tree, scope: &Scope, project: Rc<Project>) -> Result<Inventory, CommandError> {
+    pub fn of_plain_files(
+        tree: &dyn Tree,
+        scope: &InputScope,
+        project: Rc<Project>,
+    ) -> Result<Inventory, CommandError> {
         let mut reader = FileClassifier::default();
         let mut builder = InventoryBuilder::new(tree, &mut reader, scope);
         builder.only_project = Some(project.clone());
 
-        let mut listing = Listing::new();
+        let mut listing = TreeListing::new();
         builder.list_files(&scope.paths, &mut listing)?;
         builder.read_listed_files(&listing, &scope.paths, &[]);
         if let Some(output) = &project.output {
@@ -88,7 +89,7 @@ impl Inventory {
 }
 
 impl<'a> InventoryBuilder<'a> {
-    fn new(tree: &'a dyn Tree, reader: &'a mut FileClassifier, scope: &'a Scope) -> Self {
+    fn new(tree: &'a dyn Tree, reader: &'a mut FileClassifier, scope: &'a InputScope) -> Self {
         InventoryBuilder {
             tree,
             reader,
@@ -117,7 +118,7 @@ impl<'a> InventoryBuilder<'a> {
             }
             list.extend(all.iter().map(|resource| {
                 let inputs = link_target.into_iter().cloned().collect();
-                let source = Source { inputs, overlay: overlay.map(Path::to_owned), ..resource.source.clone() };
+                let source = ResourceSource { inputs, overlay: overlay.map(Path::to_owned), ..resource.source.clone() };
                 Resource::new(resource.document.clone(), source)
             }));
         }
@@ -158,7 +159,7 @@ impl<'a> InventoryBuilder<'a> {
             }
 
             let project = generating_project.or(same_name.first().and_then(|derived| derived.source.project.as_ref()));
-            let source = Source { role: Role::Generated, project: project.cloned(), ..resource.source.clone() };
+            let source = ResourceSource { role: Role::Generated, project: project.cloned(), ..resource.source.clone() };
             self.result.resources.push(Resource::new(resource.document.clone(), source));
         }
     }

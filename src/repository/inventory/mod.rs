@@ -24,7 +24,7 @@ use super::formats::pinpoint::Located;
 use super::formats::plain::PlainFile;
 use super::paths;
 use super::project::Project;
-use super::resources::resource::{Object, Resource};
+use super::resources::resource::{Resource, TypedResource};
 use super::scope::Projects;
 use super::tree::Omission;
 use crate::repository::error::CommandError;
@@ -111,7 +111,8 @@ impl Inventory {
     /// The number of files and resources that could not be read.
     pub fn count_unreadable(&self) -> usize {
         let files = self.files.keys().filter(|path| self.has_failed(path)).count();
-        let resources = self.resources.iter().filter(|resource| matches!(resource.object, Object::Invalid(_))).count();
+        let resources =
+            self.resources.iter().filter(|resource| matches!(resource.object, TypedResource::Invalid(_))).count();
         files + resources + self.gaps.len() + self.projects.unreadable.len()
     }
 

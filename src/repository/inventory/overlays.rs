@@ -7,7 +7,7 @@ use super::classify::FileContent;
 use crate::repository::paths;
 use crate::repository::renderers::chart;
 use crate::repository::renderers::kustomization::{FILE_NAMES, Kustomization};
-use crate::repository::tree::{Listing, MAX_MIB, Tree};
+use crate::repository::tree::{MAX_MIB, Tree, TreeListing};
 
 const PATCH: &str = "it is a kustomize patch";
 const TEMPLATE: &str = "it is a Helm template";
@@ -22,7 +22,7 @@ pub struct Overlays {
 
 impl Overlays {
     /// Reads the kustomizations in `listing`, and those in the directories above `roots`.
-    pub fn read(tree: &dyn Tree, listing: &Listing, roots: &[PathBuf]) -> Overlays {
+    pub fn read(tree: &dyn Tree, listing: &TreeListing, roots: &[PathBuf]) -> Overlays {
         let mut listed: Vec<_> =
             listing.iter().filter(|(file, _)| FILE_NAMES.contains(&paths::file_name(file))).collect();
         listed.sort_by_key(|(file, _)| paths::parent(file));

@@ -19,7 +19,7 @@ use crate::repository::formats::plain::SchemaBody;
 use crate::repository::formats::source::InputError;
 use crate::repository::project::names_a_subject;
 use crate::repository::tree::changes::Changes;
-use crate::repository::tree::{Entry, Listing, MAX_MIB, Tree};
+use crate::repository::tree::{MAX_MIB, Tree, TreeEntry, TreeListing};
 
 /// The size limit for caching by content hash. Larger files are mostly data, which is quicker to classify than to hash.
 const MAX_HASHED_BYTES: usize = 256 * 1024;
@@ -42,7 +42,7 @@ pub struct FileClassifier {
     /// Small files from any tree, because most are the same on disk and in the base.
     by_content: HashMap<ContentKey, Rc<ClassifiedFile>>,
     /// Compiled Avro IDL files.
-    compiled: HashMap<idl::Sources, Result<SchemaBodies, Located>>,
+    compiled: HashMap<idl::IdlFiles, Result<SchemaBodies, Located>>,
 }
 
 /// Where a file's bytes come from, with the other inputs of its classification.
@@ -81,7 +81,7 @@ impl ClassifiedFile {
 
 impl FileClassifier {
     /// Lets a commit fetch its uncached schema, JSON and YAML files from git in one batch.
-    pub fn read_ahead(&self, tree: &dyn Tree, listing: &Listing) {
+    pub fn read_ahead(&self, tree: &dyn Tree, listing: &TreeListing) {
         let mut entries = Vec::new();
         for (path, entry) in listing {
             let Some(id) = &entry.id else { continue };
@@ -96,7 +96,13 @@ impl FileClassifier {
     }
 
     /// Classifies a file, or returns the cached result. A read error becomes [`FileContent::Invalid`].
-    pub fn read_and_classify(&mut self, tree: &dyn Tree, path: &Path, entry: &Entry, hint: Hint) -> Rc<ClassifiedFile> {
+    pub fn read_and_classify(
+        &mut self,
+        tree: &dyn Tree,
+        path: &Path,
+        entry: &TreeEntry,
+        hint: Hint,
+    ) -> Rc<ClassifiedFile> {
         let read = || read_file(tree, path, entry, hint, &mut self.by_content);
         let classified = match &entry.id {
             Some(id) => self.by_id.entry(CacheKey::new(id.clone(), path, hint)).or_insert_with(read),
@@ -117,7 +123,7 @@ impl FileClassifier {
     }
 
     /// Returns whether a file on disk differs in another tree. None unless the file is known to hold resources.
-    pub fn compare_resources(&mut self, path: &Path, own: &Entry, other: (&dyn Tree, &Entry)) -> Option<bool> {
+    pub fn compare_resources(&mut self, path: &Path, own: &TreeEntry, other: (&dyn Tree, &TreeEntry)) -> Option<bool> {
         let known = self.by_location.get(&CacheKey::new(own.real.clone(), path, Hint::default()))?;
         if !matches!(known.content, FileContent::Resources { .. }) {
             return None;
@@ -157,7 +163,7 @@ impl FileClassifier {
 fn read_file(
     tree: &dyn Tree,
     path: &Path,
-    entry: &Entry,
+    entry: &TreeEntry,
     hint: Hint,
     by_content: &mut HashMap<ContentKey, Rc<ClassifiedFile>>,
 ) -> Rc<ClassifiedFile> {
@@ -179,7 +185,7 @@ fn read_file(
     by_content.entry(key).or_insert_with(classify).clone()
 }
 
-fn compile_bodies(tree: &dyn Tree, path: &Path, sources: &idl::Sources) -> Result<SchemaBodies, Located> {
+fn compile_bodies(tree: &dyn Tree, path: &Path, sources: &idl::IdlFiles) -> Result<SchemaBodies, Located> {
     let mut bodies = SchemaBodies::new();
     for (record, text) in idl::compile_idl(tree, sources)? {
         let mut body = SchemaBody::new(SchemaType::Avro, &text, Some(OriginalText::Idl(sources.own_text.clone())));

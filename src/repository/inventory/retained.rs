@@ -1,7 +1,7 @@
 //! Keeps a file as a source while its generated resource exists, even if git ignores it or it looks like other data.
 //! Otherwise `generate` would remove the resource.
 //!
-//! A *source* is a schema file below `include` in registrar.yaml. `generate` writes a manifest for each into `output`.
+//! `generate` writes a manifest for each into `output`.
 
 use std::collections::HashSet;
 use std::path::{Path, PathBuf};
@@ -19,11 +19,16 @@ use crate::repository::formats::source::extension;
 use crate::repository::paths;
 use crate::repository::project::{MAX_GENERATED_FILE_MIB, Project, is_generated, resource_name};
 use crate::repository::tree::disk::is_hidden;
-use crate::repository::tree::{Entry, Listing, Omission};
+use crate::repository::tree::{Omission, TreeEntry, TreeListing};
 
 impl InventoryBuilder<'_> {
     /// Looks among the skipped files for the source of each generated file in `output` that has none, and adds it.
-    pub fn retain_sources(&mut self, project: &Project, output: &Path, listing: &Listing) -> Result<(), CommandError> {
+    pub fn retain_sources(
+        &mut self,
+        project: &Project,
+        output: &Path,
+        listing: &TreeListing,
+    ) -> Result<(), CommandError> {
         let mut orphans = self.generated_files_without_source(project, output)?;
         if orphans.is_empty() {
             return Ok(());
@@ -66,8 +71,8 @@ impl InventoryBuilder<'_> {
     }
 
     /// Lists the files below the project's `include` that git ignores, or that were classified as other data.
-    fn ignored_and_data_files(&self, project: &Project, listing: &Listing) -> Listing {
-        let mut files = Listing::new();
+    fn ignored_and_data_files(&self, project: &Project, listing: &TreeListing) -> TreeListing {
+        let mut files = TreeListing::new();
         for (path, entry) in listing.iter().filter(|(path, _)| project.include_directory_of(path).is_some()) {
             if entry.omission == Some(Omission::Ignored) {
                 // An ignored directory that cannot be listed contributes no sources.
@@ -81,7 +86,7 @@ impl InventoryBuilder<'_> {
     }
 
     /// Classifies a file, and takes a `.json` file that looks like other data for a JSON Schema.
-    fn read_as_schema(&mut self, path: &Path, entry: &Entry) -> Rc<ClassifiedFile> {
+    fn read_as_schema(&mut self, path: &Path, entry: &TreeEntry) -> Rc<ClassifiedFile> {
         let read = self.reader.read_and_classify(self.tree, path, entry, Hint::default());
         if matches!(read.content, FileContent::Other(_)) && extension(path) == "json" {
             let hint = Hint { is_named: false, schema_type: Some(SchemaType::Json) };

@@ -1,8 +1,4 @@
 //! Lists the candidate files of a revision, and decides which of them hold schemas or resources.
-//!
-//! A *candidate* has the extension of a schema, JSON or YAML. A *root* is a path that is *named* on the command line,
-//! or an `include` directory of a *project* (a registrar.yaml). `outputs` are the directories that `generate` writes
-//! manifests to. A *plain file* has only a schema, like an `.avsc`.
 
 use std::collections::{BTreeMap, HashMap};
 use std::path::{Path, PathBuf};
@@ -19,13 +15,13 @@ use crate::repository::formats::source;
 use crate::repository::paths;
 use crate::repository::project::{FILE_NAME, Project};
 use crate::repository::references::json_refs;
-use crate::repository::scope::Scope;
+use crate::repository::scope::InputScope;
 use crate::repository::tree::disk::is_hidden;
-use crate::repository::tree::{Entry, Listing, Omission, Tree};
+use crate::repository::tree::{Omission, Tree, TreeEntry, TreeListing};
 
 /// A file that was read, and the named path or include directory that it was found in.
 pub struct FoundFile {
-    pub entry: Entry,
+    pub entry: TreeEntry,
     pub root: PathBuf,
     pub read: Rc<ClassifiedFile>,
 }
@@ -34,7 +30,7 @@ pub struct FoundFile {
 pub struct InventoryBuilder<'a> {
     pub tree: &'a dyn Tree,
     pub reader: &'a mut FileClassifier,
-    pub scope: &'a Scope,
+    pub scope: &'a InputScope,
     /// For `generate`: this project owns every plain file, and manifests are not read.
     pub only_project: Option<Rc<Project>>,
     /// Which files kustomizations use as manifests or as patches.
@@ -45,14 +41,14 @@ pub struct InventoryBuilder<'a> {
 }
 
 /// Whether `listing` has the file at `path`, or a candidate file below it.
-pub fn is_listed(path: &Path, listing: &Listing) -> bool {
+pub fn is_listed(path: &Path, listing: &TreeListing) -> bool {
     let mut below = listing.range(path.to_owned()..).take_while(|(file, _)| file.starts_with(path));
     below.any(|(file, entry)| entry.omission.is_none() && (file == path || is_candidate(file)))
 }
 
 impl InventoryBuilder<'_> {
     /// Adds the files below `roots` to `listing`, which is empty or has those of the scope's paths.
-    pub fn list_files(&mut self, roots: &[PathBuf], listing: &mut Listing) -> Result<(), CommandError> {
+    pub fn list_files(&mut self, roots: &[PathBuf], listing: &mut TreeListing) -> Result<(), CommandError> {
         let mut walked: Vec<&PathBuf> = if listing.is_empty() { Vec::new() } else { self.scope.paths.iter().collect() };
         // Sorting puts a directory before those inside it, which then need no walk of their own.
         let mut roots = Vec::from_iter(roots);
@@ -91,7 +87,7 @@ impl InventoryBuilder<'_> {
     }
 
     /// Reads and classifies the listed files. Below `outputs` and outside `roots`, only generated files are kept.
-    pub fn read_listed_files(&mut self, listing: &Listing, roots: &[PathBuf], outputs: &[PathBuf]) {
+    pub fn read_listed_files(&mut self, listing: &TreeListing, roots: &[PathBuf], outputs: &[PathBuf]) {
         self.overlays = Overlays::read(self.tree, listing, roots);
         self.reader.read_ahead(self.tree, listing);
         for (path, entry) in listing.iter().filter(|(path, _)| paths::file_name(path) != FILE_NAME) {
@@ -99,7 +95,7 @@ impl InventoryBuilder<'_> {
         }
     }
 
-    fn read_listed_file(&mut self, path: &Path, entry: &Entry, roots: &[PathBuf], outputs: &[PathBuf]) {
+    fn read_listed_file(&mut self, path: &Path, entry: &TreeEntry, roots: &[PathBuf], outputs: &[PathBuf]) {
         let input_root = deepest_root(roots, path);
         let Some(root) = input_root.or_else(|| deepest_root(outputs, path)) else { return };
         let project = self.project_of(path).clone();

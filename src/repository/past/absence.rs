@@ -2,9 +2,6 @@
 //!
 //! A new Schema has nothing to be incompatible with. So if the base may only seem to lack it, for example because a
 //! submodule was not fetched, its past is unknown instead.
-//!
-//! The *base* is the revision that a change is compared with, and a *predecessor* is the Schema there that a Schema of
-//! the change (`placed`) continues.
 
 use std::cell::{OnceCell, RefCell};
 use std::collections::HashMap;
@@ -12,10 +9,10 @@ use std::path::{Path, PathBuf};
 
 use super::base::Base;
 use super::checkout;
-use super::loader::Reading;
-use super::origin::{Branch, Origin};
+use super::loader::LoadMode;
+use super::origin::{BaseOrigin, Branch};
 use super::revision::PlacedSchema;
-use super::schema_past::Past;
+use super::schema_past::EarlierSubject;
 use crate::repository::inventory::FileState;
 use crate::repository::paths;
 use crate::repository::resources::resource::Role;
@@ -45,13 +42,13 @@ impl<'a> AbsenceCheck<'a> {
     }
 
     /// The past of a Schema whose predecessors, if it has any, declare no valid version.
-    pub fn past_without_versions(&self, placed: &PlacedSchema, predecessors: &[PlacedSchema]) -> Past {
+    pub fn past_without_versions(&self, placed: &PlacedSchema, predecessors: &[PlacedSchema]) -> EarlierSubject {
         let why_unknown = self
             .unread_part()
             .or_else(|| self.omitted_path(placed))
             .or_else(|| self.rendered_file(placed, predecessors))
             .or_else(|| self.missing_text(predecessors));
-        why_unknown.map_or(Past::Absent, Past::Unknown)
+        why_unknown.map_or(EarlierSubject::Absent, EarlierSubject::Unknown)
     }
 
     /// Explains that a part of the base could not be rendered, if so.
@@ -65,7 +62,7 @@ impl<'a> AbsenceCheck<'a> {
 
     /// Explains that the Schema's file is behind a submodule or a link that the base commit cannot follow, if so.
     fn omitted_path(&self, placed: &PlacedSchema) -> Option<String> {
-        let Base { label, tip, origin: Origin::Git(_), .. } = self.base else { return None };
+        let Base { label, tip, origin: BaseOrigin::Git(_), .. } = self.base else { return None };
         placed.path().ancestors().find_map(|ancestor| {
             let path = || paths::display(ancestor);
             match tip.inventory.state_of_file(ancestor)? {
@@ -85,8 +82,8 @@ impl<'a> AbsenceCheck<'a> {
     /// Explains that the Schema's file is not in git and may be rendered from files that are, if so.
     fn rendered_file(&self, placed: &PlacedSchema, predecessors: &[PlacedSchema]) -> Option<String> {
         let Base { label, origin, loader, .. } = self.base;
-        let Origin::Git(Branch { tip, hash: Some(hash), .. }) = origin else { return None };
-        if self.allows_empty || !matches!(loader.reading, Reading::Files) || !is_uncommitted(self.base, placed) {
+        let BaseOrigin::Git(Branch { tip, hash: Some(hash), .. }) = origin else { return None };
+        if self.allows_empty || !matches!(loader.reading, LoadMode::Files) || !is_uncommitted(self.base, placed) {
             return None;
         }
 
@@ -107,7 +104,7 @@ impl<'a> AbsenceCheck<'a> {
 
     /// Explains that a predecessor was rendered with an empty text, if so. Helm does that for a missing file.
     fn missing_text(&self, predecessors: &[PlacedSchema]) -> Option<String> {
-        let is_rendered = matches!(self.base.loader.reading, Reading::Environment(..));
+        let is_rendered = matches!(self.base.loader.reading, LoadMode::Environment(..));
         let mut snapshots = predecessors.iter().filter_map(PlacedSchema::snapshot);
         if !is_rendered || !snapshots.any(|snapshot| snapshot.stored.text.trim().is_empty()) {
             return None;
@@ -121,7 +118,7 @@ impl<'a> AbsenceCheck<'a> {
 
 /// Whether a Schema's manifest is neither in the base commit nor in git's index.
 pub fn is_uncommitted(base: &Base, placed: &PlacedSchema) -> bool {
-    let Origin::Git(Branch { tip: commit, index, .. }) = &base.origin else { return false };
+    let BaseOrigin::Git(Branch { tip: commit, index, .. }) = &base.origin else { return false };
     placed.resource.source.role == Role::Manifest
         && commit.file(placed.path()).is_none()
         && !commit.resolve_into_repository(placed.path()).is_some_and(|path| index.tracks(&path))

@@ -11,7 +11,7 @@ use super::loader::Loader;
 use super::revision::{PlacedSchema, Revision, RevisionPair};
 use crate::api::Level;
 use crate::repository::error::CommandError;
-use crate::repository::scope::Scope;
+use crate::repository::scope::InputScope;
 use crate::repository::tree::Tree;
 use crate::repository::tree::commit::Commit;
 use crate::repository::tree::git;
@@ -121,7 +121,7 @@ impl Ancestry {
 
     /// A commit as a command in its own checkout would read it, without the project files of the working tree.
     pub fn revision_by_itself(&self, hash: &str) -> Result<Revision, CommandError> {
-        let scope = Scope { working_tree_projects: Some(Default::default()), ..self.loader.scope.clone() };
+        let scope = InputScope { working_tree_projects: Some(Default::default()), ..self.loader.scope.clone() };
         let loader = Loader { scope, ..self.loader.clone() };
         let rendering = loader.read(&Commit::open(&self.top, Some(hash))?)?;
         match rendering.failure() {
@@ -203,7 +203,8 @@ impl Ancestry {
 
     /// Like [`revision`](Self::revision), with everything in these directories and their projects.
     pub fn revision_around(&self, hash: &str, directories: Vec<PathBuf>) -> Result<Revision, CommandError> {
-        let loader = Loader { scope: Scope { paths: directories, ..self.loader.scope.clone() }, ..self.loader.clone() };
+        let loader =
+            Loader { scope: InputScope { paths: directories, ..self.loader.scope.clone() }, ..self.loader.clone() };
         loader.load(&Commit::open(&self.top, Some(hash))?)
     }
 

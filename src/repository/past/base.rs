@@ -2,14 +2,12 @@
 //!
 //! With `--against-git main`, the *tip* is the latest commit of `main`. If `main` has moved on since the change
 //! branched off, the *fork* is their merge base.
-//!
-//! `head` is the working tree. An *environment* is a kustomization, chart or directory that is rendered as a whole.
 
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use super::loader::{Loader, Reading};
-use super::origin::{Branch, Origin};
+use super::loader::{LoadMode, Loader};
+use super::origin::{BaseOrigin, Branch};
 use super::revision::Revision;
 use crate::repository::cluster::Cluster;
 use crate::repository::environments::render::Rendering;
@@ -30,20 +28,20 @@ pub struct Base {
     /// Says that an earlier commit stands in for one that cannot be rendered.
     pub note: Option<String>,
     pub(super) loader: Loader,
-    pub(super) origin: Origin,
+    pub(super) origin: BaseOrigin,
 }
 
 impl Base {
     /// Reads the files that the loader's scope selects.
-    pub fn of_files(origin: Origin, mut loader: Loader) -> Result<Base, CommandError> {
-        loader.reading = Reading::Files;
+    pub fn of_files(origin: BaseOrigin, mut loader: Loader) -> Result<Base, CommandError> {
+        loader.reading = LoadMode::Files;
         let tip = match &origin {
-            Origin::Directory(directory) => {
+            BaseOrigin::Directory(directory) => {
                 loader.scope.paths = directory.corresponding_paths(&loader.scope.paths);
                 loader.read(&directory.tree)?
             }
-            Origin::Git(branch) => loader.read(&branch.tip)?,
-            Origin::Cluster => Rendering::DidNotExist,
+            BaseOrigin::Git(branch) => loader.read(&branch.tip)?,
+            BaseOrigin::Cluster => Rendering::DidNotExist,
         };
         let fork = origin.merge_base().map(|fork| loader.read(fork)).transpose()?;
         Ok(Base::new(origin, loader, tip, fork))
@@ -52,7 +50,7 @@ impl Base {
     /// Builds a base from an environment's renderings. A tip that fails to render deployed nothing, so the last earlier
     /// commit in which the environment renders takes its place.
     pub fn of_environment(
-        origin: Origin,
+        origin: BaseOrigin,
         loader: Loader,
         (tip, fork): (Rendering, Option<Rendering>),
         head: &Inventory,
@@ -67,11 +65,11 @@ impl Base {
     }
 
     fn of_last_renderable_commit(
-        origin: &Origin,
+        origin: &BaseOrigin,
         loader: &Loader,
         head: &Inventory,
     ) -> Result<Option<Base>, CommandError> {
-        let Origin::Git(branch) = origin else { return Ok(None) };
+        let BaseOrigin::Git(branch) = origin else { return Ok(None) };
         let Some(environment) = loader.reading.environment() else { return Ok(None) };
 
         let deployer_file = environment.deployer.as_ref().map(|deployer| &deployer.file);
@@ -82,13 +80,13 @@ impl Base {
         for earlier in branch.earlier_states(&Vec::from_iter(folders)) {
             let rendering = loader.read(&earlier.tip)?;
             if matches!(rendering, Rendering::Complete(_)) {
-                return Ok(Some(Base::new(Origin::Git(earlier), loader.clone(), rendering, None)));
+                return Ok(Some(Base::new(BaseOrigin::Git(earlier), loader.clone(), rendering, None)));
             }
         }
         Ok(None)
     }
 
-    fn new(origin: Origin, loader: Loader, tip: Rendering, fork: Option<Rendering>) -> Base {
+    fn new(origin: BaseOrigin, loader: Loader, tip: Rendering, fork: Option<Rendering>) -> Base {
         let failure = tip.failure().map(ToString::to_string);
         let fork = match fork {
             Some(fork) if fork.failure().is_none() && failure.is_none() => Some(loader.revision_of(fork).inventory),
@@ -101,13 +99,13 @@ impl Base {
     pub fn of_cluster(cluster: &Cluster, head: &Inventory, loader: Loader) -> Base {
         let resources = cluster.as_base(&head.resources);
         let tip = Revision::new(Inventory { resources, projects: head.projects.clone(), ..Inventory::default() }, None);
-        let origin = Origin::Cluster;
+        let origin = BaseOrigin::Cluster;
         Base { label: origin.label(), tip, failure: None, fork: None, note: None, loader, origin }
     }
 
     /// Fails if a base directory is empty, or has an unreadable file that the change does not have.
     pub fn require_complete(&mut self, head: &Inventory, allows_empty: bool) -> Result<(), CommandError> {
-        let (Origin::Directory(directory), Reading::Files) = (&self.origin, &self.loader.reading) else {
+        let (BaseOrigin::Directory(directory), LoadMode::Files) = (&self.origin, &self.loader.reading) else {
             return Ok(());
         };
         // A change must be able to fix a file that is unreadable in the base.
@@ -126,13 +124,13 @@ impl Base {
 
     /// Whether the working tree undoes the base's last change of this file.
     pub fn is_reverted(&self, file: &Path) -> bool {
-        let Origin::Git(Branch { tip, hash: Some(hash), .. }) = &self.origin else { return false };
+        let BaseOrigin::Git(Branch { tip, hash: Some(hash), .. }) = &self.origin else { return false };
         git::is_reverted(&tip.top, hash, &paths::absolute(file))
     }
 
     /// The files as they were before the change. A cluster has none.
     pub fn inventory_before_change(&self) -> Option<&Inventory> {
-        if matches!(self.origin, Origin::Cluster) {
+        if matches!(self.origin, BaseOrigin::Cluster) {
             return None;
         }
         Some(self.fork.as_ref().unwrap_or(&self.tip.inventory))

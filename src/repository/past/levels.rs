@@ -2,17 +2,13 @@
 //!
 //! The operator reads the level in force from the registry. Here it is predicted: the declared level, else the one that
 //! an earlier revision has left in the registry, else the global one.
-//!
-//! A `PlacedSchema` (`placed`) is a Schema with its subject and the catalog of resources around it. Its `predecessor`
-//! is the same Schema before the change. A registry resource *binds* a Schema if its settings apply to it. That
-//! includes a ClusterSchemaRegistry with the same URL as the resource that the Schema names.
 
 use std::rc::Rc;
 
 use super::revision::{PlacedSchema, Revision};
 use crate::api::{ConfigDeletionPolicy, Level, Mode, SubjectConfigSpec};
 use crate::reconcile::bindings::entries::{MatchedEntry, is_in_context};
-use crate::reconcile::bindings::levels::{ConfigLevel, DeclaredLevels, Standing, declared_levels};
+use crate::reconcile::bindings::levels::{ConfigLevel, ConfigRole, DeclaredLevels, declared_levels};
 use crate::reconcile::schema::evaluate::needs_own_comparison;
 use crate::reconcile::settings;
 use crate::registry::settings::Settings;
@@ -30,15 +26,15 @@ pub fn config_resources(placed: &PlacedSchema) -> impl Iterator<Item = &Rc<Resou
 
 /// Whether a SubjectConfig certainly sets the level (`Owner`), or only may (`Unknown`). One that access rules deny
 /// writes nothing now, but may have written its level before.
-fn standing_of(config: &Resource, placed: &PlacedSchema) -> Standing {
+fn standing_of(config: &Resource, placed: &PlacedSchema) -> ConfigRole {
     let access = Subject::parse(&placed.subject).ok().and_then(|subject| placed.catalog.access_of(config, &subject));
     let is_denied = access.is_some_and(|access| access.is_denied());
-    if is_denied || config.may_not_be_deployed_with(&placed.resource) { Standing::Unknown } else { Standing::Owner }
+    if is_denied || config.may_not_be_deployed_with(&placed.resource) { ConfigRole::Unknown } else { ConfigRole::Owner }
 }
 
 /// The SubjectConfigs that are known to apply to a Schema.
 pub fn subject_configs_for(placed: &PlacedSchema) -> Vec<&SubjectConfigSpec> {
-    let certain = config_resources(placed).filter(|config| standing_of(config, placed) == Standing::Owner);
+    let certain = config_resources(placed).filter(|config| standing_of(config, placed) == ConfigRole::Owner);
     certain.filter_map(|config| Some(&config.config()?.spec)).collect()
 }
 
@@ -115,7 +111,7 @@ pub fn assumed_global(revision: &Revision) -> Level {
 
 /// The resource that makes a Schema's subject read-only, and its mode.
 pub fn read_only_mode(placed: &PlacedSchema) -> Option<(&Rc<Resource>, Mode)> {
-    let mut configs = config_resources(placed).filter(|config| standing_of(config, placed) == Standing::Owner);
+    let mut configs = config_resources(placed).filter(|config| standing_of(config, placed) == ConfigRole::Owner);
     let of_config = configs.find_map(|config| Some((config, config.config()?.spec.mode?)));
     let mut registries = placed.catalog.registries_of(&placed.resource).filter(|registry| {
         registry.certainly_binds(&placed.resource) && registry.as_registry_resource().is_some_and(|own| own.writes())

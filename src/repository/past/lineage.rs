@@ -3,8 +3,7 @@
 //! Each Schema has a [`HistorySearch`], and all searches share one pass over `git log`. Loading a revision is costly,
 //! so it is done only for the commits that may touch a followed Schema.
 //!
-//! A [`PlacedSchema`] is a Schema of one revision with its resolved subject, and a [`Snapshot`] is its text with the
-//! texts that it references. A search is identified by its position in the slice of searches.
+//! A search is identified by its position in the slice of searches.
 
 use std::collections::{BTreeSet, HashMap, HashSet};
 use std::path::{Path, PathBuf};

@@ -1,5 +1,5 @@
 //! Loads earlier revisions in the same way as the working tree: from the same paths, or by rendering the same
-//! *environment* (a kustomization, chart or directory that is deployed as a whole).
+//! environment.
 
 use std::cell::RefCell;
 use std::path::Path;
@@ -13,45 +13,45 @@ use crate::repository::inventory::Inventory;
 use crate::repository::inventory::reader::FileClassifier;
 use crate::repository::renderers::definition::Environment;
 use crate::repository::resources::resource::Resource;
-use crate::repository::scope::Scope;
+use crate::repository::scope::InputScope;
 use crate::repository::tree::Tree;
 
 #[derive(Clone, Default)]
 pub struct Loader {
     pub reader: Rc<RefCell<FileClassifier>>,
     /// The paths to read.
-    pub scope: Scope,
+    pub scope: InputScope,
     /// The value of `--registry-name`.
     pub registry: Option<String>,
     /// The resources that `--cluster` has read.
     pub cluster: Option<Rc<Cluster>>,
     /// The resources from outside the scope that the change depends on.
     pub context: Vec<Rc<Resource>>,
-    pub reading: Reading,
+    pub reading: LoadMode,
     /// Whether to look for the environment's Flux or Argo CD object under other names in a commit that lacks it.
     pub follows_renamed_deployers: bool,
 }
 
 /// How a tree becomes resources.
 #[derive(Clone, Default)]
-pub enum Reading {
+pub enum LoadMode {
     /// The scope's files are read as they are.
     #[default]
     Files,
     Environment(Box<Environment>, Rc<EnvironmentReader>),
 }
 
-impl Reading {
+impl LoadMode {
     pub fn environment(&self) -> Option<&Environment> {
-        if let Reading::Environment(environment, _) = self { Some(environment) } else { None }
+        if let LoadMode::Environment(environment, _) = self { Some(environment) } else { None }
     }
 }
 
 impl Loader {
     pub fn read(&self, tree: &dyn Tree) -> Result<Rendering, CommandError> {
         Ok(match &self.reading {
-            Reading::Files => Rendering::Complete(Inventory::load(tree, &mut self.reader.borrow_mut(), &self.scope)?),
-            Reading::Environment(environment, reader) => {
+            LoadMode::Files => Rendering::Complete(Inventory::load(tree, &mut self.reader.borrow_mut(), &self.scope)?),
+            LoadMode::Environment(environment, reader) => {
                 reader.render_in_history(environment, tree, self.follows_renamed_deployers)
             }
         })
@@ -76,7 +76,7 @@ impl Loader {
 
     /// Loads all the files below `top`, whatever the scope is, and without rendering.
     pub fn load_all(&self, tree: &dyn Tree, top: &Path) -> Result<Revision, CommandError> {
-        let scope = Scope { paths: vec![top.to_owned()], ..self.scope.clone() };
+        let scope = InputScope { paths: vec![top.to_owned()], ..self.scope.clone() };
         let inventory = Inventory::load(tree, &mut self.reader.borrow_mut(), &scope)?;
         Ok(self.revision_of_inventory(inventory))
     }
@@ -99,6 +99,6 @@ impl Loader {
     pub fn loads_everything_at(&self, path: &Path) -> bool {
         let projects = self.scope.working_tree_projects.iter().flat_map(|projects| &projects.active);
         let mut roots = self.scope.paths.iter().chain(projects.flat_map(|project| &project.include));
-        matches!(self.reading, Reading::Files) && roots.any(|root| path.starts_with(root))
+        matches!(self.reading, LoadMode::Files) && roots.any(|root| path.starts_with(root))
     }
 }

@@ -14,15 +14,15 @@ use crate::repository::resources::resource::{Resource, Role};
 use crate::repository::tree::git;
 
 /// Finds the same resource in another revision.
-pub struct Counterparts<'a>(HashMap<(&'a str, &'a ObjectKey), Vec<&'a Rc<Resource>>>);
+pub struct ResourceMatcher<'a>(HashMap<(&'a str, &'a ObjectKey), Vec<&'a Rc<Resource>>>);
 
-impl<'a> Counterparts<'a> {
-    pub fn new(resources: &'a [Rc<Resource>]) -> Counterparts<'a> {
+impl<'a> ResourceMatcher<'a> {
+    pub fn new(resources: &'a [Rc<Resource>]) -> ResourceMatcher<'a> {
         let mut all: HashMap<_, Vec<_>> = HashMap::new();
         for resource in resources {
             all.entry((&*resource.kind, &resource.key)).or_default().push(resource);
         }
-        Counterparts(all)
+        ResourceMatcher(all)
     }
 
     /// Finds the resource with the same kind and name. Of several, it takes the one with the closest path.
@@ -50,9 +50,9 @@ fn may_be_same_resource(one: &Resource, other: &Resource) -> bool {
 
 /// Takes from `tip` what `head` has not changed since `fork`, field by field and line by line. In a conflict `head` wins.
 pub fn merge_three_way(head: &[Rc<Resource>], fork: &[Rc<Resource>], tip: &[Rc<Resource>]) -> Vec<Rc<Resource>> {
-    let in_head = Counterparts::new(head);
-    let in_fork = Counterparts::new(fork);
-    let in_tip = Counterparts::new(tip);
+    let in_head = ResourceMatcher::new(head);
+    let in_fork = ResourceMatcher::new(fork);
+    let in_tip = ResourceMatcher::new(tip);
 
     let mut merged = Vec::new();
     for ours in head {

@@ -1,7 +1,6 @@
 //! Opens what the working tree is compared with: a directory or a git revision.
 //!
-//! That revision is the *base*. In this file `head` is the working tree, and `checked` are the paths on the command
-//! line.
+//! In this file `head` is the working tree, and `checked` are the paths on the command line.
 
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
@@ -21,7 +20,7 @@ use crate::repository::tree::{Tree, git};
 const MAX_EARLIER_STATES: usize = 10;
 
 #[derive(Clone)]
-pub enum Origin {
+pub enum BaseOrigin {
     Directory(Directory),
     Git(Branch),
     Cluster,
@@ -54,8 +53,8 @@ pub struct Branch {
     pub index: Rc<GitIndex>,
 }
 
-impl Origin {
-    pub fn from_directory(named: &Path, head: &Inventory, checked: &[PathBuf]) -> Result<Origin, CommandError> {
+impl BaseOrigin {
+    pub fn from_directory(named: &Path, head: &Inventory, checked: &[PathBuf]) -> Result<BaseOrigin, CommandError> {
         let path = if is_standard_input(named) { named.to_owned() } else { paths::absolute(named) };
         let has_only_plain_files =
             !head.resources.is_empty() && head.resources.iter().all(|resource| resource.is_outside_project());
@@ -73,10 +72,10 @@ impl Origin {
         }
         let original = directory_copied_from(&path, head, checked);
         let tree = Disk::mounted(original.clone().unwrap_or_else(|| path.clone()), path.clone());
-        Ok(Origin::Directory(Directory { named: named.to_owned(), path, original, tree }))
+        Ok(BaseOrigin::Directory(Directory { named: named.to_owned(), path, original, tree }))
     }
 
-    pub fn from_git_revision(revision: &str, checked: &[PathBuf]) -> Result<Origin, CommandError> {
+    pub fn from_git_revision(revision: &str, checked: &[PathBuf]) -> Result<BaseOrigin, CommandError> {
         if checked.iter().any(|path| is_standard_input(path)) {
             return Err(CommandError::Usage(
                 "standard input has no git history; render the base revision too, and use --against".into(),
@@ -95,31 +94,31 @@ impl Origin {
         let index = Rc::new(GitIndex::read(&top)?);
         let name =
             if hash.as_deref() == Some(revision) { format!("commit {revision:.8}") } else { revision.to_owned() };
-        Ok(Origin::Git(Branch { name, tip, hash, fork, start, index }))
+        Ok(BaseOrigin::Git(Branch { name, tip, hash, fork, start, index }))
     }
 
     /// Its name in messages.
     pub fn label(&self) -> String {
         match self {
-            Origin::Directory(directory) => display_name(&directory.named),
-            Origin::Git(branch) => branch.name.clone(),
-            Origin::Cluster => "the cluster".to_owned(),
+            BaseOrigin::Directory(directory) => display_name(&directory.named),
+            BaseOrigin::Git(branch) => branch.name.clone(),
+            BaseOrigin::Cluster => "the cluster".to_owned(),
         }
     }
 
     /// Returns the base's files and their root directory. None for the cluster and for rendered manifests.
     pub fn tree_and_root(&self) -> Option<(&dyn Tree, &Path)> {
         match self {
-            Origin::Directory(directory) => Some((&directory.tree, directory.original.as_deref()?)),
-            Origin::Git(branch) => Some((&branch.tip, &branch.tip.top)),
-            Origin::Cluster => None,
+            BaseOrigin::Directory(directory) => Some((&directory.tree, directory.original.as_deref()?)),
+            BaseOrigin::Git(branch) => Some((&branch.tip, &branch.tip.top)),
+            BaseOrigin::Cluster => None,
         }
     }
 
     /// The merge base, if the revision has moved on since.
     pub fn merge_base(&self) -> Option<&dyn Tree> {
         match self {
-            Origin::Git(Branch { fork: Some(fork), .. }) => Some(fork),
+            BaseOrigin::Git(Branch { fork: Some(fork), .. }) => Some(fork),
             _ => None,
         }
     }
@@ -130,7 +129,7 @@ impl Origin {
     }
 
     pub fn report_missing_submodules(&self, checked: &[PathBuf], head: &mut Inventory) -> Result<(), CommandError> {
-        let Origin::Git(Branch { tip, fork, index, .. }) = self else { return Ok(()) };
+        let BaseOrigin::Git(Branch { tip, fork, index, .. }) = self else { return Ok(()) };
         index.report_missing_submodules(fork.as_ref().unwrap_or(tip), checked, head)
     }
 }

@@ -1,7 +1,4 @@
 //! Finds the policies that a revision declares for each of its Schemas.
-//!
-//! A policy is a team's own rule for schemas. It is declared in a registrar.yaml (a *project*), or in a SchemaRegistry
-//! or ClusterSchemaRegistry (a *registry resource*).
 
 use std::cell::RefCell;
 use std::collections::HashMap;
@@ -9,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use super::revision::Revision;
-use crate::policy::{Origin, PolicySet};
+use crate::policy::{PolicyOrigin, PolicySet};
 use crate::reconcile::context_of;
 use crate::repository::error::CommandError;
 use crate::repository::paths;
@@ -107,5 +104,5 @@ impl<'a> DeclaredPolicies<'a> {
 }
 
 pub fn project_set(project: &Project, context: Option<&str>) -> PolicySet {
-    PolicySet { policies: project.policies.clone(), context: context.map(str::to_owned), origin: Origin::Own }
+    PolicySet { policies: project.policies.clone(), context: context.map(str::to_owned), origin: PolicyOrigin::Own }
 }

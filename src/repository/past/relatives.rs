@@ -1,13 +1,8 @@
 //! Finds the Schema of an earlier revision that a Schema continues: its predecessor.
 //!
-//! Usually it has the same subject and file. A plain file's subject may change when the file is moved or renamed, so
-//! such a file is also matched by record name, file name and similar text.
-//!
-//! A *plain file* is a schema in its own file, such as an `.avsc`. An Avro IDL file may yield one for each record,
-//! whose name is then in `part`. A [`PlacedSchema`] is a Schema of one revision with its resolved subject.
-//!
-//! `generate` writes a manifest (`Role::Generated`) from a plain file of a project (`Role::Included`). Both declare
-//! the same Schema, so either may be the predecessor of the other.
+//! The same Schema in an earlier revision usually has the same subject and file. A plain file's subject may change when
+//! the file is moved or renamed, so such a file is also matched by record name, file name and similar text. An Avro IDL
+//! file may yield one Schema for each record, whose name is then in `part`.
 
 use std::cell::LazyCell;
 use std::collections::{BTreeSet, HashSet};
@@ -31,7 +26,7 @@ const MIN_SHARED_IDENTIFIERS: usize = 3;
 
 /// The Schemas of an earlier revision that a Schema relates to.
 #[derive(Default)]
-pub struct Relatives {
+pub struct RelatedSchemas {
     /// The Schemas that it continues, most similar path first. There are several if the match is ambiguous.
     pub predecessors: Vec<PlacedSchema>,
     /// Other Schemas for the same subject that still exist.
@@ -41,7 +36,11 @@ pub struct Relatives {
 impl<'a> RevisionPair<'a> {
     /// Finds the relatives of each of `wanted`, which are Schemas of the later revision. Where `follows_moves` is true,
     /// a plain file is also found under its former subject.
-    pub fn relatives(&self, wanted: &[&PlacedSchema], follows_moves: impl Fn(&PlacedSchema) -> bool) -> Vec<Relatives> {
+    pub fn relatives(
+        &self,
+        wanted: &[&PlacedSchema],
+        follows_moves: impl Fn(&PlacedSchema) -> bool,
+    ) -> Vec<RelatedSchemas> {
         let removed_files = LazyCell::new(|| self.removed_files());
         let mut all = Vec::new();
         for schema in wanted {
@@ -57,12 +56,12 @@ impl<'a> RevisionPair<'a> {
         all
     }
 
-    fn relatives_by_subject(&self, wanted: &PlacedSchema) -> Relatives {
+    fn relatives_by_subject(&self, wanted: &PlacedSchema) -> RelatedSchemas {
         // If the earlier generated file was stale, it is still what was deployed, so it is the predecessor.
         let generated =
             self.earlier.schemas_of_subject(&wanted.subject).find(|old| self.is_generated_from(old, wanted));
         if let Some(predecessor) = generated.or_else(|| self.earlier.counterpart_in_same_file(wanted)) {
-            return Relatives { predecessors: vec![predecessor.clone()], others: Vec::new() };
+            return RelatedSchemas { predecessors: vec![predecessor.clone()], others: Vec::new() };
         }
 
         let mut candidates = Vec::new();
@@ -83,7 +82,7 @@ impl<'a> RevisionPair<'a> {
         });
         let wanted_path = wanted.path().to_string_lossy();
         predecessors.sort_by_key(|old| strsim::levenshtein(&old.path().to_string_lossy(), &wanted_path));
-        Relatives { predecessors, others }
+        RelatedSchemas { predecessors, others }
     }
 
     /// Whether `old` is in a generated manifest whose source is now the file of `wanted`.

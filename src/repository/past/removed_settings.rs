@@ -9,12 +9,12 @@ use crate::api::{AdviceStatus, AppliedSettings, ConfigDeletionPolicy, DeletionPo
 use crate::codes::LEVEL_RETAINED;
 use crate::matching::has_word;
 use crate::reconcile::levels::removed::removed_entries;
-use crate::reconcile::settings::record::{Retained, is_read_only};
+use crate::reconcile::settings::record::{SettingLeftBehind, is_read_only};
 use crate::reconcile::settings::{Record, Removal, declared};
 use crate::reconcile::{ObjectKey, is_paused};
 use crate::repository::inventory::FileState;
 use crate::repository::project::FILE_NAME;
-use crate::repository::resources::resource::{Object, Resource, Role};
+use crate::repository::resources::resource::{Resource, Role, TypedResource};
 use crate::schema::Subject;
 
 pub struct RemovedSetting {
@@ -96,7 +96,7 @@ impl RemovedSetting {
             warnings.push(AdviceStatus { code: LEVEL_RETAINED.to_owned(), message, path: None });
         }
         if !resets || removal == Removal::Deletion {
-            warnings.extend(applied.mode.map(|mode| Retained::Mode(mode).advice(&scope, removal)));
+            warnings.extend(applied.mode.map(|mode| SettingLeftBehind::Mode(mode).advice(&scope, removal)));
         }
         warnings
     }
@@ -132,11 +132,11 @@ fn declarations(revision: &Revision) -> Declarations {
     for set in &revision.sets {
         for resource in set.own.iter().filter(|resource| !matches!(resource.source.role, Role::Incidental)) {
             let (subject, level, mode) = match &resource.object {
-                Object::Registry(registry) => {
+                TypedResource::Registry(registry) => {
                     let global = registry.spec.global.clone().unwrap_or_default();
                     (None, global.compatibility, global.mode)
                 }
-                Object::Schema(_) | Object::Config(_) => {
+                TypedResource::Schema(_) | TypedResource::Config(_) => {
                     let Some(Ok(subject)) = set.catalog.subject_of(resource) else { continue };
                     (Some(subject), resource.level(), resource.config().and_then(|config| config.spec.mode))
                 }
@@ -263,7 +263,8 @@ fn may_still_declare(head: &Revision, old: &Resource, subject: Option<&str>) -> 
         Some(subject) => invalid.key == old.key || has_word(&invalid.document.value.to_string(), subject),
         None => invalid.kind.ends_with("SchemaRegistry"),
     };
-    let mut invalid = inventory.resources.iter().filter(|resource| matches!(resource.object, Object::Invalid(_)));
+    let mut invalid =
+        inventory.resources.iter().filter(|resource| matches!(resource.object, TypedResource::Invalid(_)));
     let is_in_project = subject.is_none()
         && old.source.path.ends_with(FILE_NAME)
         && inventory.projects.all().iter().any(|project| project.global_compatibility.is_some());

@@ -1,7 +1,6 @@
 //! The resources of one revision, with its Schemas indexed by subject.
 //!
-//! A revision is the working tree, a commit, a directory to compare with, or the cluster. A *project* is a
-//! registrar.yaml, and a *plain file* is a schema in its own file, such as an `.avsc`, from which a Schema is derived.
+//! A revision is the working tree, a commit, a directory to compare with, or the cluster.
 
 use std::collections::HashMap;
 use std::path::Path;

@@ -4,7 +4,7 @@ use super::lineage::Version;
 use super::revision::PlacedSchema;
 
 /// The earlier versions of a subject. It has no default, because "new" needs proof.
-pub enum Past {
+pub enum EarlierSubject {
     /// At least one version, oldest first.
     Versions(Vec<Version>),
     /// The base was read completely, and has no valid version.
@@ -14,7 +14,7 @@ pub enum Past {
 }
 
 pub struct SchemaPast {
-    pub past: Past,
+    pub past: EarlierSubject,
     /// Further candidates for the latest version, if the base declares the subject several times.
     pub other_latest_versions: Vec<Version>,
     /// The Schemas in the base that this one continues. They may be invalid, or have another subject.
@@ -24,15 +24,15 @@ pub struct SchemaPast {
 }
 
 impl SchemaPast {
-    pub fn without_relatives(past: Past) -> SchemaPast {
+    pub fn without_relatives(past: EarlierSubject) -> SchemaPast {
         SchemaPast { past, other_latest_versions: Vec::new(), predecessors: Vec::new(), others: Vec::new() }
     }
 
     /// The known versions, oldest first.
     pub fn versions(&self) -> &[Version] {
         match &self.past {
-            Past::Versions(versions) => versions,
-            Past::Absent | Past::Unknown(_) => &[],
+            EarlierSubject::Versions(versions) => versions,
+            EarlierSubject::Absent | EarlierSubject::Unknown(_) => &[],
         }
     }
 }

@@ -1,7 +1,6 @@
 //! Finds the past of each Schema: its latest version in the base, and where needed the older ones in git history.
 //!
-//! The *base* is the revision that a change is compared with, and `head` is the working tree. A Schema's *predecessor*
-//! is the Schema of the base that it continues. Lists of pasts and of relatives have the order of `head.schemas`.
+//! Lists of pasts and of relatives have the order of `head.schemas`.
 
 use std::cell::LazyCell;
 
@@ -9,11 +8,11 @@ use super::absence::{AbsenceCheck, is_uncommitted};
 use super::base::Base;
 use super::lineage::{self, HistoryDepth, HistorySearch, Version};
 use super::loader::Loader;
-use super::origin::{Branch, Origin};
-use super::relatives::Relatives;
+use super::origin::{BaseOrigin, Branch};
+use super::relatives::RelatedSchemas;
 use super::removed_schemas::RemovedSchemas;
 use super::revision::{PlacedSchema, Revision, RevisionPair};
-use super::schema_past::{Past, SchemaPast};
+use super::schema_past::{EarlierSubject, SchemaPast};
 use crate::repository::error::CommandError;
 use crate::repository::paths;
 use crate::repository::resources::deployed;
@@ -43,7 +42,10 @@ impl Base {
         let wanted: Vec<_> = head.schemas.iter().collect();
         if let Some(error) = &self.failure {
             let why = format!("{}: {error}; check it with --registry", self.label);
-            return Ok(wanted.iter().map(|_| SchemaPast::without_relatives(Past::Unknown(why.clone()))).collect());
+            return Ok(wanted
+                .iter()
+                .map(|_| SchemaPast::without_relatives(EarlierSubject::Unknown(why.clone())))
+                .collect());
         }
 
         let pair = RevisionPair { earlier: &self.tip, later: head, later_tree: None };
@@ -60,7 +62,12 @@ impl Base {
     }
 
     /// Searches the whole base for the Schemas without a predecessor, which may have moved into the checked paths.
-    fn search_outside_scope(&self, head: &Revision, disk: &Disk, found: &mut [Relatives]) -> Result<(), CommandError> {
+    fn search_outside_scope(
+        &self,
+        head: &Revision,
+        disk: &Disk,
+        found: &mut [RelatedSchemas],
+    ) -> Result<(), CommandError> {
         let Some((tree, top)) = self.origin.tree_and_root() else { return Ok(()) };
         let missing: Vec<_> = (0..found.len()).filter(|index| found[*index].predecessors.is_empty()).collect();
         if missing.is_empty() || self.loader.loads_everything_at(top) {
@@ -93,8 +100,8 @@ impl Base {
         Ok(())
     }
 
-    fn schema_past(&self, placed: &PlacedSchema, relatives: Relatives, absence: &AbsenceCheck<'_>) -> SchemaPast {
-        let Relatives { mut predecessors, mut others } = relatives;
+    fn schema_past(&self, placed: &PlacedSchema, relatives: RelatedSchemas, absence: &AbsenceCheck<'_>) -> SchemaPast {
+        let RelatedSchemas { mut predecessors, mut others } = relatives;
         // An uncommitted file may be rendered from a committed source, so treat that source as its predecessor.
         if predecessors.is_empty() && is_uncommitted(self, placed) {
             predecessors = paths::highest_scoring(std::mem::take(&mut others), |other| other.has_same_registry(placed));
@@ -117,7 +124,7 @@ impl Base {
             Version::declared_by(old, placed, &label)
         });
         let past = match versions.next() {
-            Some(latest) => Past::Versions(vec![latest]),
+            Some(latest) => EarlierSubject::Versions(vec![latest]),
             None => absence.past_without_versions(placed, &predecessors),
         };
         let other_latest_versions = versions.collect();
@@ -130,7 +137,7 @@ impl Base {
 
     /// Whether git has the whole history of the base.
     pub fn has_full_history(&self) -> bool {
-        matches!(&self.origin, Origin::Git(branch) if !git::is_shallow(&branch.tip.top))
+        matches!(&self.origin, BaseOrigin::Git(branch) if !git::is_shallow(&branch.tip.top))
     }
 
     /// Adds versions from git history: all of a subject's, or only the last one of a Schema that the base lacks.
@@ -141,7 +148,7 @@ impl Base {
         pasts: &mut [SchemaPast],
         depth_of: impl Fn(&PlacedSchema, &SchemaPast) -> Option<HistoryDepth>,
     ) -> Result<Option<String>, CommandError> {
-        if matches!(self.origin, Origin::Cluster) {
+        if matches!(self.origin, BaseOrigin::Cluster) {
             let mut schemas = head.schemas.iter().zip(&*pasts);
             if schemas.any(|(placed, past)| {
                 !past.versions().is_empty() && depth_of(placed, past) == Some(HistoryDepth::Subject)
@@ -149,7 +156,7 @@ impl Base {
                 return Ok(Some(CLUSTER_NOTE.to_owned()));
             }
         }
-        let Origin::Git(Branch { tip: commit, hash: Some(hash), .. }) = &self.origin else { return Ok(None) };
+        let BaseOrigin::Git(Branch { tip: commit, hash: Some(hash), .. }) = &self.origin else { return Ok(None) };
         if self.failure.is_some() {
             return Ok(None);
         }
@@ -188,8 +195,8 @@ impl Base {
         lineage::follow_git_history(&mut searches, commit.clone(), hash, &self.tip, &loader)?;
         for (index, search) in schema_indexes.into_iter().zip(searches) {
             if !search.versions.is_empty() {
-                // The search finds the newest version first, and `Past` starts with the oldest.
-                pasts[index].past = Past::Versions(search.versions.into_iter().rev().collect());
+                // The search finds the newest version first, and `EarlierSubject` starts with the oldest.
+                pasts[index].past = EarlierSubject::Versions(search.versions.into_iter().rev().collect());
             }
         }
         if *is_shallow { Ok(Some(SHALLOW_CLONE_NOTE.to_owned())) } else { Ok(None) }
@@ -202,12 +209,12 @@ fn always_follow_moves(_: &PlacedSchema) -> bool {
 }
 
 /// Returns the past if `old` is in the cluster and its text may not be the subject's latest version. Otherwise None.
-fn past_of_outdated_text(old: &PlacedSchema) -> Option<Past> {
+fn past_of_outdated_text(old: &PlacedSchema) -> Option<EarlierSubject> {
     let why_unknown = deployed::why_text_may_be_outdated(&old.resource)?;
     let status = old.resource.schema()?.status.as_ref();
     // The operator has read the subject, and found no version.
     let is_new = status.is_some_and(|status| status.latest_version.is_none() && status.compatibility.is_some());
-    Some(if is_new { Past::Absent } else { Past::Unknown(why_unknown) })
+    Some(if is_new { EarlierSubject::Absent } else { EarlierSubject::Unknown(why_unknown) })
 }
 
 /// Whether git history has to be searched for more versions than the base has.

@@ -3,12 +3,12 @@
 use std::collections::HashMap;
 
 use crate::repository::formats::pinpoint::Location;
-use crate::repository::formats::position::Lines;
+use crate::repository::formats::position::LineIndex;
 
 pub struct ValueIndex<'a> {
     file: String,
     text: &'a str,
-    lines: Lines<'a>,
+    lines: LineIndex<'a>,
     /// The offsets of each word, so that locating thousands of values does not read the text for each.
     words: HashMap<&'a str, Vec<usize>>,
 }
@@ -26,7 +26,7 @@ fn words(text: &str) -> impl Iterator<Item = (usize, &str)> {
 
 impl<'a> ValueIndex<'a> {
     pub fn new(file: String, text: &'a str) -> ValueIndex<'a> {
-        let mut index = ValueIndex { file, text, lines: Lines::of(text), words: HashMap::new() };
+        let mut index = ValueIndex { file, text, lines: LineIndex::of(text), words: HashMap::new() };
         for (offset, word) in words(text) {
             index.words.entry(word).or_default().push(offset);
         }

@@ -10,7 +10,7 @@ use super::chart;
 use super::kustomization::Kustomization;
 use crate::repository::formats::document::{self, API_GROUP_PREFIX};
 use crate::repository::formats::source::InputError;
-use crate::repository::tree::{Listing, MAX_MIB, Tree};
+use crate::repository::tree::{MAX_MIB, Tree, TreeListing};
 
 pub struct CachedTree<'a> {
     pub tree: &'a dyn Tree,
@@ -19,7 +19,7 @@ pub struct CachedTree<'a> {
     errors: RefCell<BTreeMap<PathBuf, String>>,
     files: Memo<bool>,
     texts: Memo<Rc<str>>,
-    listings: Memo<Rc<Listing>>,
+    listings: Memo<Rc<TreeListing>>,
     mentions: Memo<bool>,
     chart_files: Memo<bool>,
     kustomizations: Memo<Option<Rc<ReadKustomization>>>,
@@ -88,7 +88,7 @@ impl<'a> CachedTree<'a> {
     }
 
     /// Empty if the directory cannot be read. See [`errors`](Self::errors).
-    pub fn list(&self, directory: &Path) -> Rc<Listing> {
+    pub fn list(&self, directory: &Path) -> Rc<TreeListing> {
         self.listings.get(directory, || Rc::new(self.or_empty(directory, self.tree.list(directory))))
     }
 

@@ -8,8 +8,8 @@ use globset::Glob;
 use super::cached_tree::CachedTree;
 use super::chart;
 use super::definition::{Environment, FileSelection};
-use super::inputs::Inputs;
-use super::renderer::{Discovered, Job, Renderer, Request, Standing, Survey};
+use super::inputs::RenderInputs;
+use super::renderer::{DeploymentLikelihood, DiscoveredEnvironment, DiscoveryInput, Job, Renderer, Request};
 use crate::repository::formats::file_names::PROJECT_FILE;
 use crate::repository::formats::source::extension;
 use crate::repository::paths;
@@ -19,7 +19,7 @@ pub struct Directory;
 
 impl Renderer for Directory {
     /// Folders side by side that declare the same resource cannot be applied to one cluster.
-    fn discover(&self, files: &CachedTree<'_>, survey: &Survey<'_>) -> Vec<Discovered> {
+    fn discover(&self, files: &CachedTree<'_>, survey: &DiscoveryInput<'_>) -> Vec<DiscoveredEnvironment> {
         let mut copies: BTreeMap<&str, Vec<&Path>> = BTreeMap::new();
         for resource in survey.plain_resources {
             copies.entry(&resource.identity).or_default().push(paths::parent(&resource.file));
@@ -31,14 +31,14 @@ impl Renderer for Directory {
         folders.retain(|folder| files.kustomization(folder).is_none());
         let is_innermost =
             |folder: &&PathBuf| !folders.iter().any(|other| other != *folder && other.starts_with(folder));
-        let discovered = |folder: &PathBuf| Discovered {
+        let discovered = |folder: &PathBuf| DiscoveredEnvironment {
             environment: Environment { directory: Some(folder.clone()), ..Environment::default() },
-            standing: Standing::Outermost,
+            standing: DeploymentLikelihood::Outermost,
         };
         folders.iter().filter(is_innermost).map(discovered).collect()
     }
 
-    fn inputs(&self, environment: &Environment, files: &CachedTree<'_>) -> Inputs {
+    fn inputs(&self, environment: &Environment, files: &CachedTree<'_>) -> RenderInputs {
         let root = environment.root();
         let is_rendered_by_a_program = |file: &Path| {
             let mut folders = file.ancestors().skip(1).take_while(|folder| *folder != root);
@@ -50,17 +50,17 @@ impl Renderer for Directory {
         manifests.retain(|file| {
             is_selected(file) && !is_rendered_by_a_program(file) && files.text(file).contains("apiVersion")
         });
-        Inputs {
+        RenderInputs {
             main_file: root.to_owned(),
             files: manifests.iter().cloned().collect(),
             watched: vec![root.to_owned()],
             with_our_resources: manifests.iter().filter(|file| files.mentions_our_group(file)).cloned().collect(),
             manifests,
-            ..Inputs::default()
+            ..RenderInputs::default()
         }
     }
 
-    fn prepare(&self, request: &Request<'_>, inputs: &Inputs) -> Result<Job, String> {
+    fn prepare(&self, request: &Request<'_>, inputs: &RenderInputs) -> Result<Job, String> {
         if inputs.manifests.is_empty() && request.files.list(&inputs.main_file).is_empty() {
             return Err(format!("{} has no files; correct its path", paths::display(&inputs.main_file)));
         }

@@ -8,8 +8,10 @@ use super::cached_tree::CachedTree;
 use super::chart;
 use super::definition::Environment;
 use super::dependencies::{ChartCopy, chart_files};
-use super::inputs::Inputs;
-use super::renderer::{Discovered, Job, ProgramJob, Renderer, Request, Standing, Survey};
+use super::inputs::RenderInputs;
+use super::renderer::{
+    DeploymentLikelihood, DiscoveredEnvironment, DiscoveryInput, Job, ProgramJob, Renderer, Request,
+};
 use super::scratch::ScratchDirectory;
 use crate::repository::formats::document::{API_VERSION_PREFIX, KINDS};
 use crate::repository::formats::embedded;
@@ -24,7 +26,7 @@ const MAX_RELEASE_NAME: usize = 53;
 pub struct Helm;
 
 impl Renderer for Helm {
-    fn discover(&self, files: &CachedTree<'_>, survey: &Survey<'_>) -> Vec<Discovered> {
+    fn discover(&self, files: &CachedTree<'_>, survey: &DiscoveryInput<'_>) -> Vec<DiscoveredEnvironment> {
         let own_files = survey.files.iter().filter(|file| file.ends_with(chart::FILE_NAME));
         let charts: Vec<_> = own_files.map(|file| paths::parent(file)).collect();
         let dependencies = charts.iter().flat_map(|chart| chart::dependencies(files.tree, chart));
@@ -36,15 +38,16 @@ impl Renderer for Helm {
             chart.ancestors().skip(1).any(is_subchart_of)
                 || chart::read_metadata(files.tree, chart)["type"] == "library"
         };
-        let discovered = |chart: &Path| Discovered {
+        let discovered = |chart: &Path| DiscoveredEnvironment {
             environment: Environment { chart: Some(chart.to_owned()), ..Environment::default() },
-            standing: if local.contains(chart) { Standing::Part } else { Standing::Outermost },
+            standing: if local.contains(chart) { DeploymentLikelihood::Part } else { DeploymentLikelihood::Outermost },
         };
         charts.into_iter().filter(|chart| !is_only_a_part(chart)).map(discovered).collect()
     }
 
-    fn inputs(&self, environment: &Environment, files: &CachedTree<'_>) -> Inputs {
-        let mut inputs = Inputs { main_file: environment.root().join(chart::FILE_NAME), ..Inputs::default() };
+    fn inputs(&self, environment: &Environment, files: &CachedTree<'_>) -> RenderInputs {
+        let mut inputs =
+            RenderInputs { main_file: environment.root().join(chart::FILE_NAME), ..RenderInputs::default() };
         let mut pending = vec![environment.root().to_owned()];
         while let Some(chart) = pending.pop() {
             if !inputs.watched.contains(&chart) {
@@ -70,7 +73,7 @@ impl Renderer for Helm {
     }
 
     /// Always renders a copy, because the archives in the working tree may be older than their sources.
-    fn prepare(&self, request: &Request<'_>, _: &Inputs) -> Result<Job, String> {
+    fn prepare(&self, request: &Request<'_>, _: &RenderInputs) -> Result<Job, String> {
         let Request { environment, files, is_earlier } = *request;
         let (scratch, chart) = (ScratchDirectory::new()?, environment.root());
         let mut copy = ChartCopy::new(files, &scratch, is_earlier);

@@ -8,7 +8,7 @@ use super::cached_tree::ReadKustomization;
 use crate::repository::tree::changes::Changes;
 
 #[derive(Default)]
-pub struct Inputs {
+pub struct RenderInputs {
     /// Its kustomization file, its Chart.yaml, or its directory.
     pub main_file: PathBuf,
     /// It may have files that the program does not read.
@@ -25,7 +25,7 @@ pub struct Inputs {
     pub kustomizations: Vec<Rc<ReadKustomization>>,
 }
 
-impl Inputs {
+impl RenderInputs {
     pub fn has_our_resources(&self) -> bool {
         !self.with_our_resources.is_empty()
     }

@@ -8,9 +8,11 @@ use std::rc::Rc;
 use super::cached_tree::{CachedTree, ReadKustomization};
 use super::chart;
 use super::definition::Environment;
-use super::inputs::Inputs;
+use super::inputs::RenderInputs;
 use super::kustomization::{FILE_NAMES, Kustomization, may_patch_our_resources};
-use super::renderer::{Discovered, Job, ProgramJob, Renderer, Request, Standing, Survey};
+use super::renderer::{
+    DeploymentLikelihood, DiscoveredEnvironment, DiscoveryInput, Job, ProgramJob, Renderer, Request,
+};
 use super::scratch::ScratchDirectory;
 use crate::repository::formats::file_names::is_yaml;
 use crate::repository::paths;
@@ -23,7 +25,7 @@ const MAX_PATH_DEPTH: usize = 60;
 pub struct Kustomize;
 
 impl Renderer for Kustomize {
-    fn discover(&self, files: &CachedTree<'_>, survey: &Survey<'_>) -> Vec<Discovered> {
+    fn discover(&self, files: &CachedTree<'_>, survey: &DiscoveryInput<'_>) -> Vec<DiscoveredEnvironment> {
         let own_files = survey.files.iter().filter(|file| FILE_NAMES.contains(&paths::file_name(file)));
         let directories: BTreeSet<_> = own_files.map(|file| paths::parent(file)).collect();
         let mut all: Vec<_> = directories.iter().filter_map(|directory| files.kustomization(directory)).collect();
@@ -40,26 +42,26 @@ impl Renderer for Kustomize {
             let directory = read.kustomization.directory();
             let has_base = read.directories.iter().any(|path| directories.contains(&**path));
             let standing = match (included.contains(directory), included_by_a_sibling.contains(directory)) {
-                (false, false) => Standing::Outermost,
-                _ if !has_base => Standing::Base,
-                _ if sets_a_level(read, files) => Standing::Stage,
+                (false, false) => DeploymentLikelihood::Outermost,
+                _ if !has_base => DeploymentLikelihood::Base,
+                _ if sets_a_level(read, files) => DeploymentLikelihood::Stage,
                 // A preview may build on the staging overlay beside it.
                 (false, true) if changes_its_base(&read.kustomization) && !is_shared_layer(directory) => {
-                    Standing::Stage
+                    DeploymentLikelihood::Stage
                 }
-                _ => Standing::Part,
+                _ => DeploymentLikelihood::Part,
             };
             let environment = Environment { kustomize: Some(directory.to_owned()), ..Environment::default() };
-            Discovered { environment, standing }
+            DiscoveredEnvironment { environment, standing }
         };
         all.iter().map(discovered).collect()
     }
 
-    fn inputs(&self, environment: &Environment, files: &CachedTree<'_>) -> Inputs {
+    fn inputs(&self, environment: &Environment, files: &CachedTree<'_>) -> RenderInputs {
         let root = environment.root();
         let own = own_kustomization(environment, files);
         let main_file = own.as_ref().map_or_else(|| root.join(FILE_NAMES[0]), |own| own.kustomization.file.clone());
-        let mut inputs = Inputs { main_file, ..Inputs::default() };
+        let mut inputs = RenderInputs { main_file, ..RenderInputs::default() };
         if files.kustomization(root).is_none() {
             inputs.watched.push(root.to_owned());
         }
@@ -84,7 +86,7 @@ impl Renderer for Kustomize {
         inputs
     }
 
-    fn prepare(&self, request: &Request<'_>, inputs: &Inputs) -> Result<Job, String> {
+    fn prepare(&self, request: &Request<'_>, inputs: &RenderInputs) -> Result<Job, String> {
         let Request { environment, files, is_earlier } = *request;
         let scratch = ScratchDirectory::new()?;
         let may_leave_roots = is_earlier || stays_in_repository(inputs, files.tree);
@@ -162,7 +164,7 @@ fn generated_kustomization(environment: &Environment, files: &CachedTree<'_>) ->
     Kustomization::of_resources(root, &Vec::from_iter(resources))
 }
 
-fn transforming_files(inputs: &Inputs, files: &CachedTree<'_>) -> Vec<PathBuf> {
+fn transforming_files(inputs: &RenderInputs, files: &CachedTree<'_>) -> Vec<PathBuf> {
     let all = || inputs.kustomizations.iter().map(|read| &read.kustomization);
     let patches = all().flat_map(Kustomization::patch_paths).filter(|path| may_patch_our_resources(&files.text(path)));
     let inline = all().filter(|kustomization| kustomization.may_change_our_resources());
@@ -180,13 +182,13 @@ fn commands(directory: &Path, leaves_roots: bool) -> Vec<Command> {
 }
 
 /// Flux allows that, and kustomize only on request.
-fn names_files_outside_its_root(inputs: &Inputs, tree: &dyn Tree) -> bool {
+fn names_files_outside_its_root(inputs: &RenderInputs, tree: &dyn Tree) -> bool {
     inputs.kustomizations.iter().any(|read| {
         let mut entries = read.files.iter().filter_map(|file| tree.file(file));
         entries.any(|entry| !entry.real.starts_with(read.kustomization.directory()))
     })
 }
 
-fn stays_in_repository(inputs: &Inputs, tree: &dyn Tree) -> bool {
+fn stays_in_repository(inputs: &RenderInputs, tree: &dyn Tree) -> bool {
     inputs.files.iter().all(|file| tree.is_in_repository_of(file, &inputs.main_file))
 }

@@ -9,7 +9,7 @@ use std::time::Duration;
 use sha2::{Digest, Sha256};
 
 use super::definition::Environment;
-use super::inputs::Inputs;
+use super::inputs::RenderInputs;
 use super::program;
 use super::renderer::{Job, Request};
 use super::selection::{inputs_of, renderer_of};
@@ -37,20 +37,20 @@ pub struct Output {
 }
 
 /// An output, or why there is none.
-pub type Outcome = Result<Rc<Output>, String>;
+pub type RenderOutcome = Result<Rc<Output>, String>;
 
 pub struct Outputs {
     timeout: Duration,
-    printed: RefCell<HashMap<JobKey, Printed>>,
+    printed: RefCell<HashMap<JobKey, RenderedText>>,
     /// Flux fills in its variables after kustomize has run, so one job can have several outcomes.
-    outcomes: RefCell<HashMap<(JobKey, Option<Variables>), Outcome>>,
+    outcomes: RefCell<HashMap<(JobKey, Option<Variables>), RenderOutcome>>,
 }
 
 /// A hash of the definition and the inputs.
 type JobKey = [u8; 32];
 
 /// The text that a job printed, and its gaps.
-type Printed = Result<(String, Vec<String>), String>;
+type RenderedText = Result<(String, Vec<String>), String>;
 
 impl Outputs {
     pub fn new(timeout: Duration) -> Outputs {
@@ -58,7 +58,7 @@ impl Outputs {
     }
 
     /// One outcome for each request.
-    pub fn render_all(&self, requests: &[Request<'_>]) -> Vec<Outcome> {
+    pub fn render_all(&self, requests: &[Request<'_>]) -> Vec<RenderOutcome> {
         let inputs: Vec<_> = requests.iter().map(|request| inputs_of(request.environment, request.files)).collect();
         let keys: Vec<_> = requests.iter().zip(&inputs).map(|(request, inputs)| cache_key(request, inputs)).collect();
         let mut seen: HashSet<_> = self.printed.borrow().keys().copied().collect();
@@ -70,7 +70,7 @@ impl Outputs {
     }
 
     /// Parses what a finished job has printed.
-    fn outcome(&self, key: JobKey, environment: &Environment) -> Outcome {
+    fn outcome(&self, key: JobKey, environment: &Environment) -> RenderOutcome {
         let parse = || {
             let (text, gaps) = self.printed.borrow()[&key].clone()?;
             Ok(Rc::new(Output {
@@ -115,7 +115,7 @@ fn damaged_texts(printed: &str, environment: &Environment) -> HashMap<String, St
     damaged
 }
 
-fn cache_key(Request { environment, files, .. }: &Request<'_>, inputs: &Inputs) -> JobKey {
+fn cache_key(Request { environment, files, .. }: &Request<'_>, inputs: &RenderInputs) -> JobKey {
     let mut without_variables = (*environment).clone();
     without_variables.settings.variables = None;
     let mut hasher = Sha256::new_with_prefix(without_variables.description());
@@ -130,7 +130,7 @@ fn cache_key(Request { environment, files, .. }: &Request<'_>, inputs: &Inputs) 
     hasher.finalize().into()
 }
 
-fn run_all(jobs: Vec<Result<Job, String>>, timeout: Duration) -> Vec<Printed> {
+fn run_all(jobs: Vec<Result<Job, String>>, timeout: Duration) -> Vec<RenderedText> {
     let run = |job: Result<Job, String>| match job? {
         Job::Output(text) => Ok((text, Vec::new())),
         Job::Program(mut job) => match program::run(&mut job.alternatives, timeout) {

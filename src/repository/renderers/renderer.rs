@@ -5,22 +5,22 @@ use std::process::Command;
 
 use super::cached_tree::CachedTree;
 use super::definition::Environment;
-use super::inputs::Inputs;
+use super::inputs::RenderInputs;
 use super::scratch::ScratchDirectory;
 
 pub trait Renderer {
     /// The environments of this sort that the files suggest, whatever they deploy.
-    fn discover(&self, files: &CachedTree<'_>, survey: &Survey<'_>) -> Vec<Discovered>;
+    fn discover(&self, files: &CachedTree<'_>, survey: &DiscoveryInput<'_>) -> Vec<DiscoveredEnvironment>;
 
     /// A missing or invalid file is left for the program to report.
-    fn inputs(&self, environment: &Environment, files: &CachedTree<'_>) -> Inputs;
+    fn inputs(&self, environment: &Environment, files: &CachedTree<'_>) -> RenderInputs;
 
     /// Prepares the rendering, or says why there can be none.
-    fn prepare(&self, request: &Request<'_>, inputs: &Inputs) -> Result<Job, String>;
+    fn prepare(&self, request: &Request<'_>, inputs: &RenderInputs) -> Result<Job, String>;
 }
 
 /// What discovery starts from.
-pub struct Survey<'a> {
+pub struct DiscoveryInput<'a> {
     /// The YAML files and kustomizations of the repository.
     pub files: &'a [PathBuf],
     /// Our resources that are in no kustomization or chart, and that are declared several times.
@@ -33,14 +33,14 @@ pub struct PlainResource {
     pub identity: String,
 }
 
-pub struct Discovered {
+pub struct DiscoveredEnvironment {
     pub environment: Environment,
-    pub standing: Standing,
+    pub standing: DeploymentLikelihood,
 }
 
 /// How likely it is that something is deployed by itself.
 #[derive(Clone, Copy, PartialEq)]
-pub enum Standing {
+pub enum DeploymentLikelihood {
     /// Nothing includes it.
     Outermost,
     /// Another overlay builds on it, but it has the marks of an environment.
@@ -51,9 +51,9 @@ pub enum Standing {
     Base,
 }
 
-impl Standing {
+impl DeploymentLikelihood {
     pub fn is_environment(self) -> bool {
-        matches!(self, Standing::Outermost | Standing::Stage)
+        matches!(self, DeploymentLikelihood::Outermost | DeploymentLikelihood::Stage)
     }
 }
 

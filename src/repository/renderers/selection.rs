@@ -4,7 +4,7 @@ use super::cached_tree::CachedTree;
 use super::definition::Environment;
 use super::directory::Directory;
 use super::helm::Helm;
-use super::inputs::Inputs;
+use super::inputs::RenderInputs;
 use super::kustomize::Kustomize;
 use super::renderer::Renderer;
 
@@ -18,6 +18,6 @@ pub fn renderer_of(environment: &Environment) -> &'static dyn Renderer {
     }
 }
 
-pub fn inputs_of(environment: &Environment, files: &CachedTree<'_>) -> Inputs {
+pub fn inputs_of(environment: &Environment, files: &CachedTree<'_>) -> RenderInputs {
     renderer_of(environment).inputs(environment, files)
 }

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use super::cached_tree::CachedTree;
 use super::chart;
 use super::definition::Environment;
-use super::inputs::Inputs;
+use super::inputs::RenderInputs;
 use crate::repository::formats::file_names::is_yaml;
 use crate::repository::paths;
 
@@ -29,7 +29,7 @@ pub fn named_variants(environment: &Environment, files: &CachedTree<'_>) -> Vec<
 /// YAML files of the repository.
 pub fn variants_by_content(
     environment: &Environment,
-    inputs: &Inputs,
+    inputs: &RenderInputs,
     files: &CachedTree<'_>,
     listing: &[PathBuf],
 ) -> Vec<Environment> {

@@ -1,9 +1,6 @@
 //! Applies the operator's registry rules to a [`Catalog`], a set of resources that were read from manifests.
 //!
-//! A *registry resource* is a SchemaRegistry or ClusterSchemaRegistry, and its *users* are the resources that name it
-//! in `registryRef`. [`Bindings`] are the access rules, policies and global settings that apply to those users. They
-//! may come from other registry resources too: a ClusterSchemaRegistry *governs* each SchemaRegistry that points to the
-//! same registry.
+//! [`Bindings`] are the access rules, policies and global settings that apply to the users of a registry resource.
 
 use std::rc::Rc;
 

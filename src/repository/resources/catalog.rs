@@ -1,20 +1,19 @@
 //! A set of resources with their subjects, texts and references resolved among themselves. No IO.
 //!
-//! The CLI looks up here what the operator would get from the API server. A *registry resource* is a SchemaRegistry or
-//! ClusterSchemaRegistry, and its *users* are the resources that name it in `registryRef`.
+//! The CLI looks up here what the operator would get from the API server.
 
 use std::collections::{HashMap, HashSet};
 use std::rc::Rc;
 use std::sync::Arc;
 
-use super::resource::{Object, Resource, Role};
+use super::resource::{Resource, Role, TypedResource};
 use crate::api::{Schema, SchemaReference, SchemaRegistry};
 use crate::compat::formats::{self, Parsed, Unreadable};
 use crate::compat::model::profile::Profile;
 use crate::reconcile::common::input_error::InputError;
 use crate::reconcile::common::naming::{config_subject, consumer_subject, context_of, schema_subject};
 use crate::reconcile::common::object::ObjectKey;
-use crate::reconcile::history::references::{MAX_REFERENCES, Named, borrowed};
+use crate::reconcile::history::references::{MAX_REFERENCES, NamedReference, borrowed};
 use crate::reconcile::resources::schema_text;
 use crate::reconcile::schema::references::pinned_version;
 use crate::registry::Stored;
@@ -32,7 +31,7 @@ pub struct Snapshot {
     /// The text in the form of a registry version. Its version number and id are placeholders.
     pub stored: Stored,
     /// The direct and indirect references, dependencies first.
-    pub references: Vec<Named>,
+    pub references: Vec<NamedReference>,
 }
 
 #[derive(Default)]
@@ -132,8 +131,11 @@ impl Catalog {
             return Ok(schema.spec.schema.trim_start_matches(BYTE_ORDER_MARK).into());
         };
         let (text_holder, _pointer) = self.text_holder(resource);
-        let config_map =
-            if let Object::ConfigMap(config_map) = &text_holder.object { Some((**config_map).clone()) } else { None };
+        let config_map = if let TypedResource::ConfigMap(config_map) = &text_holder.object {
+            Some((**config_map).clone())
+        } else {
+            None
+        };
         let (text, ..) = schema_text(config_map, &source.config_map_key_ref)?;
         Ok(text.into())
     }
@@ -175,7 +177,7 @@ impl Catalog {
         schema: &Schema,
         path: &mut Vec<String>,
         seen: &mut HashSet<String>,
-        all: &mut Vec<Named>,
+        all: &mut Vec<NamedReference>,
     ) -> Result<(), InputError> {
         // Leave a consumer's name out of the cycle check, because it may equal that of a Schema that it references.
         path.push(if from.consumer().is_some() { String::new() } else { from.key.name.clone() });
@@ -194,7 +196,7 @@ impl Catalog {
             }
             if seen.len() < MAX_REFERENCES && seen.insert(name.clone()) {
                 self.collect_references(target, target_schema, path, seen, all)?;
-                all.push(Named { name, stored: self.as_stored_version(target, target_schema)? });
+                all.push(NamedReference { name, stored: self.as_stored_version(target, target_schema)? });
             }
         }
         path.pop();

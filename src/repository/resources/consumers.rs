@@ -2,10 +2,6 @@
 //!
 //! Manifests may lack information, such as the labels of a namespace. In doubt a consumer counts and may block, so that
 //! a check does not pass on a guess.
-//!
-//! A *consumer* is a SchemaConsumer, and its *reader* is the schema that it decodes with. The *producer* is the Schema
-//! resource of the subject that it reads. A consumer that *blocks* stops a version that it cannot read; others only
-//! warn. A *plain file* is a schema in its own file, such as an `.avsc`, and a *project* is a registrar.yaml.
 
 use std::rc::Rc;
 
@@ -16,7 +12,7 @@ use crate::api::{Enforcement, Follow, Reason, SchemaConsumerSpec};
 use crate::reconcile::common::messages::consumer_registry_not_found;
 use crate::reconcile::consumer::fault::Fault;
 use crate::reconcile::consumer::impact::Consumer;
-use crate::reconcile::consumer::source::Source as ReaderSchema;
+use crate::reconcile::consumer::source::ConsumerSchema as ReaderSchema;
 use crate::reconcile::{InputError, RegistryFailure};
 use crate::schema::{CanonicalForm, Reading};
 

@@ -1,14 +1,9 @@
 //! Selects the resources outside the checked input that its verdicts depend on. No IO.
 //!
-//! For example, `clusters/prod/orders` has a Schema, and `clusters/prod/billing` has its consumer. The same subject in
-//! `clusters/dev/orders` is a *copy* of that Schema, and the consumers beside that copy do not count for production.
+//! For example, `clusters/prod/orders` has a Schema, and `clusters/prod/billing` has its consumer.
 //!
 //! A resource that may belong to another cluster is marked `may_not_apply`, and can only make the check stricter. Its
 //! level is added to the default, and does not replace it.
-//!
-//! The *input* is the group of resources being checked, and its *neighbours* are the repository's other groups. An
-//! *environment* is a kustomization, chart or directory that is deployed as a whole, and a *deployer* is the Flux or
-//! Argo CD object that applies it.
 
 use std::cmp::Reverse;
 use std::collections::HashSet;
@@ -16,8 +11,8 @@ use std::path::PathBuf;
 use std::rc::Rc;
 
 use super::catalog::Catalog;
-use super::place::{Belonging, Place, Site, belonging};
-use super::resource::{Resource, Role, Source};
+use super::place::{EnvironmentMatch, Place, ResourceSite, belonging};
+use super::resource::{Resource, ResourceSource, Role};
 use crate::reconcile::ObjectKey;
 use crate::reconcile::bindings::entries::MatchedEntry;
 use crate::repository::paths;
@@ -34,14 +29,14 @@ pub struct Group {
 
 /// A resource of another group.
 #[derive(Clone, Copy)]
-struct Foreign<'a> {
+struct OutsideResource<'a> {
     resource: &'a Rc<Resource>,
     group: &'a Group,
 }
 
 /// A resource to add to the input, and the resource of the input that needs it.
-struct Needed<'a> {
-    foreign: Foreign<'a>,
+struct NeededResource<'a> {
+    foreign: OutsideResource<'a>,
     user: &'a Resource,
     may_not_apply: bool,
 }
@@ -55,18 +50,18 @@ impl Group {
         Group { cluster, ..self }
     }
 
-    fn site_of<'a>(&self, resource: &'a Resource) -> Site<'a> {
+    fn site_of<'a>(&self, resource: &'a Resource) -> ResourceSite<'a> {
         let place = self.place.clone().unwrap_or_else(|| Place::of_paths([&*resource.source.path]));
-        Site { place, namespace: resource.document.text("/metadata/namespace") }
+        ResourceSite { place, namespace: resource.document.text("/metadata/namespace") }
     }
 
     /// The group's own resources for a subject, without schema files that no registrar.yaml includes.
-    fn of_subject<'a>(&'a self, kind: &'a str, subject: &str) -> impl Iterator<Item = Foreign<'a>> + use<'a> {
+    fn of_subject<'a>(&'a self, kind: &'a str, subject: &str) -> impl Iterator<Item = OutsideResource<'a>> + use<'a> {
         let all = self
             .catalog
             .of_subject(kind, subject)
             .filter(|resource| resource.is_reported() && !resource.is_outside_project());
-        all.map(|resource| Foreign { resource, group: self })
+        all.map(|resource| OutsideResource { resource, group: self })
     }
 }
 
@@ -95,11 +90,11 @@ pub fn related_resources(input: &Group, neighbours: &[&Group]) -> Vec<Rc<Resourc
 }
 
 /// Copies the needed resources and their dependencies, without duplicates. Those that certainly apply come first.
-fn copy_with_dependencies(needed: &[Needed<'_>], input: &Group) -> Vec<Rc<Resource>> {
+fn copy_with_dependencies(needed: &[NeededResource<'_>], input: &Group) -> Vec<Rc<Resource>> {
     let mut context = Vec::new();
     let mut names = HashSet::new();
     let mut variants = HashSet::new();
-    for Needed { foreign, user, may_not_apply } in needed {
+    for NeededResource { foreign, user, may_not_apply } in needed {
         let resource = as_context(foreign.resource, user, *may_not_apply);
         let is_new_name = names.insert((resource.kind.clone(), resource.key.clone()));
         // Environments may have several variants of one consumer or one setting, and each of them counts.
@@ -115,7 +110,7 @@ fn copy_with_dependencies(needed: &[Needed<'_>], input: &Group) -> Vec<Rc<Resour
         }
     }
 
-    for Needed { foreign: Foreign { resource, group }, user, .. } in needed {
+    for NeededResource { foreign: OutsideResource { resource, group }, user, .. } in needed {
         // The first entry is the resource itself.
         for dependency in group.catalog.dependency_closure(resource).iter().skip(1) {
             let may_not_apply = true;
@@ -138,7 +133,7 @@ struct RelatedResourceSearch<'a> {
 
 impl<'a> RelatedResourceSearch<'a> {
     /// The SubjectConfigs, consumers and registry resources that a Schema of the input has to satisfy.
-    fn settings_and_consumers_of(&self, schema: &'a Rc<Resource>) -> Vec<Needed<'a>> {
+    fn settings_and_consumers_of(&self, schema: &'a Rc<Resource>) -> Vec<NeededResource<'a>> {
         let Some(Ok(subject)) = self.input.catalog.subject_of(schema) else { return Vec::new() };
         let mut candidates = self.candidates_for(schema, &subject);
         if candidates.is_empty() {
@@ -153,7 +148,7 @@ impl<'a> RelatedResourceSearch<'a> {
         let mut assigned = Vec::new();
         for candidate in candidates {
             let belongs = if sites.is_empty() {
-                Belonging::Here
+                EnvironmentMatch::Here
             } else {
                 belonging(&candidate.group.site_of(candidate.resource), &here, &sites)
             };
@@ -162,27 +157,27 @@ impl<'a> RelatedResourceSearch<'a> {
         // Paths are only a hint. A candidate that seems to belong to another copy is dropped only if this copy has a
         // registry resource or a candidate of its own.
         let has_own_match = self.input.catalog.registry_of(schema).is_some()
-            || assigned.iter().any(|(belongs, _)| *belongs == Belonging::Here);
+            || assigned.iter().any(|(belongs, _)| *belongs == EnvironmentMatch::Here);
 
         let mut needed = Vec::new();
         for (belongs, foreign) in assigned {
-            if belongs == Belonging::Elsewhere && has_own_match {
+            if belongs == EnvironmentMatch::Elsewhere && has_own_match {
                 continue;
             }
             // The input is in an environment or a cluster, but nothing shows that the candidate is in any.
             let may_be_undeployed = (self.input.place.is_some() && foreign.group.place.is_none())
                 || (self.input.cluster.is_some() && foreign.group.cluster.is_none());
-            let may_not_apply = belongs != Belonging::Here || may_be_undeployed;
-            needed.push(Needed { foreign, user: schema, may_not_apply });
+            let may_not_apply = belongs != EnvironmentMatch::Here || may_be_undeployed;
+            needed.push(NeededResource { foreign, user: schema, may_not_apply });
             if let Some(foreign) = self.namespace_beside(foreign, schema) {
-                needed.push(Needed { foreign, user: schema, may_not_apply });
+                needed.push(NeededResource { foreign, user: schema, may_not_apply });
             }
         }
         needed
     }
 
     /// The SubjectConfigs that take precedence over the `spec.levels` of a registry resource, one for each subject.
-    fn configs_that_outrank(&self, user: &'a Rc<Resource>) -> Vec<Needed<'a>> {
+    fn configs_that_outrank(&self, user: &'a Rc<Resource>) -> Vec<NeededResource<'a>> {
         let Some(registry) = user.registry().filter(|registry| !registry.spec.levels.is_empty()) else {
             return Vec::new();
         };
@@ -198,7 +193,11 @@ impl<'a> RelatedResourceSearch<'a> {
                 let is_covered = self.input.catalog.of_subject("Schema", &subject).next().is_some()
                     || input_already_has(resource, &self.input.catalog, &group.catalog);
                 if applies && !is_covered && subjects.insert(subject) {
-                    needed.push(Needed { foreign: Foreign { resource, group }, user, may_not_apply: true });
+                    needed.push(NeededResource {
+                        foreign: OutsideResource { resource, group },
+                        user,
+                        may_not_apply: true,
+                    });
                 }
             }
         }
@@ -206,25 +205,29 @@ impl<'a> RelatedResourceSearch<'a> {
     }
 
     /// The Schema's Namespace, if it is deployed with a registry resource whose rules may select its labels.
-    fn namespace_beside(&self, Foreign { resource, group }: Foreign<'a>, schema: &Resource) -> Option<Foreign<'a>> {
+    fn namespace_beside(
+        &self,
+        OutsideResource { resource, group }: OutsideResource<'a>,
+        schema: &Resource,
+    ) -> Option<OutsideResource<'a>> {
         resource.registry()?;
         let key = ObjectKey { namespace: String::new(), name: schema.document.text("/metadata/namespace").to_owned() };
         let namespace = group.catalog.resources_named("Namespace", key).next()?;
         if input_already_has(namespace, &self.input.catalog, &group.catalog) {
             return None;
         }
-        Some(Foreign { resource: namespace, group })
+        Some(OutsideResource { resource: namespace, group })
     }
 
     /// Whether deployers send `group` to another cluster than the input's, which has its own copy of the Schema.
-    fn is_in_cluster_of_a_copy(&self, group: &Group, copies: &[Foreign<'_>]) -> bool {
+    fn is_in_cluster_of_a_copy(&self, group: &Group, copies: &[OutsideResource<'_>]) -> bool {
         let (Some(theirs), Some(ours)) = (&group.cluster, &self.input.cluster) else { return false };
         theirs != ours && copies.iter().any(|copy| copy.group.cluster == group.cluster)
     }
 
     /// Collects from the neighbours the subject's SubjectConfigs and consumers, the Schema's registry resource, and the
     /// other registry resources whose rules apply to it.
-    fn candidates_for(&self, schema: &Resource, subject: &str) -> Vec<Foreign<'a>> {
+    fn candidates_for(&self, schema: &Resource, subject: &str) -> Vec<OutsideResource<'a>> {
         let mut candidates = Vec::new();
         for group in &self.neighbours {
             candidates.extend(
@@ -237,21 +240,22 @@ impl<'a> RelatedResourceSearch<'a> {
         let own_registries: Vec<_> = self.input.catalog.registries_of(schema).chain(named_elsewhere).collect();
         for group in &self.neighbours {
             let binding = own_registries.iter().flat_map(|registry| group.catalog.registries_binding(registry));
-            candidates.extend(binding.map(|resource| Foreign { resource, group }));
+            candidates.extend(binding.map(|resource| OutsideResource { resource, group }));
         }
-        candidates
-            .retain(|Foreign { resource, group }| !input_already_has(resource, &self.input.catalog, &group.catalog));
+        candidates.retain(|OutsideResource { resource, group }| {
+            !input_already_has(resource, &self.input.catalog, &group.catalog)
+        });
         candidates
     }
 
     /// The Schemas elsewhere with the same subject. A plain file and the manifest that is generated from it are one copy.
-    fn other_copies(&self, schema: &Resource, subject: &str) -> Vec<Foreign<'a>> {
+    fn other_copies(&self, schema: &Resource, subject: &str) -> Vec<OutsideResource<'a>> {
         let all = self.neighbours.iter().flat_map(|group| group.of_subject("Schema", subject));
         all.filter(|copy| !are_source_and_output(&schema.source, &copy.resource.source)).collect()
     }
 
     /// Finds the registry resource of `user` in `group`, unless the input has it.
-    fn registry_in(&self, group: &'a Group, user: &Resource) -> Option<Foreign<'a>> {
+    fn registry_in(&self, group: &'a Group, user: &Resource) -> Option<OutsideResource<'a>> {
         if self.input.catalog.registries_of(user).next().is_some() {
             return None;
         }
@@ -263,11 +267,11 @@ impl<'a> RelatedResourceSearch<'a> {
         if self.input.place.is_none() && group.place.is_none() && !is_only_shared_one {
             return None;
         }
-        Some(Foreign { resource: find_by_name(&group.catalog, kind, key)?, group })
+        Some(OutsideResource { resource: find_by_name(&group.catalog, kind, key)?, group })
     }
 
     /// The resources that one of the input names or reads, and that the input lacks.
-    fn named_by(&self, user: &'a Rc<Resource>) -> Vec<Needed<'a>> {
+    fn named_by(&self, user: &'a Rc<Resource>) -> Vec<NeededResource<'a>> {
         let mut names = Vec::new();
         if let Some(body) = user.text_and_references() {
             for target in body.spec.references.iter().filter_map(|reference| reference.schema_ref.as_ref()) {
@@ -283,25 +287,27 @@ impl<'a> RelatedResourceSearch<'a> {
         let mut found = Vec::new();
         for group in &self.neighbours {
             let named = names.iter().filter_map(|(kind, key)| find_by_name(&group.catalog, kind, key.clone()));
-            found.extend(named.map(|resource| Foreign { resource, group }));
+            found.extend(named.map(|resource| OutsideResource { resource, group }));
             found.extend(read_subject.iter().flat_map(|subject| group.of_subject("Schema", subject)));
             if user.kind != "Schema" {
                 found.extend(self.registry_in(group, user));
             }
         }
-        found.retain(|Foreign { resource, group }| !input_already_has(resource, &self.input.catalog, &group.catalog));
-        found.into_iter().map(|foreign| Needed { foreign, user, may_not_apply: true }).collect()
+        found.retain(|OutsideResource { resource, group }| {
+            !input_already_has(resource, &self.input.catalog, &group.catalog)
+        });
+        found.into_iter().map(|foreign| NeededResource { foreign, user, may_not_apply: true }).collect()
     }
 }
 
 /// Whether two Schemas of one subject are a project's plain file and a generated manifest, in either order.
-fn are_source_and_output(one: &Source, other: &Source) -> bool {
+fn are_source_and_output(one: &ResourceSource, other: &ResourceSource) -> bool {
     let only_one_is_manifest = (one.role == Role::Manifest) != (other.role == Role::Manifest);
     only_one_is_manifest && one.project.is_some() && other.project.is_some()
 }
 
 /// Whether a SubjectConfig or a consumer is in one environment, or one folder, with a copy of its Schema.
-fn is_deployed_with(candidate: &Foreign<'_>, copy: &Foreign<'_>) -> bool {
+fn is_deployed_with(candidate: &OutsideResource<'_>, copy: &OutsideResource<'_>) -> bool {
     let [one, other] = [candidate, copy].map(|side| paths::parent(&side.resource.source.path));
     candidate.resource.registry().is_none()
         && std::ptr::eq(candidate.group, copy.group)
@@ -340,6 +346,10 @@ fn as_context(resource: &Resource, user: &Resource, may_not_apply: bool) -> Rc<R
     let namespace = user.document.text("/metadata/namespace");
     let has_unknown_level = resource.source.has_unknown_level;
     let may_not_apply = may_not_apply || resource.source.may_not_apply;
-    let source = Source { may_not_apply, has_unknown_level, ..Source::new(&resource.source.path, Role::Context) };
+    let source = ResourceSource {
+        may_not_apply,
+        has_unknown_level,
+        ..ResourceSource::new(&resource.source.path, Role::Context)
+    };
     Resource::new(resource.document.in_namespace(namespace), source)
 }

@@ -14,13 +14,13 @@ pub struct Place(BTreeSet<String>);
 
 /// A resource's place, and the namespace that it names.
 #[derive(Clone)]
-pub struct Site<'a> {
+pub struct ResourceSite<'a> {
     pub place: Place,
     pub namespace: &'a str,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub enum Belonging {
+pub enum EnvironmentMatch {
     /// This copy matches it at least as well as any, and better than some.
     Here,
     Elsewhere,
@@ -62,35 +62,43 @@ impl Place {
 }
 
 /// Whether a candidate belongs to the copy `here`. The path and the namespace each have a vote.
-pub fn belonging(candidate: &Site<'_>, here: &Site<'_>, others: &[Site<'_>]) -> Belonging {
+pub fn belonging(
+    candidate: &ResourceSite<'_>,
+    here: &ResourceSite<'_>,
+    others: &[ResourceSite<'_>],
+) -> EnvironmentMatch {
     let by_path = vote(here, others, |copy| copy.place.shared_words(&candidate.place));
     let by_namespace = vote(here, others, |copy| {
         usize::from(!candidate.namespace.is_empty() && copy.namespace == candidate.namespace)
     });
     match (by_path, by_namespace) {
-        (Belonging::Unclear, vote) | (vote, Belonging::Unclear) => vote,
+        (EnvironmentMatch::Unclear, vote) | (vote, EnvironmentMatch::Unclear) => vote,
         (one, other) if one == other => one,
         // The votes disagree. That is settled only if another copy matches on both path and namespace.
-        _ if others.iter().any(|copy| is_better(copy, here, candidate)) => Belonging::Elsewhere,
-        _ => Belonging::Unclear,
+        _ if others.iter().any(|copy| is_better(copy, here, candidate)) => EnvironmentMatch::Elsewhere,
+        _ => EnvironmentMatch::Unclear,
     }
 }
 
 /// Compares the score of the copy `here` with those of the other copies.
-fn vote(here: &Site<'_>, others: &[Site<'_>], score: impl Fn(&Site<'_>) -> usize) -> Belonging {
+fn vote(
+    here: &ResourceSite<'_>,
+    others: &[ResourceSite<'_>],
+    score: impl Fn(&ResourceSite<'_>) -> usize,
+) -> EnvironmentMatch {
     let own = score(here);
     if others.iter().any(|other| score(other) > own) {
-        Belonging::Elsewhere
+        EnvironmentMatch::Elsewhere
     } else if others.iter().any(|other| score(other) < own) {
-        Belonging::Here
+        EnvironmentMatch::Here
     } else {
-        Belonging::Unclear
+        EnvironmentMatch::Unclear
     }
 }
 
 /// Whether `copy` has the candidate's namespace, matches its path at least as well as `here`, and wins on one of them.
-fn is_better(copy: &Site<'_>, here: &Site<'_>, candidate: &Site<'_>) -> bool {
-    let words = |site: &Site<'_>| site.place.shared_words(&candidate.place);
+fn is_better(copy: &ResourceSite<'_>, here: &ResourceSite<'_>, candidate: &ResourceSite<'_>) -> bool {
+    let words = |site: &ResourceSite<'_>| site.place.shared_words(&candidate.place);
     copy.namespace == candidate.namespace
         && words(copy) >= words(here)
         && (words(copy) > words(here) || here.namespace != copy.namespace)
@@ -100,13 +108,13 @@ fn is_better(copy: &Site<'_>, here: &Site<'_>, candidate: &Site<'_>) -> bool {
 mod tests {
     use rstest::rstest;
 
-    use super::Belonging::*;
+    use super::EnvironmentMatch::*;
     use super::*;
 
     /// A path, and a namespace after a space.
-    fn site(text: &str) -> Site<'_> {
+    fn site(text: &str) -> ResourceSite<'_> {
         let (path, namespace) = text.split_once(' ').unwrap_or((text, ""));
-        Site { place: Place::of_paths([Path::new(path)]), namespace }
+        ResourceSite { place: Place::of_paths([Path::new(path)]), namespace }
     }
 
     #[rstest]
@@ -122,7 +130,7 @@ mod tests {
         #[case] candidate: &str,
         #[case] here: &str,
         #[case] other: &str,
-        #[case] expected: Belonging,
+        #[case] expected: EnvironmentMatch,
     ) {
         assert_eq!(belonging(&site(candidate), &site(here), &[site(other)]), expected);
     }

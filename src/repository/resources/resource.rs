@@ -1,8 +1,4 @@
 //! One resource, and where it comes from. No IO.
-//!
-//! A resource is read from a manifest or from the cluster, or derived from a *plain file*: a schema in its own file,
-//! such as an `.avsc`. A *project* is a registrar.yaml, which gives plain files their subjects. A *registry resource*
-//! is a SchemaRegistry or ClusterSchemaRegistry, and its *users* name it in `registryRef`.
 
 use std::borrow::Cow;
 use std::cell::OnceCell;
@@ -47,15 +43,15 @@ pub struct Resource {
     pub key: ObjectKey,
     pub kind: String,
     /// The manifest, decoded.
-    pub object: Object,
+    pub object: TypedResource,
     /// For a registry resource, even an invalid one: its fields that decode, and its address.
     connection: Option<Box<(SchemaRegistry, Address)>>,
-    pub source: Source,
+    pub source: ResourceSource,
 }
 
 /// Where a resource comes from.
 #[derive(Clone)]
-pub struct Source {
+pub struct ResourceSource {
     pub path: PathBuf,
     pub role: Role,
     /// The other files whose change may change the resource.
@@ -104,7 +100,7 @@ pub enum Role {
     Incidental,
 }
 
-pub enum Object {
+pub enum TypedResource {
     Schema(Box<Schema>),
     Config(Box<SubjectConfig>),
     /// A consumer, with its text and references copied into a Schema so that they are resolved in the same way.
@@ -117,14 +113,14 @@ pub enum Object {
     Invalid(String),
 }
 
-impl Source {
+impl ResourceSource {
     /// Whether nobody has chosen or accepted its subject, so that `apply` would not create it.
     pub fn is_unnamed(&self) -> bool {
         self.has_default_subject && !self.project.as_ref().is_some_and(|project| project.accepts_default_subjects)
     }
 
-    pub fn new(path: &Path, role: Role) -> Source {
-        Source {
+    pub fn new(path: &Path, role: Role) -> ResourceSource {
+        ResourceSource {
             path: path.to_owned(),
             role,
             inputs: Vec::new(),
@@ -143,28 +139,28 @@ impl Source {
 }
 
 /// Deserializes a manifest of one of the kinds that [`Resource::of_manifest`] keeps.
-fn decode(kind: &str, document: &Document) -> Result<Object, serde_json::Error> {
+fn decode(kind: &str, document: &Document) -> Result<TypedResource, serde_json::Error> {
     let value = &document.value;
     if !document.is_ours() {
         return match kind {
-            "ConfigMap" => Deserialize::deserialize(value).map(Object::ConfigMap),
-            "Kustomization" => Ok(Object::FluxKustomization),
-            _ => Ok(Object::Namespace),
+            "ConfigMap" => Deserialize::deserialize(value).map(TypedResource::ConfigMap),
+            "Kustomization" => Ok(TypedResource::FluxKustomization),
+            _ => Ok(TypedResource::Namespace),
         };
     }
     if document.text("/apiVersion") != API_VERSION {
-        return Ok(Object::Invalid(format!("apiVersion must be {API_VERSION}")));
+        return Ok(TypedResource::Invalid(format!("apiVersion must be {API_VERSION}")));
     }
 
     match kind {
-        "Schema" => Deserialize::deserialize(value).map(Object::Schema),
+        "Schema" => Deserialize::deserialize(value).map(TypedResource::Schema),
         "SchemaConsumer" => {
             let consumer = Deserialize::deserialize(value)?;
             let reader = Deserialize::deserialize(json!({"metadata": {}, "spec": value["spec"]}))?;
-            Ok(Object::Consumer(consumer, reader))
+            Ok(TypedResource::Consumer(consumer, reader))
         }
-        "SubjectConfig" => Deserialize::deserialize(value).map(Object::Config),
-        _ => Deserialize::deserialize(value).map(Object::Registry),
+        "SubjectConfig" => Deserialize::deserialize(value).map(TypedResource::Config),
+        _ => Deserialize::deserialize(value).map(TypedResource::Registry),
     }
 }
 
@@ -181,7 +177,7 @@ impl Resource {
         let has_unknown_level = unfilled_fields.iter().any(|pointer| variables::is_level(pointer));
         Some(Resource::new(
             document,
-            Source { has_unknown_level, unfilled_fields, ..Source::new(path, Role::Manifest) },
+            ResourceSource { has_unknown_level, unfilled_fields, ..ResourceSource::new(path, Role::Manifest) },
         ))
     }
 
@@ -195,10 +191,10 @@ impl Resource {
         let metadata = json!({"name": key.name, "namespace": Some(&key.namespace).filter(|name| !name.is_empty())});
         let value = json!({"apiVersion": API_VERSION, "kind": kind, "metadata": metadata, "spec": spec});
         let name = crate::repository::paths::display(&project.file);
-        Resource::new(Document::without_file(value, name), Source::new(&project.file, Role::Manifest))
+        Resource::new(Document::without_file(value, name), ResourceSource::new(&project.file, Role::Manifest))
     }
 
-    pub fn new(mut document: Document, source: Source) -> Rc<Resource> {
+    pub fn new(mut document: Document, source: ResourceSource) -> Rc<Resource> {
         let kind = document.text("/kind").to_owned();
         let namespace = match (&*kind, document.text("/metadata/namespace")) {
             ("ClusterSchemaRegistry" | "Namespace", _) => "",
@@ -210,7 +206,7 @@ impl Resource {
 
         let object = decode(&kind, &document);
         let registry = match &object {
-            Ok(Object::Registry(registry)) => Some((**registry).clone()),
+            Ok(TypedResource::Registry(registry)) => Some((**registry).clone()),
             Err(_) if kind.ends_with("SchemaRegistry") => decodable_part(&document.value),
             _ => None,
         };
@@ -222,7 +218,7 @@ impl Resource {
             connection,
             id: ResourceId::next(),
             inline_form: OnceCell::new(),
-            object: object.unwrap_or_else(|error| Object::Invalid(error.to_string())),
+            object: object.unwrap_or_else(|error| TypedResource::Invalid(error.to_string())),
             document,
             key,
             kind,
@@ -291,32 +287,32 @@ impl Resource {
     /// Its kind, if it is one that names a subject.
     pub fn managed_kind(&self) -> Option<ManagedKind> {
         match self.object {
-            Object::Schema(_) => Some(ManagedKind::Schema),
-            Object::Config(_) => Some(ManagedKind::SubjectConfig),
-            Object::Consumer(..) => Some(ManagedKind::SchemaConsumer),
+            TypedResource::Schema(_) => Some(ManagedKind::Schema),
+            TypedResource::Config(_) => Some(ManagedKind::SubjectConfig),
+            TypedResource::Consumer(..) => Some(ManagedKind::SchemaConsumer),
             _ => None,
         }
     }
 
     pub fn schema(&self) -> Option<&Schema> {
-        if let Object::Schema(schema) = &self.object { Some(schema) } else { None }
+        if let TypedResource::Schema(schema) = &self.object { Some(schema) } else { None }
     }
 
     pub fn config(&self) -> Option<&SubjectConfig> {
-        if let Object::Config(config) = &self.object { Some(config) } else { None }
+        if let TypedResource::Config(config) = &self.object { Some(config) } else { None }
     }
 
     /// The `spec.compatibility` of a Schema or a SubjectConfig.
     pub fn level(&self) -> Option<Level> {
         match &self.object {
-            Object::Schema(schema) => schema.spec.compatibility,
-            Object::Config(config) => config.spec.compatibility,
+            TypedResource::Schema(schema) => schema.spec.compatibility,
+            TypedResource::Config(config) => config.spec.compatibility,
             _ => None,
         }
     }
 
     pub fn registry(&self) -> Option<&SchemaRegistry> {
-        if let Object::Registry(registry) = &self.object { Some(registry) } else { None }
+        if let TypedResource::Registry(registry) = &self.object { Some(registry) } else { None }
     }
 
     /// Returns a registry resource in the form that the operator's access rules take. Unlike [`Self::registry`], it
@@ -340,12 +336,16 @@ impl Resource {
     }
 
     pub fn consumer(&self) -> Option<&SchemaConsumer> {
-        if let Object::Consumer(consumer, _) = &self.object { Some(consumer) } else { None }
+        if let TypedResource::Consumer(consumer, _) = &self.object { Some(consumer) } else { None }
     }
 
     /// The text and the references of a Schema or a SchemaConsumer.
     pub fn text_and_references(&self) -> Option<&Schema> {
-        if let Object::Schema(body) | Object::Consumer(_, body) = &self.object { Some(body) } else { None }
+        if let TypedResource::Schema(body) | TypedResource::Consumer(_, body) = &self.object {
+            Some(body)
+        } else {
+            None
+        }
     }
 
     /// The key of the registry resource of a Schema, SubjectConfig or SchemaConsumer.

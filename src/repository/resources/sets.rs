@@ -2,9 +2,6 @@
 //!
 //! One repository may hold a subject several times without a conflict: in two projects, as a plain file beside its
 //! resource, as a source and its outdated output, or in two overlays.
-//!
-//! A *plain file* is a schema in its own file, such as an `.avsc`. A *project* (a registrar.yaml) includes such files
-//! as its sources, and its output are the manifests generated from them.
 
 use std::collections::{BTreeMap, HashSet};
 use std::path::Path;

@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-use super::{Entry, MAX_MIB, Tree};
+use super::{MAX_MIB, Tree, TreeEntry};
 use crate::repository::formats::source::InputError;
 
 /// Says whether a file's two entries differ, if it can tell without reading them again.
-pub type Shortcut<'a> = dyn FnMut(&Path, [&Entry; 2]) -> Option<bool> + 'a;
+pub type QuickComparison<'a> = dyn FnMut(&Path, [&TreeEntry; 2]) -> Option<bool> + 'a;
 
 pub struct Changes {
     /// Edited, added and deleted files.
@@ -32,7 +32,7 @@ impl Changes {
     pub fn by_content(
         directory: &Path,
         trees: [&dyn Tree; 2],
-        shortcut: &mut Shortcut<'_>,
+        shortcut: &mut QuickComparison<'_>,
     ) -> Result<Changes, InputError> {
         Ok(Changes { files: differing_files(directory, trees, shortcut)?.into_iter().collect() })
     }
@@ -70,7 +70,7 @@ impl Changes {
 fn differing_files(
     directory: &Path,
     [current_tree, earlier_tree]: [&dyn Tree; 2],
-    shortcut: &mut Shortcut<'_>,
+    shortcut: &mut QuickComparison<'_>,
 ) -> Result<Vec<PathBuf>, InputError> {
     let current = current_tree.list(directory)?;
     let mut earlier = earlier_tree.list(directory)?;
@@ -96,7 +96,7 @@ fn differing_files(
 }
 
 /// Compares two files, ignoring line endings. A file that cannot be read counts as different.
-fn contents_differ(current_tree: &dyn Tree, current: &Entry, earlier_tree: &dyn Tree, earlier: &Entry) -> bool {
+fn contents_differ(current_tree: &dyn Tree, current: &TreeEntry, earlier_tree: &dyn Tree, earlier: &TreeEntry) -> bool {
     let Ok(mut current) = current_tree.read(current, MAX_MIB << 20) else { return true };
     let Ok(mut earlier) = earlier_tree.read(earlier, MAX_MIB << 20) else { return true };
     current.retain(|byte| *byte != b'\r');

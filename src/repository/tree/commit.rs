@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use super::git::{self, BlobReader, ChangedPath};
-use super::{Entry, Listing, Omission, Tree};
+use super::{Omission, Tree, TreeEntry, TreeListing};
 use crate::repository::error::CommandError;
 use crate::repository::formats::source::InputError;
 use crate::repository::paths;
@@ -138,17 +138,17 @@ impl Commit {
 
     /// Adds the files at or below `path`. `links` are the real paths of the links that were followed to get here, and
     /// `followed` counts the links of the whole listing.
-    fn add_to_listing(&self, listing: &mut Listing, path: &Path, links: &mut Vec<PathBuf>, followed: &mut usize) {
+    fn add_to_listing(&self, listing: &mut TreeListing, path: &Path, links: &mut Vec<PathBuf>, followed: &mut usize) {
         let real = match self.resolve_links(path) {
             Ok(real) => real,
             Err(why) => {
-                listing.insert(path.to_owned(), Entry::omitted(path, why));
+                listing.insert(path.to_owned(), TreeEntry::omitted(path, why));
                 return;
             }
         };
         let is_cycle = links.iter().any(|link| link.starts_with(&real));
         if is_cycle {
-            listing.insert(path.to_owned(), Entry::omitted(path, Omission::BrokenLink));
+            listing.insert(path.to_owned(), TreeEntry::omitted(path, Omission::BrokenLink));
             return;
         }
 
@@ -162,7 +162,7 @@ impl Commit {
             match node {
                 Node::File(id) => {
                     let is_link = *node_path == real && real != path;
-                    let entry = Entry { real: node_path.clone(), is_link, id: Some(id.clone()), omission: None };
+                    let entry = TreeEntry { real: node_path.clone(), is_link, id: Some(id.clone()), omission: None };
                     listing.insert(listed_path, entry);
                 }
                 Node::Link(_) | Node::Unavailable => {
@@ -180,25 +180,25 @@ impl Commit {
 }
 
 impl Tree for Commit {
-    fn list(&self, path: &Path) -> Result<Listing, InputError> {
-        let mut listing = Listing::new();
+    fn list(&self, path: &Path) -> Result<TreeListing, InputError> {
+        let mut listing = TreeListing::new();
         let mut followed = 0;
         self.add_to_listing(&mut listing, path, &mut Vec::new(), &mut followed);
         super::check_link_limit(followed, path)?;
         Ok(listing)
     }
 
-    fn file(&self, path: &Path) -> Option<Entry> {
+    fn file(&self, path: &Path) -> Option<TreeEntry> {
         // No link or submodule has entries below it, so a path that is there leads through none.
         if let Some(Node::File(id)) = self.nodes.get(path) {
-            return Some(Entry { real: path.to_owned(), is_link: false, id: Some(id.clone()), omission: None });
+            return Some(TreeEntry { real: path.to_owned(), is_link: false, id: Some(id.clone()), omission: None });
         }
         let real = self.resolve_links(path).ok()?;
         let Node::File(id) = self.nodes.get(&real)? else { return None };
-        Some(Entry { is_link: real != path, id: Some(id.clone()), real, omission: None })
+        Some(TreeEntry { is_link: real != path, id: Some(id.clone()), real, omission: None })
     }
 
-    fn read(&self, entry: &Entry, limit: u64) -> io::Result<Vec<u8>> {
+    fn read(&self, entry: &TreeEntry, limit: u64) -> io::Result<Vec<u8>> {
         self.read_blob(&entry.real, entry.id.as_deref().unwrap_or_default(), limit)
     }
 
@@ -207,7 +207,7 @@ impl Tree for Commit {
         below.take_while(|path| path.starts_with(directory)).cloned().collect()
     }
 
-    fn read_ahead(&self, entries: &[&Entry]) {
+    fn read_ahead(&self, entries: &[&TreeEntry]) {
         let own = entries.iter().filter(|entry| self.repository_of(&entry.real) == self.top);
         let ids = own.filter_map(|entry| entry.id.clone()).collect();
         // The reads themselves report a failure.

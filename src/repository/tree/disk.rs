@@ -5,7 +5,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use super::commit::Commit;
-use super::{Entry, Listing, Omission, Tree, git, sparse};
+use super::{Omission, Tree, TreeEntry, TreeListing, git, sparse};
 use crate::repository::error::CommandError;
 use crate::repository::formats::file_names::is_candidate;
 use crate::repository::formats::source::{InputError, decode_text, display_name, is_standard_input, read_bytes};
@@ -46,15 +46,15 @@ impl Disk {
         Ok(Disk { absent: sparse::absent_files(path)?, ..self })
     }
 
-    fn list_on_disk(&self, path: &Path) -> Result<Listing, InputError> {
+    fn list_on_disk(&self, path: &Path) -> Result<TreeListing, InputError> {
         let Some(root) = self.path_on_disk(path).filter(|actual| actual.exists() || is_standard_input(actual)) else {
-            return Ok(Listing::new());
+            return Ok(TreeListing::new());
         };
         if is_standard_input(&root) || !root.is_dir() {
             // A named pipe is read too, as in `<(kustomize build)`.
             let named =
-                if is_standard_input(&root) { Entry::omitted(&root, Omission::Special) } else { file_entry(&root) };
-            return Ok([(path.to_owned(), Entry { omission: None, ..named })].into());
+                if is_standard_input(&root) { TreeEntry::omitted(&root, Omission::Special) } else { file_entry(&root) };
+            return Ok([(path.to_owned(), TreeEntry { omission: None, ..named })].into());
         }
         let mut listing = self.walk(&root, IgnoredFiles::Omit)?;
         // If git ignores every candidate, the user named a build output directory on purpose, so list it anyway.
@@ -79,7 +79,7 @@ impl Disk {
     }
 
     /// Lists the files below `root`, and the entries that are omitted, each with its reason.
-    fn walk(&self, root: &Path, ignored_files: IgnoredFiles) -> Result<Listing, InputError> {
+    fn walk(&self, root: &Path, ignored_files: IgnoredFiles) -> Result<TreeListing, InputError> {
         let excluded = self.excluded.clone();
         let walk = ignore::WalkBuilder::new(root)
             .standard_filters(ignored_files == IgnoredFiles::Omit)
@@ -101,7 +101,7 @@ impl Disk {
     /// Adds the children of `directories` that the walk left out. Fails if a directory is unreadable and not hidden.
     fn add_omitted_entries(
         &self,
-        listing: &mut Listing,
+        listing: &mut TreeListing,
         directories: &HashSet<PathBuf>,
         root: &Path,
     ) -> Result<(), InputError> {
@@ -119,7 +119,7 @@ impl Disk {
                     continue;
                 }
                 if let Some(why) = self.why_omitted(&path) {
-                    listing.insert(path.clone(), Entry::omitted(&path, why));
+                    listing.insert(path.clone(), TreeEntry::omitted(&path, why));
                 }
             }
         }
@@ -139,7 +139,7 @@ impl Disk {
 }
 
 /// Runs a walk of `root`, and returns the files and the directories that it visits.
-fn files_and_directories(walk: ignore::Walk, root: &Path) -> Result<(Listing, HashSet<PathBuf>), InputError> {
+fn files_and_directories(walk: ignore::Walk, root: &Path) -> Result<(TreeListing, HashSet<PathBuf>), InputError> {
     let real_root = dunce::canonicalize(root).unwrap_or_else(|_| root.to_owned());
     let mut files = Vec::new();
     let mut directories = HashSet::new();
@@ -168,17 +168,17 @@ fn files_and_directories(walk: ignore::Walk, root: &Path) -> Result<(Listing, Ha
         let is_regular_file = found.file_type().is_some_and(|kind| kind.is_file());
         let entry = match path.strip_prefix(root) {
             Ok(relative) if is_regular_file && !is_link && !is_below_link => {
-                Entry { real: real_root.join(relative), is_link: false, id: None, omission: None }
+                TreeEntry { real: real_root.join(relative), is_link: false, id: None, omission: None }
             }
             _ => file_entry(path),
         };
         files.push((path.to_owned(), entry));
     }
-    Ok((Listing::from_iter(files), directories))
+    Ok((TreeListing::from_iter(files), directories))
 }
 
 /// Adds the committed files that match an ignore rule, because the rule has no effect on them.
-fn add_tracked_ignored_files(listing: &mut Listing, root: &Path) {
+fn add_tracked_ignored_files(listing: &mut TreeListing, root: &Path) {
     // Git fails outside a repository, where nothing is tracked.
     let Ok(output) = git::run(root, &["ls-files", "-z", "--cached", "--ignored", "--exclude-standard"]) else { return };
     for name in output.split_terminator('\0') {
@@ -206,16 +206,16 @@ fn is_walked(entry: &ignore::DirEntry, excluded: Option<&Path>) -> bool {
     entry.file_name() != ".git" && entry.file_name() != "node_modules" && !leads_up && Some(path) != excluded
 }
 
-fn file_entry(path: &Path) -> Entry {
+fn file_entry(path: &Path) -> TreeEntry {
     if !path.is_file() {
-        return Entry::omitted(path, Omission::Special);
+        return TreeEntry::omitted(path, Omission::Special);
     }
     let real = dunce::canonicalize(path).unwrap_or_else(|_| path.to_owned());
-    Entry { is_link: real != path && path.is_symlink(), real, id: None, omission: None }
+    TreeEntry { is_link: real != path && path.is_symlink(), real, id: None, omission: None }
 }
 
 impl Tree for Disk {
-    fn list(&self, path: &Path) -> Result<Listing, InputError> {
+    fn list(&self, path: &Path) -> Result<TreeListing, InputError> {
         let mut listing = self.list_on_disk(path)?;
         if let Some(absent) = &self.absent {
             listing.extend(absent.list(path)?.into_iter().filter(|(_, entry)| entry.omission.is_none()));
@@ -223,7 +223,7 @@ impl Tree for Disk {
         Ok(listing)
     }
 
-    fn file(&self, path: &Path) -> Option<Entry> {
+    fn file(&self, path: &Path) -> Option<TreeEntry> {
         let on_disk = Some(file_entry(&self.path_on_disk(path)?)).filter(|entry| entry.omission.is_none());
         on_disk.or_else(|| self.absent.as_ref()?.file(path))
     }
@@ -233,7 +233,7 @@ impl Tree for Disk {
             || self.absent.iter().any(|absent| absent.has_file(path))
     }
 
-    fn read(&self, entry: &Entry, limit: u64) -> io::Result<Vec<u8>> {
+    fn read(&self, entry: &TreeEntry, limit: u64) -> io::Result<Vec<u8>> {
         match &self.absent {
             Some(absent) if entry.id.is_some() => absent.read(entry, limit),
             _ => read_bytes(&entry.real, limit),

@@ -27,10 +27,10 @@ fn check_link_limit(followed: usize, directory: &Path) -> Result<(), InputError>
 }
 
 /// Entries by absolute path. A path may lead through symbolic links.
-pub type Listing = BTreeMap<PathBuf, Entry>;
+pub type TreeListing = BTreeMap<PathBuf, TreeEntry>;
 
 #[derive(Clone)]
-pub struct Entry {
+pub struct TreeEntry {
     /// The path with symbolic links resolved.
     pub real: PathBuf,
     /// Whether the last component is a link.
@@ -57,28 +57,28 @@ pub enum Omission {
     Submodule,
 }
 
-impl Entry {
-    pub fn omitted(path: &Path, why: Omission) -> Entry {
-        Entry { real: path.to_owned(), is_link: false, id: None, omission: Some(why) }
+impl TreeEntry {
+    pub fn omitted(path: &Path, why: Omission) -> TreeEntry {
+        TreeEntry { real: path.to_owned(), is_link: false, id: None, omission: Some(why) }
     }
 }
 
 pub trait Tree {
     /// The file at a path, or the files below it. Empty if it does not exist.
-    fn list(&self, path: &Path) -> Result<Listing, InputError>;
+    fn list(&self, path: &Path) -> Result<TreeListing, InputError>;
 
     /// The entry at a path. None unless it is a file.
-    fn file(&self, path: &Path) -> Option<Entry>;
+    fn file(&self, path: &Path) -> Option<TreeEntry>;
 
     fn has_file(&self, path: &Path) -> bool {
         self.file(path).is_some()
     }
 
     /// Reads at most `limit` bytes of a file.
-    fn read(&self, entry: &Entry, limit: u64) -> std::io::Result<Vec<u8>>;
+    fn read(&self, entry: &TreeEntry, limit: u64) -> std::io::Result<Vec<u8>>;
 
     /// Announces files that will be read in this order.
-    fn read_ahead(&self, _entries: &[&Entry]) {}
+    fn read_ahead(&self, _entries: &[&TreeEntry]) {}
 
     /// The name of a file in messages.
     fn name(&self, path: &Path) -> String;

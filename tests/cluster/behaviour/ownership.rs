@@ -8,7 +8,7 @@ use crate::fixture::stage::Stage;
 
 /// Reads the version that the command at the end of a message prints.
 async fn printed_text(stage: &Stage<'_>, message: &str) -> String {
-    let url = message.split("curl -sS ").nth(1).and_then(|rest| rest.strip_suffix(" | jq -r .schema")).expect(message);
+    let url = message.split("curl -fsS ").nth(1).and_then(|rest| rest.strip_suffix(" | jq -r .schema")).expect(message);
     let path = url.strip_prefix(stage.registry.url()).expect(url);
     stage.registry.get(path).await["schema"].as_str().expect("a text").to_owned()
 }

@@ -20,7 +20,8 @@ fn patched(text: &str, diff: &str) -> String {
 }
 
 async fn apply(stage: &Stage<'_>, yaml: &str) {
-    let mut resources: Vec<Value> = serde_saphyr::from_multiple(yaml).expect("manifests are YAML");
+    let yaml = yaml.replace("http://schema-registry.kafka:8081", stage.registry.url());
+    let mut resources: Vec<Value> = serde_saphyr::from_multiple(&yaml).expect("manifests are YAML");
     for resource in &mut resources {
         resource["metadata"]["namespace"] = json!(stage.namespace);
     }

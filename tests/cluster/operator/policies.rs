@@ -286,3 +286,23 @@ async fn legacy_text_is_excused_in_a_revert_and_a_retry_topic() {
     }
     stage.end_without_vetting().await;
 }
+
+#[tokio::test]
+async fn change_that_breaks_a_table_is_held_and_a_revert_is_not() {
+    let (stage, _fake) = under("policy-tables", policies("Block", json!({"failOn": ["BreaksTable"]}))).await;
+    stage.register("orders", &order("total:int"), 1).await;
+
+    stage.apply(&stage.schema("orders", &order("total:double"))).await;
+    assert_blocked(&stage, "stores 19.99 as 19", &[1]).await;
+    let described = stage.kubectl("describe schemas.schemaregistrar.dev orders").await;
+    let expected = [r#"column "total" is int in version 1, and now double"#, "keep it as int, and add an optional"];
+    assert!(expected.iter().all(|part| described.contains(part)), "{described}");
+
+    assert_eq!(stage.register("orders", &order("total:int exact:double=0"), 2).await.advice(BLOCKED), None);
+    let reverted = stage.register("orders", &order("total:int"), 3).await;
+    assert!(reverted.advice(BLOCKED).is_some_and(|advice| advice.contains("returns to a live version")), "{reverted}");
+
+    stage.apply(&stage.schema("orders", &order("total:int exact:int=0"))).await;
+    assert_blocked(&stage, "is double in version 2, and now int", &[1, 2, 3]).await;
+    stage.end().await;
+}

@@ -1,7 +1,7 @@
 //! The operator with an account that may not do everything.
 
 use serde_json::json;
-use test_support::fake::{Answer, Fake, Fault, Flavour};
+use test_support::fake::{Answer, Deployment, Fake, Fault, Flavour};
 use test_support::harness::workspace::record;
 
 use crate::fixture::judge::engine;
@@ -48,17 +48,45 @@ async fn observing_reader_reports_a_verdict() {
     stage.end_without_vetting().await;
 }
 
-#[tokio::test]
-async fn subject_that_karapace_hides_names_access_as_a_cause() {
-    let (stage, fake) = Stage::with_fake("rights-hidden", Flavour::Karapace).await;
+async fn secured_karapace(namespace: &str, release: [u32; 3]) -> (Stage<'static>, Fake) {
+    let (stage, fake) = Stage::with_fake(namespace, Flavour::Karapace).await;
+    fake.deploy(Deployment::of_release(release));
     stage.apply_secret("sr", json!({"username": "team", "password": "secret"})).await;
     stage.connect_and_wait(json!({"auth": {"basic": {"secretRef": {"name": "sr"}}}, "driftCheckSeconds": 5})).await;
-    stage.register("orders", &record("Order", "id:string"), 1).await;
+    stage.apply_schema("orders", &record("Order", "id:string"), json!({"deletionPolicy": "SoftDelete"})).await;
+    stage.until_version("orders", 1).await;
+    (stage, fake)
+}
+
+#[rstest::rstest]
+#[case::known_release("rights-hidden", [6, 2, 0], "needs the right to read subject")]
+#[case::later_release("rights-hidden-later", [7, 0, 0], "if the account may not read a subject")]
+#[tokio::test]
+async fn subject_that_karapace_hides_names_access_as_a_cause(
+    #[case] namespace: &str,
+    #[case] release: [u32; 3],
+    #[case] cause: &str,
+) {
+    let (stage, fake) = secured_karapace(namespace, release).await;
 
     fake.hide(&[&stage.subject("orders")]);
 
-    stage.until_message("Schema", "orders", "if the account may not read a subject").await;
+    stage.until_message("Schema", "orders", cause).await;
     fake.hide(&[]);
     stage.until_version("orders", 1).await;
+    stage.end_without_vetting().await;
+}
+
+#[tokio::test]
+async fn deletion_of_a_subject_that_karapace_hides_waits_for_the_right() {
+    let (stage, fake) = secured_karapace("rights-hidden-deletion", [6, 2, 0]).await;
+    fake.hide(&[&stage.subject("orders")]);
+
+    let blocked = stage.try_delete("Schema", "orders").await.expect("the Schema waits");
+    assert!(blocked.message().contains("needs the right to read subject"), "{blocked}");
+
+    fake.hide(&[]);
+    stage.until_gone("Schema", "orders").await;
+    assert_eq!(stage.registry.versions(&stage.subject("orders")).await, [0; 0]);
     stage.end_without_vetting().await;
 }

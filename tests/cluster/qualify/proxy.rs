@@ -7,8 +7,8 @@ use axum::extract::State;
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use serde_json::json;
-use test_support::fake::Request;
 use test_support::fake::session::Recording;
+use test_support::fake::{Request, user_of};
 use test_support::harness;
 use tokio::task::JoinHandle;
 use url::Url;
@@ -93,16 +93,19 @@ async fn forward(shared: Arc<Shared>, request: axum::extract::Request) -> reqwes
         None => None,
     };
     let request = shared.client.request(parts.method.clone(), format!("{}{target}", shared.origin));
-    let response = request.headers(only(&parts.headers, [header::ACCEPT, header::CONTENT_TYPE])).body(body.clone());
-    let response = response.send().await?;
+    let headers = only(&parts.headers, [header::ACCEPT, header::CONTENT_TYPE, header::AUTHORIZATION]);
+    let response = request.headers(headers).body(body.clone()).send().await?;
     let (status, headers) = (response.status(), only(response.headers(), [header::CONTENT_TYPE, header::SERVER]));
     let answer = response.bytes().await?;
     if let Some(recording) = &mut recording {
+        if let Some(user) = user_of(&parts.headers) {
+            recording.log_in(&user);
+        }
         recording.add(parts.method.as_str(), path, &body, status.as_u16(), &answer);
     }
     Ok((status, headers, answer).into_response())
 }
 
-fn only(headers: &HeaderMap, names: [header::HeaderName; 2]) -> HeaderMap<HeaderValue> {
+fn only<const N: usize>(headers: &HeaderMap, names: [header::HeaderName; N]) -> HeaderMap<HeaderValue> {
     names.into_iter().filter_map(|name| Some((name.clone(), headers.get(name)?.clone()))).collect()
 }

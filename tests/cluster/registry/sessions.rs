@@ -1,10 +1,11 @@
 //! Replays whole runs of the behaviour suite and of the backup tests, recorded on real servers, against the fake.
 
 use serde_json::Value;
-use test_support::fake::session::{Exchange, essence};
+use test_support::fake::session::{Exchange, LOGIN, essence};
 use test_support::fake::{Deployment, Fake, Flavour};
 
 use crate::fixture::judge::engine;
+use crate::roles::accounts::add_accounts;
 
 const OLDER: Option<[u32; 3]> = Some([7, 6, 1]);
 
@@ -17,6 +18,7 @@ const OLDER: Option<[u32; 3]> = Some([7, 6, 1]);
 #[case::older_confluent_backup(Flavour::Confluent, OLDER, "backup-confluent-7.6.1")]
 #[case::older_confluent_restore(Flavour::Confluent, OLDER, "restore-confluent-7.6.1")]
 #[case::karapace_backup(Flavour::Karapace, None, "backup-karapace-6.2.0")]
+#[case::karapace_roles(Flavour::Karapace, None, "roles-karapace-6.2.0")]
 #[tokio::test]
 async fn the_fake_gives_every_recorded_response(
     #[case] flavour: Flavour,
@@ -38,10 +40,16 @@ async fn differences(flavour: Flavour, release: Option<[u32; 3]>, name: &str) ->
     let fake = Fake::start(flavour).await;
     fake.deploy(Deployment { release, ..Deployment::default() });
     fake.judge(engine(flavour));
+    add_accounts(&fake);
+    let mut user = None;
     let mut wrong = Vec::new();
     for (line, text) in (1..).zip(recording.lines()) {
         let Exchange(method, path, body, status, recorded) = serde_json::from_str(text).expect("an exchange");
-        let answer = fake.behind(&method, &path, body);
+        if method == LOGIN {
+            user = Some(path);
+            continue;
+        }
+        let answer = fake.behind_as(user.as_deref(), &method, &path, body);
         let given = essence(answer.status, &answer.body);
         let (given, recorded) = (comparable(&path, given), comparable(&path, recorded));
         if (answer.status, &given) != (status, &recorded) {

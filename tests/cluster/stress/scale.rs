@@ -32,21 +32,27 @@ async fn a_graph_of_200_schemas_converges_in_random_order() {
     stage.end().await;
 }
 
+/// With `SCALE_KARAPACE_URL`, only the restart is tested, on that registry.
 #[tokio::test]
 async fn restart_and_drift_checks_of_200_schemas_leave_karapace_to_its_applications() {
     const SCHEMAS: usize = 200;
     let (world, fake) = (World::start("scale-karapace").await, Fake::start(Flavour::Karapace).await);
-    let stage = Stage::bare(&world, "scale-karapace", &fake.url()).await.with_real_timings();
+    let url = std::env::var("SCALE_KARAPACE_URL").unwrap_or_else(|_| fake.url());
+    let stage = Stage::bare(&world, "scale-karapace", &url).await.with_real_timings();
     stage.connect_and_wait(json!({"driftCheckSeconds": 600})).await;
     let schema = |at| stage.schema(&format!("s{at}"), &record(&format!("R{at}"), "id:string"));
     stage.apply_all(&Vec::from_iter((0..SCHEMAS).map(schema))).await;
     stage.until_all_are_ready(SCHEMAS).await;
 
-    fake.clear_log();
     world.restart_operator_with(&[], &[]).await;
     // It is reconciled after the others, and makes about ten requests of its own.
     stage.register("last", &record("Last", "id:string"), 1).await;
-    assert!(fake.log().len() <= 250, "{:?}", fake.routes());
+    let requests = world.calls(&stage.namespace, "", "").await;
+    println!("the restart made {requests} requests");
+    assert!(requests <= 250, "{}", world.metrics().await);
+    if url != fake.url() {
+        return stage.end_without_vetting().await;
+    }
 
     stage.connect_and_wait(json!({"driftCheckSeconds": 30})).await;
     let listings = async |count| {

@@ -14,4 +14,5 @@ mod init;
 mod readme;
 mod recipes;
 mod surface;
+mod tables;
 mod usage;

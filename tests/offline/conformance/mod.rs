@@ -13,4 +13,5 @@ mod karapace_apicurio;
 mod protobuf;
 mod source_locations;
 mod subject_model;
+mod table_sinks;
 pub mod vectors;

@@ -1,4 +1,4 @@
-//! Emulates Karapace 6.2.0, or 6.2.4 if that release is deployed. Of its ACLs, only hidden subjects are emulated.
+//! Emulates Karapace 6.2.0, or 6.2.4 if that release or a later one is deployed.
 
 mod import_mode;
 
@@ -39,7 +39,7 @@ fn route(store: &mut Store, judge: &Judge, request: &Request) -> Answered {
         ("GET", ["_health"]) => Ok(Answer::text(
             200,
             "application/json",
-            &json!({"karapace_version": if has_import_mode(store) { "6.2.4" } else { "6.2.0" }, "healthy": true, "status": {"schema_registry_ready": !store.is_loading}}).to_string(),
+            &json!({"karapace_version": release(store), "healthy": true, "status": {"schema_registry_ready": !store.is_loading}}).to_string(),
         )),
         ("GET", ["subjects"]) => Ok(subjects(store, request)),
         ("POST", ["subjects", subject]) => lookup(store, request, subject),
@@ -69,6 +69,11 @@ fn route(store: &mut Store, judge: &Judge, request: &Request) -> Answered {
         (_, ["mode"] | ["mode", _] | ["subjects"] | ["subjects", _]) => Err(no_method()),
         _ => Err(Answer::text(404, "application/json", "\"Not Found\"")),
     }
+}
+
+fn release(store: &Store) -> String {
+    let [major, minor, patch] = store.deployment.release.filter(|_| has_import_mode(store)).unwrap_or([6, 2, 0]);
+    format!("{major}.{minor}.{patch}")
 }
 
 fn has_import_mode(store: &Store) -> bool {
@@ -119,7 +124,8 @@ fn all_versions(store: &Store, request: &Request) -> Answer {
     let is_last =
         |subject: &String, entry: &Entry| store.subjects[subject].values().all(|other| other.version <= entry.version);
     let selected = store.everything().filter(|(subject, entry)| !request.flag("latestOnly") || is_last(subject, entry));
-    Answer::ok(selected.filter(|(_, entry)| deleted || !entry.deleted).map(listed).collect())
+    let readable = selected.filter(|(subject, _)| !store.hidden.contains(*subject));
+    Answer::ok(readable.filter(|(_, entry)| deleted || !entry.deleted).map(listed).collect())
 }
 
 fn versions(store: &Store, request: &Request, subject: &str) -> Answered {

@@ -10,11 +10,13 @@ mod judge;
 mod karapace;
 mod redpanda;
 mod references;
+mod rights;
 mod server;
 pub mod session;
 mod store;
 mod text;
 
+use std::collections::HashMap;
 use std::net::SocketAddr;
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
@@ -24,6 +26,7 @@ use axum::body::{Body, Bytes};
 use axum::extract::{ConnectInfo, State};
 use axum::http::{StatusCode, header};
 use axum::response::Response;
+use base64::prelude::{BASE64_STANDARD, Engine};
 use serde_json::Value;
 use tokio::net::TcpListener;
 use tokio::sync::Notify;
@@ -32,6 +35,8 @@ use tokio::task::JoinHandle;
 use crate::harness::{TIMEOUT, until};
 pub use http::{Answer, Request};
 pub use judge::{Comparison, Difference, Judge, simple};
+use rights::Account;
+pub use rights::Role;
 use server::{Cut, Cuttable};
 use store::Entry;
 pub use store::{Deployment, Store};
@@ -108,6 +113,8 @@ struct Inner {
     replaying: Option<Store>,
     judge: Judge,
     faults: Vec<(String, usize, Fault)>,
+    /// By user name. Any other user may do everything.
+    accounts: HashMap<String, Account>,
     log: Vec<Logged>,
     /// Every connection that was opened.
     connections: Vec<Cut>,
@@ -126,6 +133,7 @@ impl Fake {
             replaying: None,
             judge: Arc::new(simple),
             faults: Vec::new(),
+            accounts: HashMap::new(),
             log: Vec::new(),
             connections: Vec::new(),
         };
@@ -211,6 +219,11 @@ impl Fake {
         self.inner().store.hidden = subjects.iter().map(|subject| (*subject).to_owned()).collect();
     }
 
+    /// Limits a user of basic authentication to a role for the subjects with this prefix. Any password is accepted.
+    pub fn add_account(&self, user: &str, role: Role, prefix: &str) {
+        self.inner().accounts.insert(user.to_owned(), Account { role, prefix: prefix.to_owned() });
+    }
+
     /// Plays an older release or another setup from now on, with the same data.
     pub fn deploy(&self, deployment: Deployment) {
         self.inner().store.deployment = deployment;
@@ -265,9 +278,14 @@ impl Fake {
 
     /// Applies a request directly, bypassing HTTP, faults and the log.
     pub fn behind(&self, method: &str, path: &str, body: Value) -> Answer {
+        self.behind_as(None, method, path, body)
+    }
+
+    /// Like [`behind`](Self::behind), with the rights of a user.
+    pub fn behind_as(&self, user: Option<&str>, method: &str, path: &str, body: Value) -> Answer {
         let prefix = if self.flavour == Flavour::Apicurio { apicurio::PREFIX } else { "" };
         let body = if body.is_null() { Vec::new() } else { body.to_string().into_bytes() };
-        self.inner().handle(self.flavour, &Request::new(method, &format!("{prefix}{path}"), body))
+        self.inner().handle_as(user, self.flavour, &Request::new(method, &format!("{prefix}{path}"), body))
     }
 
     /// Sets the next schema id.
@@ -324,6 +342,19 @@ impl Inner {
             return handle(&mut self.before, &judge, request);
         }
         handle(&mut self.store, &judge, request)
+    }
+
+    fn handle_as(&mut self, user: Option<&str>, flavour: Flavour, request: &Request) -> Answer {
+        let Some(account) = user.and_then(|user| self.accounts.get(user)) else { return self.handle(flavour, request) };
+        if let Some(denial) = account.denial(flavour, request) {
+            return denial;
+        }
+        let unreadable = self.store.subjects.keys().filter(|subject| !account.may_read(subject));
+        let hidden = unreadable.chain(&self.store.hidden).cloned().collect();
+        let hidden_from_all = std::mem::replace(&mut self.store.hidden, hidden);
+        let answer = self.handle(flavour, request);
+        self.store.hidden = hidden_from_all;
+        answer
     }
 
     /// The next pending fault for this route.
@@ -395,7 +426,8 @@ async fn answer(
         state.log.push(Logged { request: request.clone(), route: route.clone(), headers, at: Instant::now() });
         state.fault(&route)
     };
-    let handle = || state().handle(shared.flavour, &request);
+    let user = user_of(&parts.headers);
+    let handle = || state().handle_as(user.as_deref(), shared.flavour, &request);
     match fault {
         None => response(handle()),
         Some(Fault::Delay(delay)) => {
@@ -431,6 +463,13 @@ async fn answer(
             streamed(futures::stream::iter(pieces))
         }
     }
+}
+
+/// The user of basic authentication.
+pub fn user_of(headers: &header::HeaderMap) -> Option<String> {
+    let encoded = headers.get(header::AUTHORIZATION)?.to_str().ok()?.strip_prefix("Basic ")?;
+    let login = String::from_utf8(BASE64_STANDARD.decode(encoded).ok()?).ok()?;
+    Some(login.split_once(':')?.0.to_owned())
 }
 
 fn response(answer: Answer) -> Response {

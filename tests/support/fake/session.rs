@@ -12,14 +12,27 @@ use super::Request;
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Exchange(pub String, pub String, pub Value, pub u16, pub Value);
 
+/// The method of a line that is no request. Its path is the user of the requests that follow.
+pub const LOGIN: &str = "LOGIN";
+
 #[derive(Default)]
 pub struct Recording {
     exchanges: Vec<Exchange>,
+    user: String,
     /// The last response to each read.
     responses: HashMap<String, (u16, Value)>,
 }
 
 impl Recording {
+    /// Sets the user of the next exchanges.
+    pub fn log_in(&mut self, user: &str) {
+        if self.user != user {
+            self.user = user.to_owned();
+            self.responses.clear();
+            self.exchanges.push(Exchange(LOGIN.to_owned(), user.to_owned(), Value::Null, 0, Value::Null));
+        }
+    }
+
     /// Adds an exchange, unless it repeats a read that had the same response last time.
     pub fn add(&mut self, method: &str, path: &str, body: &[u8], status: u16, response: &[u8]) {
         let (body, response) = (serde_json::from_slice::<Value>(body).unwrap_or_default(), essence(status, response));

@@ -431,8 +431,8 @@ spec:
               driftCheckSeconds:
                 default: 600
                 description: >-
-                  Seconds between drift checks of a converged subject, with 10% jitter. Default
-                  600, 5 to 86,400.
+                  Seconds between drift checks of a subject that is in sync, or up to 10% less.
+                  Default 600, 5 to 86,400.
                 format: int32
                 maximum: 86400
                 minimum: 5
@@ -679,6 +679,8 @@ spec:
                             - KeySchemaChanged
                             - FieldsShift
                             - MessagesShift
+                            - BreaksTable
+                            - ColumnWidened
                             type: string
                           subjects:
                             description: Subject patterns, as in the policy.
@@ -738,6 +740,8 @@ spec:
                         - KeySchemaChanged
                         - FieldsShift
                         - MessagesShift
+                        - BreaksTable
+                        - ColumnWidened
                         type: string
                       maxItems: 64
                       minItems: 1

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use super::report::{Declaration, STARTER_POLICY};
 use crate::api::{Requirement, SchemaPolicy};
 use crate::gate::verdict::policies::Policies;
-use crate::policy::{self, Origin, PolicySet};
+use crate::policy::{self, PolicyOrigin, PolicySet};
 use crate::repository::error::CommandError;
 use crate::repository::formats::validate::Validator;
 use crate::repository::inventory::Inventory;
@@ -16,12 +16,12 @@ use crate::repository::past::revision::Revision;
 use crate::repository::paths;
 use crate::repository::project::{FILE_NAME, Project};
 use crate::repository::resources::resource::Resource;
-use crate::repository::scope::Scope;
+use crate::repository::scope::InputScope;
 use crate::repository::tree::disk::Disk;
 
 pub struct Input<'a> {
     disk: &'a Disk,
-    pub scope: Scope,
+    pub scope: InputScope,
     pub revision: Revision,
     /// The value of `--registry-name`.
     pub registry_name: Option<String>,
@@ -36,7 +36,7 @@ impl<'a> Input<'a> {
         config: Option<&Path>,
         registry_name: Option<String>,
     ) -> Result<Input<'a>, CommandError> {
-        let scope = Scope::new(paths, config)?;
+        let scope = InputScope::new(paths, config)?;
         let inventory = Inventory::load(disk, &mut FileClassifier::default(), &scope)?.require_complete()?;
         validate_registries(&inventory.resources)?;
         let revision = Revision::new(inventory, registry_name.as_deref());
@@ -77,12 +77,12 @@ impl<'a> Input<'a> {
         self.declarations().is_empty().then(|| PolicySet {
             policies: [policy].into(),
             context: None,
-            origin: Origin::Own,
+            origin: PolicyOrigin::Own,
         })
     }
 
     /// The policies of each Schema of the revision.
-    pub fn scopes(&self) -> Result<Vec<policy::Scope>, CommandError> {
+    pub fn scopes(&self) -> Result<Vec<policy::PolicyScope>, CommandError> {
         let policies = Policies::new(DeclaredPolicies::new(&self.revision, Some(self.disk)), None);
         let starter = self.starter_set();
         self.revision.schemas.iter().map(|placed| policies.scope_with(placed, None, starter.clone())).collect()
@@ -104,7 +104,7 @@ impl<'a> Input<'a> {
         }
         // The registry has the subjects of other contexts too.
         let of_registry =
-            first.into_iter().flat_map(|(_, sets)| sets).map(|set| PolicySet { origin: Origin::Shared, ..set });
+            first.into_iter().flat_map(|(_, sets)| sets).map(|set| PolicySet { origin: PolicyOrigin::Shared, ..set });
         let of_projects = self.projects.iter().map(|project| project_set(project, None));
         Ok(of_projects.chain(of_registry).chain(self.starter_set()).collect())
     }

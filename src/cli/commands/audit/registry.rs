@@ -9,7 +9,7 @@ use super::report::Audit;
 use crate::api::{Reason, Requirement, SchemaType};
 use crate::compat::advice::names_a_key;
 use crate::gate::progress::progress_bar;
-use crate::policy::{self, Rule, Scope, Violation};
+use crate::policy::{self, PolicyScope, Rule, Violation};
 use crate::reconcile::history::Texts;
 use crate::reconcile::history::for_policies::PastReader;
 use crate::reconcile::{Connection, Result as RegistryResult, Session};
@@ -30,15 +30,15 @@ pub async fn audit(input: &Input<'_>, patterns: &[String], session: &Session) ->
     let declared: HashMap<_, _> = declared.map(|(placed, scope)| (&placed.subject, scope)).collect();
     let bar = progress_bar("reading", names.len());
     let audit_one = async |name: &String| {
-        let scope = declared.get(name).copied().cloned().unwrap_or_else(|| Scope {
+        let scope = declared.get(name).copied().cloned().unwrap_or_else(|| PolicyScope {
             sets: other_sets.clone(),
             subjects: vec![name.clone()],
             is_key: names_a_key(name),
-            ..Scope::default()
+            ..PolicyScope::default()
         });
         let result = match Subject::parse(name) {
             Ok(subject) => audit_subject(&session.connection, &subject, &scope).await,
-            Err(error) => Ok(Outcome::Unread(error.to_string())),
+            Err(error) => Ok(SubjectAudit::Unread(error.to_string())),
         };
         bar.inc(1);
         (name.clone(), scope, result)
@@ -47,13 +47,13 @@ pub async fn audit(input: &Input<'_>, patterns: &[String], session: &Session) ->
         (Audit::default(), stream::iter(&names).map(&audit_one).buffered(CONCURRENT_SUBJECTS));
     while let Some((name, scope, result)) = results.next().await {
         match result {
-            Ok(Outcome::Judged { violations, skips_comments }) => {
+            Ok(SubjectAudit::Judged { violations, skips_comments }) => {
                 audit.add_subject(&name, &scope, violations, |_| None);
                 audit.notes.extend(skips_comments.then(|| COMMENTS_NOT_STORED.to_owned()));
             }
-            Ok(Outcome::Unread(why)) => audit.add_gap(&name, &why),
+            Ok(SubjectAudit::Unread(why)) => audit.add_gap(&name, &why),
             Err(failure) if failure.is_of_subject || failure.reason == Reason::RegistryUnauthorized => {
-                audit.add_gap(&name, &failure.message)
+                audit.add_gap(&name, &CommandError::from(failure).to_string())
             }
             Err(failure) => return Err(failure.into()),
         }
@@ -61,17 +61,21 @@ pub async fn audit(input: &Input<'_>, patterns: &[String], session: &Session) ->
     Ok(audit)
 }
 
-enum Outcome {
+enum SubjectAudit {
     Judged { violations: Vec<Violation>, skips_comments: bool },
     Unread(String),
 }
 
-async fn audit_subject(connection: &Connection, subject: &Subject, scope: &Scope) -> RegistryResult<Outcome> {
+async fn audit_subject(
+    connection: &Connection,
+    subject: &Subject,
+    scope: &PolicyScope,
+) -> RegistryResult<SubjectAudit> {
     if scope.policies().next().is_none() {
-        return Ok(Outcome::Judged { violations: Vec::new(), skips_comments: false });
+        return Ok(SubjectAudit::Judged { violations: Vec::new(), skips_comments: false });
     }
     let Some(stored) = connection.latest(subject).await? else {
-        return Ok(Outcome::Unread("the registry lists it, but returns no version".to_owned()));
+        return Ok(SubjectAudit::Unread("the registry lists it, but returns no version".to_owned()));
     };
     let mut reader = PastReader { connection, subject, scope, texts: &mut Texts::default() };
     let (version, past) = (reader.live(&stored, true).await?, reader.before(stored.version).await?);
@@ -80,5 +84,5 @@ async fn audit_subject(connection: &Connection, subject: &Subject, scope: &Scope
     if stored.schema_type == SchemaType::Protobuf {
         violations.retain(|it| it.rule != Rule::Require(Requirement::Documentation) || it.problem.is_unchecked);
     }
-    Ok(Outcome::Judged { skips_comments: violations.len() < found, violations })
+    Ok(SubjectAudit::Judged { skips_comments: violations.len() < found, violations })
 }

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::Serialize;
 
 use crate::api::{Enforcement, Requirement};
-use crate::policy::{Scope, Violation, rules_of};
+use crate::policy::{PolicyScope, Violation, rules_of};
 use crate::repository::formats::pinpoint::Location;
 
 /// The name of the policy that is audited if the input declares none.
@@ -98,7 +98,7 @@ impl Audit {
     pub fn add_subject(
         &mut self,
         subject: &str,
-        scope: &Scope,
+        scope: &PolicyScope,
         violations: Vec<Violation>,
         locate: impl Fn(Option<usize>) -> Option<Location>,
     ) {

@@ -13,11 +13,11 @@ use crate::repository::past::lineage::{HistoryDepth, Version};
 use crate::repository::past::loader::Loader;
 use crate::repository::past::revision::{PlacedSchema, is_new_version};
 use crate::repository::resources::resource::Role;
-use crate::repository::scope::Scope;
+use crate::repository::scope::InputScope;
 
 pub fn audit(input: &Input<'_>, patterns: &[String]) -> Result<Audit, CommandError> {
     let (mut audit, scopes) = (Audit::default(), input.scopes()?);
-    let is_audited = |(placed, _): &(&PlacedSchema, &policy::Scope)| {
+    let is_audited = |(placed, _): &(&PlacedSchema, &policy::PolicyScope)| {
         !matches!(placed.resource.source.role, Role::Incidental | Role::Generated)
             && matches_any(patterns, &placed.subject)
     };
@@ -48,7 +48,7 @@ pub fn audit(input: &Input<'_>, patterns: &[String]) -> Result<Audit, CommandErr
 }
 
 /// `history` has the committed versions, newest first.
-fn audit_schema(placed: &PlacedSchema, scope: &policy::Scope, mut history: Vec<Version>, audit: &mut Audit) {
+fn audit_schema(placed: &PlacedSchema, scope: &policy::PolicyScope, mut history: Vec<Version>, audit: &mut Audit) {
     let Some(snapshot) = placed.snapshot() else {
         return audit.add_gap(&placed.subject, "its Schema is invalid; schema-registrar check says why");
     };
@@ -66,7 +66,8 @@ fn histories(
     schemas: &[&PlacedSchema],
 ) -> Result<Result<Vec<Vec<Version>>, &'static str>, CommandError> {
     let Some(path) = input.scope.paths.first().filter(|_| !schemas.is_empty()) else { return Ok(Ok(Vec::new())) };
-    let scope = Scope { working_tree_projects: Some(input.revision.inventory.projects.clone()), ..input.scope.clone() };
+    let scope =
+        InputScope { working_tree_projects: Some(input.revision.inventory.projects.clone()), ..input.scope.clone() };
     let loader = Loader { scope, registry: input.registry_name.clone(), ..Loader::default() };
     Ok(match Ancestry::open(path, &loader)? {
         None => Err("these files have no git history"),

@@ -7,8 +7,8 @@ use serde::de::DeserializeOwned;
 
 use crate::api::{MissingVersion, Schema, SchemaRegistry};
 use crate::backup::contents::{Contents, Summary};
-use crate::ids::account::{Issued, Served};
-use crate::ids::known::{Annotations, Known, LastSeen, in_status};
+use crate::ids::account::{HighestIssuedIds, IdAnswer};
+use crate::ids::known::{Annotations, IdRecord, LastSeen, in_status};
 use crate::ids::loss::Loss;
 use crate::ids::set::Id;
 use crate::reconcile::connection::id_check::read;
@@ -17,8 +17,8 @@ use crate::reconcile::resources::schema_text;
 use crate::reconcile::schema::{contract, with_references};
 use crate::reconcile::{Connection, ObjectKey, key_of, subject_of};
 use crate::registry::BaseUrl;
-use crate::registry::archive::model::{Archived, ArchivedReference, id_space};
-use crate::repository::cluster::api::{ApiServer, Kind};
+use crate::registry::archive::model::{ArchivedReference, ArchivedVersion, id_space};
+use crate::repository::cluster::api::{ApiServer, ResourceKind};
 use crate::repository::error::CommandError;
 use crate::schema::CanonicalForm;
 
@@ -72,7 +72,7 @@ pub async fn read_recorded_versions(
             match rebuilt {
                 Ok(version) => versions.push((known.last_seen == LastSeen::Gone, Arc::new(version))),
                 // A backup may have brought it back.
-                Err(_) if read::served(connection, known).await? == Served::Same => {}
+                Err(_) if read::served(connection, known).await? == IdAnswer::Same => {}
                 Err(why) => skipped.push(SkippedVersion::new(&schema, known, &why)),
             }
         }
@@ -99,7 +99,7 @@ pub async fn read_recorded_versions(
 }
 
 impl SkippedVersion {
-    fn new(schema: &Schema, known: &Known<'_>, why: &str) -> SkippedVersion {
+    fn new(schema: &Schema, known: &IdRecord<'_>, why: &str) -> SkippedVersion {
         let (id, subject) = (known.id.number, known.subject.to_owned());
         let name = key_of(schema).qualified();
         let message = format!("{subject:?} version {} (id {id}) of Schema {name}: {why}", known.version);
@@ -109,8 +109,8 @@ impl SkippedVersion {
 
 /// A recorded loss also knows the highest ids of backups, and of Schemas that have been deleted since. Also returns the
 /// names of the resources whose record cannot be read.
-fn highest_lost_ids(registries: &[SchemaRegistry]) -> (Issued, Vec<String>) {
-    let mut issued = Issued::default();
+fn highest_lost_ids(registries: &[SchemaRegistry]) -> (HighestIssuedIds, Vec<String>) {
+    let mut issued = HighestIssuedIds::default();
     let mut damaged = Vec::new();
     for registry in registries {
         let Some(record) = Loss::recorded_in(registry) else { continue };
@@ -123,7 +123,7 @@ fn highest_lost_ids(registries: &[SchemaRegistry]) -> (Issued, Vec<String>) {
 }
 
 /// Messages may also carry the ids of the versions that a Schema references.
-fn raise_to_ids_of(issued: &mut Issued, schema: &Schema, records: &[Known<'_>], has_contexts: bool) {
+fn raise_to_ids_of(issued: &mut HighestIssuedIds, schema: &Schema, records: &[IdRecord<'_>], has_contexts: bool) {
     records.iter().for_each(|known| issued.raise(known.id));
     let (Some(status), Some(subject)) = (&schema.status, subject_of(schema)) else { return };
     for reference in &status.references {
@@ -132,7 +132,7 @@ fn raise_to_ids_of(issued: &mut Issued, schema: &Schema, records: &[Known<'_>], 
     }
 }
 
-async fn list_resources<K: DeserializeOwned>(server: &ApiServer, kind: Kind) -> Result<Vec<K>, CommandError> {
+async fn list_resources<K: DeserializeOwned>(server: &ApiServer, kind: ResourceKind) -> Result<Vec<K>, CommandError> {
     let decode = |value: serde_json::Value| {
         let name = value["metadata"]["name"].clone();
         // Leaving it out would let its id be issued again.
@@ -197,7 +197,7 @@ async fn declared_text(server: &ApiServer, schema: &Schema) -> Result<Result<Str
 }
 
 /// A version that the status records, if the spec still is that version.
-fn rebuild(schema: &Schema, applied: &MissingVersion, text: String) -> Result<Archived, String> {
+fn rebuild(schema: &Schema, applied: &MissingVersion, text: String) -> Result<ArchivedVersion, String> {
     let edited = || {
         "its spec has changed since; pause the Schema, put that version's text back in its spec, run this again, and \
          undo the edit before you resume it"
@@ -215,7 +215,7 @@ fn rebuild(schema: &Schema, applied: &MissingVersion, text: String) -> Result<Ar
         version: reference.version,
         id: Some(reference.id).filter(|id| *id > 0),
     });
-    Ok(Archived {
+    Ok(ArchivedVersion {
         subject: subject.without_default_context().to_owned(),
         version: applied.version,
         id: applied.id,
@@ -225,7 +225,7 @@ fn rebuild(schema: &Schema, applied: &MissingVersion, text: String) -> Result<Ar
         metadata: declared.remove("metadata"),
         rule_set: declared.remove("ruleSet"),
         normalize: spec.normalize == Some(true),
-        ..Archived::default()
+        ..ArchivedVersion::default()
     })
 }
 

@@ -7,14 +7,14 @@ use std::sync::Arc;
 
 use object_store::local::LocalFileSystem;
 
-use super::missing::{Decision, Selection, Undecided};
+use super::missing::{Decision, Selection, UndecidedIds};
 use crate::backup::capture::Backup;
 use crate::backup::contents::Contents;
 use crate::backup::file::{self, MAX_FILE_BYTES};
 use crate::backup::store::assemble::assemble;
-use crate::backup::store::connect::{Address, Opened, connect};
+use crate::backup::store::connect::{Address, OpenedStore, connect};
 use crate::backup::store::error::StoreError;
-use crate::backup::store::followed::Followed;
+use crate::backup::store::followed::SeriesSoFar;
 use crate::backup::store::keys::Identity;
 use crate::backup::store::series::{MANUAL_WRITER, SUFFIX, Series};
 use crate::cli::output::message_line;
@@ -64,16 +64,16 @@ impl StoreFlags {
         }
         let store = LocalFileSystem::new_with_prefix(name).map_err(|error| CommandError::for_file(name, error))?;
         let root = name.trim_end_matches('/').to_owned();
-        Ok(Location::Prefix(Series(Opened::new(Arc::new(store.with_fsync(true)), root, Default::default()))))
+        Ok(Location::Prefix(Series(OpenedStore::new(Arc::new(store.with_fsync(true)), root, Default::default()))))
     }
 }
 
 /// What a file, an object or a prefix stands for.
-pub struct Loaded {
+pub struct LoadedBackup {
     pub contents: Contents,
     /// The file, or the backup to return to.
     pub location: String,
-    pub undecided: Undecided,
+    pub undecided: UndecidedIds,
     pub is_newest_damaged: bool,
     /// The deleted ids that the registry must not issue again.
     pub unlisted: Vec<Record>,
@@ -81,7 +81,7 @@ pub struct Loaded {
 
 impl Location {
     /// Prints what the user should know about the other backups of a prefix.
-    pub async fn load(&self, selection: Selection<'_>) -> Result<Loaded, CommandError> {
+    pub async fn load(&self, selection: Selection<'_>) -> Result<LoadedBackup, CommandError> {
         let (bytes, location) = match self {
             Location::File(name) => {
                 let bytes =
@@ -90,12 +90,12 @@ impl Location {
             }
             Location::Object(series) => (series.read(&series.0.path).await?, series.prefix()),
             Location::Prefix(series) => {
-                let followed = Followed::read(series).await?;
+                let followed = SeriesSoFar::read(series).await?;
                 let skips = selection.decision == Some(Decision::Skip);
                 let assembled = assemble(series, &followed, |record| selection.includes(record), skips).await?;
                 assembled.notes.iter().for_each(|note| eprintln!("schema-registrar: {}", message_line(note)));
-                let undecided = Undecided::of(series, &followed, selection);
-                return Ok(Loaded {
+                let undecided = UndecidedIds::of(series, &followed, selection);
+                return Ok(LoadedBackup {
                     contents: assembled.contents.with_unrecorded_gaps(),
                     location: assembled.location,
                     undecided,
@@ -105,29 +105,29 @@ impl Location {
             }
         };
         let contents = file::decode(&bytes).map_err(|error| CommandError::Usage(format!("{location} {error}")))?;
-        Ok(Loaded {
+        Ok(LoadedBackup {
             contents: contents.with_unrecorded_gaps(),
             location,
-            undecided: Undecided::default(),
+            undecided: UndecidedIds::default(),
             is_newest_damaged: false,
             unlisted: Vec::new(),
         })
     }
 
     /// The backups that a new one would follow. Fails early if it could not be stored here.
-    pub async fn earlier_backups(&self) -> Result<Followed, CommandError> {
+    pub async fn earlier_backups(&self) -> Result<SeriesSoFar, CommandError> {
         match self {
-            Location::File(_) => Ok(Followed::new(None, Arc::default())),
+            Location::File(_) => Ok(SeriesSoFar::new(None, Arc::default())),
             Location::Object(series) => Err(CommandError::Usage(format!(
                 "--to {} names one object; name a prefix, under which each backup gets its own name",
                 series.prefix()
             ))),
-            Location::Prefix(series) => Ok(Followed::read(series).await?),
+            Location::Prefix(series) => Ok(SeriesSoFar::read(series).await?),
         }
     }
 
     /// Stores a backup whole or not at all. Returns its location, and false if a prefix had the same content already.
-    pub async fn store_backup(&self, backup: &Backup, earlier: &Followed) -> Result<(String, bool), CommandError> {
+    pub async fn store_backup(&self, backup: &Backup, earlier: &SeriesSoFar) -> Result<(String, bool), CommandError> {
         match self {
             Location::File(name) => replace_backup_file(name, &backup.bytes, earlier).map(|()| (name.clone(), true)),
             Location::Object(series) | Location::Prefix(series) => {
@@ -149,7 +149,7 @@ fn read_backup_file(name: &str) -> Result<Option<Vec<u8>>, CommandError> {
 }
 
 /// Replaces a file only if it is a backup whose ids the new one also has, or declares as deleted.
-fn replace_backup_file(name: &str, bytes: &[u8], followed: &Followed) -> Result<(), CommandError> {
+fn replace_backup_file(name: &str, bytes: &[u8], followed: &SeriesSoFar) -> Result<(), CommandError> {
     let refuse = |why: String| {
         CommandError::for_file(name, format!("{why}, so it is not replaced; name another file, or a directory"))
     };

@@ -5,11 +5,11 @@ use std::sync::Arc;
 use serde::Serialize;
 
 use super::shared::TextReport;
-use crate::backup::store::followed::Followed;
+use crate::backup::store::followed::SeriesSoFar;
 use crate::backup::store::series::Series;
-use crate::ids::account::{Issued, account};
+use crate::ids::account::{HighestIssuedIds, account};
 use crate::ids::set::IdSet;
-use crate::ids::timeline::{Fate, Record};
+use crate::ids::timeline::{IdHistory, Record};
 use crate::reconcile::Connection;
 use crate::reconcile::connection::id_check::compare::observe_backups;
 use crate::registry::archive::model::matches_any;
@@ -36,13 +36,13 @@ pub struct Selection<'a> {
 
 impl Selection<'_> {
     pub fn includes(&self, record: &Record) -> bool {
-        let is_missing = matches!(record.fate, Fate::Missing { .. });
+        let is_missing = matches!(record.fate, IdHistory::Missing { .. });
         self.ids.contains(&record.held.id().number) || (is_missing && self.decision == Some(Decision::Restore))
     }
 
     fn is_undecided(&self, record: &Record) -> bool {
         let is_whole = self.ids.is_empty() && self.patterns.is_empty();
-        matches!(record.fate, Fate::Missing { .. })
+        matches!(record.fate, IdHistory::Missing { .. })
             && self.decision.is_none()
             && !self.includes(record)
             && (is_whole || matches_any(self.patterns, &record.held.subject))
@@ -66,10 +66,10 @@ pub struct MissingId {
 
 /// The ids that `--missing` has to decide, unless the registry has them again.
 #[derive(Default, Serialize)]
-pub struct Undecided(pub Vec<MissingId>);
+pub struct UndecidedIds(pub Vec<MissingId>);
 
-impl Undecided {
-    pub fn of(series: &Series, followed: &Followed, selection: Selection<'_>) -> Undecided {
+impl UndecidedIds {
+    pub fn of(series: &Series, followed: &SeriesSoFar, selection: Selection<'_>) -> UndecidedIds {
         let time = |position| format!("{:.0}", followed.timeline.backup(position).taken_at);
         let describe = |record: &Record| {
             Some(MissingId {
@@ -85,13 +85,13 @@ impl Undecided {
         let records = followed.timeline.records().filter(|record| selection.is_undecided(record));
         let mut all: Vec<_> = records.filter_map(describe).collect();
         all.sort_by(|one, other| one.record.held.id().cmp(&other.record.held.id()));
-        Undecided(all)
+        UndecidedIds(all)
     }
 
     /// Keeps the ids that the registry does not account for.
-    pub async fn unaccounted_in(mut self, connection: &Connection) -> Result<Undecided, CommandError> {
+    pub async fn unaccounted_in(mut self, connection: &Connection) -> Result<UndecidedIds, CommandError> {
         let records = self.0.iter().map(|missing| &*missing.record);
-        let open = unaccounted_ids(connection, records, &Issued::default()).await?;
+        let open = unaccounted_ids(connection, records, &HighestIssuedIds::default()).await?;
         self.0.retain(|missing| open.contains(missing.record.held.id()));
         Ok(self)
     }
@@ -122,7 +122,7 @@ impl Undecided {
 pub async fn unaccounted_ids(
     connection: &Connection,
     records: impl Iterator<Item = &Record>,
-    issued: &Issued,
+    issued: &HighestIssuedIds,
 ) -> Result<IdSet, CommandError> {
     let known = records.map(Record::known).collect();
     let entries = account(&observe_backups(connection, known, None).await?, issued);

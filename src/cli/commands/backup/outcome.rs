@@ -3,7 +3,7 @@
 use super::report;
 use super::shared::{TextReport, count_with_noun, read_error};
 use crate::api::Reason;
-use crate::backup::restore::apply::Outcome;
+use crate::backup::restore::apply::RestoreOutcome;
 use crate::backup::restore::lost::dropped_from;
 use crate::backup::restore::plan::{Options, Plan};
 use crate::backup::restore::send::RestoreError;
@@ -19,10 +19,16 @@ const UNDONE: &str = "No version of the backup was imported, and the registry's 
     Keep the producers stopped until a restore has succeeded.";
 
 /// Adds the result of an applied restore, and returns the exit code.
-pub fn report_outcome(text: &mut TextReport, first: &Plan, outcome: &Outcome, target: &Target, options: Options) -> u8 {
+pub fn report_outcome(
+    text: &mut TextReport,
+    first: &Plan,
+    outcome: &RestoreOutcome,
+    target: &Target,
+    options: Options,
+) -> u8 {
     let (last, advice_if_stopped) = match outcome {
-        Outcome::Applied(last) => (last, advice_after_interruption(target.method)),
-        Outcome::Undone(last) => (last, UNDONE),
+        RestoreOutcome::Applied(last) => (last, advice_after_interruption(target.method)),
+        RestoreOutcome::Undone(last) => (last, UNDONE),
     };
     let rejections: Vec<_> = target.rejections.iter().map(|(write, why)| format!("{write}: {why}")).collect();
     text.add_items("The registry rejected these writes", &rejections);

@@ -9,8 +9,8 @@ use crate::backup::compare::{Conflict, ConflictKind};
 use crate::backup::contents::Summary;
 use crate::backup::restore::notices::{ChangedGuid, Notice};
 use crate::backup::restore::plan::{Options, Plan};
-use crate::backup::restore::spares::Spare;
-use crate::registry::archive::model::{Archived, GLOBAL, context_scope};
+use crate::backup::restore::spares::RenumberedVersion;
+use crate::registry::archive::model::{ArchivedVersion, GLOBAL, context_scope};
 use crate::registry::import::write::Write;
 
 pub const NOT_IN_BACKUP: &str = "Not in the backup";
@@ -35,18 +35,18 @@ pub fn describe_backup(text: &mut TextReport, location: &str, summary: &Summary)
     text.add_items(NOT_IN_BACKUP, &summary.unknown);
 }
 
-pub fn list_versions(text: &mut TextReport, heading: &str, versions: &[Arc<Archived>]) {
+pub fn list_versions(text: &mut TextReport, heading: &str, versions: &[Arc<ArchivedVersion>]) {
     text.add_list(heading, versions, |text, version| {
         text.add_line(format_args!("  id {}: {}", version.id, version.key()))
     });
 }
 
-pub fn version_json(version: &Arc<Archived>) -> Value {
+pub fn version_json(version: &Arc<ArchivedVersion>) -> Value {
     json!({"subject": version.subject, "version": version.version, "id": version.id})
 }
 
 pub fn list_conflicts(text: &mut TextReport, conflicts: &[Conflict]) {
-    let schema = |version: &Archived| {
+    let schema = |version: &ArchivedVersion| {
         let line = version.schema.split_whitespace().collect::<Vec<_>>().join(" ");
         let cut = line.char_indices().nth(MAX_SCHEMA).map(|(at, _)| format!("{}…", &line[..at]));
         let references = version.referenced().map(|key| format!(", references {key}")).collect::<String>();
@@ -105,7 +105,7 @@ pub fn plan_json(plan: &Plan) -> Value {
         .losses
         .iter()
         .map(|(loss, affected)| json!({"code": loss, "message": loss.explanation(), "affected": affected}));
-    let spares = plan.spares.iter().map(|Spare { original, placed, .. }| {
+    let spares = plan.spares.iter().map(|RenumberedVersion { original, placed, .. }| {
         json!({"subject": original.subject, "version": original.version, "id": placed.id, "spareVersion": placed.version})
     });
     json!({
@@ -147,7 +147,7 @@ pub fn advise_on_blocked_plan(text: &mut TextReport, plan: &Plan, options: Optio
 }
 
 /// Such as `id 3`, or `ids 3, 4, 5 and 2 more`.
-fn name_ids(versions: &[Arc<Archived>]) -> String {
+fn name_ids(versions: &[Arc<ArchivedVersion>]) -> String {
     let named: Vec<_> = versions.iter().take(MAX_NAMED_IDS).map(|version| version.id.to_string()).collect();
     match versions.len() {
         1 => format!("id {}", named.concat()),

@@ -3,15 +3,15 @@
 use serde_json::json;
 
 use super::cluster::{self, RecordedVersions};
-use super::location::{Loaded, StoreFlags};
-use super::missing::{Decision, Selection, Undecided};
+use super::location::{LoadedBackup, StoreFlags};
+use super::missing::{Decision, Selection, UndecidedIds};
 use super::outcome::{
     EXIT_BLOCKED, EXIT_DONE, EXIT_WORK_TO_DO, dropped_by_registry, interruption_error, report_outcome,
 };
 use super::report;
 use super::shared::{CONCURRENT_REQUESTS, ProgressCounter, TextReport, count_with_noun, print, read_error};
 use crate::api::{Management, Mode};
-use crate::backup::restore::apply::{Outcome, apply};
+use crate::backup::restore::apply::{RestoreOutcome, apply};
 use crate::backup::restore::notices::{Notice, about_rebuilt, changed_guids};
 use crate::backup::restore::plan::{Options, plan};
 use crate::backup::restore::protect::protect_and_read;
@@ -102,7 +102,7 @@ pub async fn run(arguments: &RestoreArguments) -> Result<u8, CommandError> {
         expect_visible_modes(connection).await?;
     }
     let (recorded, undecided) = match backup {
-        Some(Loaded { contents, location, undecided, .. }) => {
+        Some(LoadedBackup { contents, location, undecided, .. }) => {
             let recorded =
                 RecordedVersions { contents, origin: location, skipped: Vec::new(), damaged_records: Vec::new() };
             (recorded, undecided.unaccounted_in(connection).await?)
@@ -110,7 +110,7 @@ pub async fn run(arguments: &RestoreArguments) -> Result<u8, CommandError> {
         None => {
             let url = &arguments.registry.urls().into_iter().next().unwrap_or_default();
             let recorded = cluster::read_recorded_versions(url, arguments.connection.as_deref(), connection).await?;
-            (recorded, Undecided::default())
+            (recorded, UndecidedIds::default())
         }
     };
     let RecordedVersions { contents: wanted, origin: location, skipped, damaged_records } =
@@ -184,7 +184,7 @@ pub async fn run(arguments: &RestoreArguments) -> Result<u8, CommandError> {
         counter.begin("Restoring");
         let outcome = apply(&writer, scan, &wanted, &mut target, options).await;
         let outcome = outcome.map_err(|error| interruption_error(connection, error, method))?;
-        let (Outcome::Applied(last) | Outcome::Undone(last)) = &outcome;
+        let (RestoreOutcome::Applied(last) | RestoreOutcome::Undone(last)) = &outcome;
         json["applied"] = json!(true);
         json["rejections"] = json!(target.rejections);
         json["remaining"] = report::plan_json(last);
@@ -244,7 +244,7 @@ async fn expect_visible_modes(connection: &Connection) -> Result<(), CommandErro
 /// The part that `--id` and `--subject` name.
 fn select_versions(
     mut all: RecordedVersions,
-    undecided: &Undecided,
+    undecided: &UndecidedIds,
     arguments: &RestoreArguments,
 ) -> Result<RecordedVersions, CommandError> {
     let (ids, patterns) = (&arguments.id, &arguments.subject);

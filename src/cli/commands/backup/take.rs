@@ -5,11 +5,11 @@ use serde_json::json;
 use super::location::StoreFlags;
 use super::report::NOT_IN_BACKUP;
 use super::shared::{CONCURRENT_REQUESTS, ProgressCounter, TextReport, count_versions_and_subjects, print, read_error};
-use crate::backup::capture::{Captured, capture};
+use crate::backup::capture::{RegistryCapture, capture};
 use crate::cli::connect::{RegistryFlags, warn_if_subjects_may_be_hidden};
 use crate::cli::output::Format;
-use crate::ids::account::{Issued, account};
-use crate::ids::danger::Danger;
+use crate::ids::account::{HighestIssuedIds, account};
+use crate::ids::danger::ReissueRisk;
 use crate::ids::set::IdSet;
 use crate::ids::timeline::{Declarations, Timeline};
 use crate::reconcile::Connection;
@@ -98,14 +98,14 @@ pub async fn run(arguments: &BackupArguments) -> Result<u8, CommandError> {
 async fn account_for_earlier_ids(
     connection: &Connection,
     earlier: &Timeline,
-    captured: &Captured,
+    captured: &RegistryCapture,
     given_up: &IdSet,
 ) -> Result<Findings, CommandError> {
     let is_after_loss = earlier.was_restored_since(&captured.snapshot);
     let known = earlier.known().filter(|known| !given_up.contains(known.id));
     let known = known.map(|known| if is_after_loss { known.after_loss() } else { known }).collect();
     let observations = observe_backups(connection, known, Some(&captured.snapshot)).await?;
-    let issued = Issued(captured.summary.highest_ids.clone());
+    let issued = HighestIssuedIds(captured.summary.highest_ids.clone());
     Ok(Findings::of(&account(&observations, &issued), &issued))
 }
 
@@ -113,7 +113,7 @@ async fn account_for_earlier_ids(
 fn warning(findings: &Findings) -> Option<String> {
     let ids = Some(&findings.in_backups).filter(|ids| !ids.is_empty())?;
     let risk = match findings.danger {
-        Danger::Loss => "stop the producers that register schemas, and run restore on this prefix",
+        ReissueRisk::Loss => "stop the producers that register schemas, and run restore on this prefix",
         _ => "run restore on this prefix with --missing restore",
     };
     Some(format!(

@@ -2,18 +2,18 @@
 
 use serde_json::{Value, json};
 
-use super::location::{Loaded, StoreFlags};
+use super::location::{LoadedBackup, StoreFlags};
 use super::missing::{Decision, Selection, unaccounted_ids};
 use super::report;
 use super::shared::{CONCURRENT_REQUESTS, ProgressCounter, TextReport, count_with_noun, print, read_error};
 use crate::backup::capture::read_scopes;
-use crate::backup::compare::Comparison;
+use crate::backup::compare::BackupComparison;
 use crate::backup::restore::lost::{configured_scopes, lost_settings};
 use crate::backup::restore::read::read_target;
 use crate::backup::restore::target::Method;
 use crate::cli::connect::{RegistryFlags, warn_if_subjects_may_be_hidden};
 use crate::cli::output::Format;
-use crate::ids::account::Issued;
+use crate::ids::account::HighestIssuedIds;
 use crate::registry::archive::versions::Scan;
 use crate::repository::error::CommandError;
 
@@ -36,7 +36,7 @@ pub struct VerifyArguments {
 pub async fn run(arguments: &VerifyArguments) -> Result<u8, CommandError> {
     let selection = Selection { decision: arguments.missing, ..Selection::default() };
     let source = arguments.store.resolve_location(&arguments.backup)?;
-    let Loaded { contents, location, undecided, is_newest_damaged, unlisted } = source.load(selection).await?;
+    let LoadedBackup { contents, location, undecided, is_newest_damaged, unlisted } = source.load(selection).await?;
     let (mut text, mut json) = (TextReport::default(), json!({"location": location, "backup": contents.summary}));
     report::describe_backup(&mut text, &location, &contents.summary);
     let warnings = contents.warnings();
@@ -68,7 +68,7 @@ pub async fn run(arguments: &VerifyArguments) -> Result<u8, CommandError> {
     let target = read.await;
     counter.clear();
     let target = target.map_err(|error| read_error(&connection, error))?;
-    let Comparison { missing, conflicts, differences } = Comparison::of(&contents, &target.index());
+    let BackupComparison { missing, conflicts, differences } = BackupComparison::of(&contents, &target.index());
 
     report::list_versions(&mut text, "Missing", &missing);
     report::list_conflicts(&mut text, &conflicts);
@@ -76,7 +76,8 @@ pub async fn run(arguments: &VerifyArguments) -> Result<u8, CommandError> {
     let lost = lost_settings(&contents, &target);
     text.add_items("Lost rules, metadata and settings", &lost);
     let wrong = missing.len() + conflicts.len();
-    let reissuable = unaccounted_ids(&connection, unlisted.iter(), &Issued(target.highest_ids.clone())).await?;
+    let reissuable =
+        unaccounted_ids(&connection, unlisted.iter(), &HighestIssuedIds(target.highest_ids.clone())).await?;
     if !reissuable.is_empty() {
         text.add_line(format_args!(
             "The registry has forgotten the deleted {}, and issues such an id again. Run restore on this prefix.",

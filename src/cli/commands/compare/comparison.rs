@@ -13,7 +13,7 @@ use crate::compat::model::levels::{Verdict, Violation};
 use crate::compat::model::profile::{Policy, Profile};
 use crate::compat::verdicts::{Answer, Past};
 use crate::repository::formats::pinpoint::{self, Location};
-use crate::repository::formats::source::Source;
+use crate::repository::formats::source::LoadedSchema;
 use crate::schema::{CanonicalForm, Reading, Reference, TextError, Version, is_plainly_another_type};
 
 /// The name of the older schema in messages.
@@ -42,7 +42,7 @@ pub struct ComparisonOptions<'a> {
 
 /// The result of `compare`.
 #[derive(Debug)]
-pub struct Comparison {
+pub struct CompareResult {
     /// The verdict under the requested level.
     pub verdict: Answer,
     /// Whether the new schema reads the old one's data.
@@ -85,7 +85,7 @@ pub struct ParseFailure {
 }
 
 /// Suggests `--type` or `--reference` for a parse error.
-fn parse_error_hint(source: &Source, error: &Unreadable) -> String {
+fn parse_error_hint(source: &LoadedSchema, error: &Unreadable) -> String {
     match (is_plainly_another_type(source.schema_type, &source.text), error) {
         (Some(TextError::OfAnotherType(other)), _) => format!("; if it is {other}, add --type {other}"),
         (_, Unreadable::Undefined(_) | Unreadable::Elsewhere(_)) => {
@@ -100,7 +100,7 @@ fn parse_error_hint(source: &Source, error: &Unreadable) -> String {
 }
 
 /// The Protobuf imports that were not supplied and that registries do not have built in.
-fn missing_imports(source: &Source) -> Vec<String> {
+fn missing_imports(source: &LoadedSchema) -> Vec<String> {
     let references = source.references();
     let texts = references
         .iter()
@@ -118,12 +118,16 @@ fn missing_imports(source: &Source) -> Vec<String> {
 }
 
 /// Compares two schemas.
-pub fn compare_schemas(old: &Source, new: &Source, terms: &ComparisonOptions<'_>) -> Result<Comparison, ParseFailure> {
+pub fn compare_schemas(
+    old: &LoadedSchema,
+    new: &LoadedSchema,
+    terms: &ComparisonOptions<'_>,
+) -> Result<CompareResult, ParseFailure> {
     let is_same_text = old.schema_type == new.schema_type && is_same_schema(new.schema_type, &old.text, &new.text);
     let referred = changed_references(old, new);
     // Skip the advice on keys if the schema is unchanged, because it then keeps its id.
     let is_key = terms.is_key && !(is_same_text && referred.is_empty());
-    let pair = Pair { old, new, terms: &ComparisonOptions { is_key, ..*terms } };
+    let pair = SchemaPair { old, new, terms: &ComparisonOptions { is_key, ..*terms } };
     let assessment = pair.assess(terms.profile, MAX_HINTS)?;
     let (backward, forward) = (assessment.at(Level::Backward), assessment.at(Level::Forward));
     let Assessment { verdict, levels, failure, findings, order, mut advice } = assessment;
@@ -144,7 +148,7 @@ pub fn compare_schemas(old: &Source, new: &Source, terms: &ComparisonOptions<'_>
     let mut differences: Vec<ExplainedFinding> = findings.into_iter().map(reported).collect();
     pair.locate_findings(&mut differences);
     let advice = pinpoint::locate_advice(new, advice);
-    Ok(Comparison {
+    Ok(CompareResult {
         verdict: Answer::from(&verdict),
         backward,
         forward,
@@ -159,13 +163,13 @@ pub fn compare_schemas(old: &Source, new: &Source, terms: &ComparisonOptions<'_>
 
 /// The two schemas. The old one is the whole history.
 #[derive(Clone, Copy)]
-struct Pair<'a> {
-    old: &'a Source,
-    new: &'a Source,
+struct SchemaPair<'a> {
+    old: &'a LoadedSchema,
+    new: &'a LoadedSchema,
     terms: &'a ComparisonOptions<'a>,
 }
 
-impl Versions for Pair<'_> {
+impl Versions for SchemaPair<'_> {
     fn numbers(&self) -> Vec<Version> {
         vec![ONLY_VERSION]
     }
@@ -175,7 +179,7 @@ impl Versions for Pair<'_> {
     }
 
     fn parse(&self, version: Version, profile: &Profile) -> Option<Past> {
-        let Source { schema_type, text, .. } = self.old;
+        let LoadedSchema { schema_type, text, .. } = self.old;
         Some(Past {
             version,
             schema: formats::read_stored(*schema_type, text, &self.old.references(), &self.new.references(), profile),
@@ -187,9 +191,9 @@ impl Versions for Pair<'_> {
     }
 }
 
-impl Pair<'_> {
+impl SchemaPair<'_> {
     fn assess(&self, profile: &Profile, max_hints: usize) -> Result<Assessment, ParseFailure> {
-        let (Pair { old, new, .. }, ComparisonOptions { level, policy, is_key, .. }) = (*self, *self.terms);
+        let (SchemaPair { old, new, .. }, ComparisonOptions { level, policy, is_key, .. }) = (*self, *self.terms);
         let request = Request {
             candidate: Candidate { schema_type: new.schema_type, text: &new.text, references: &new.references() },
             reading: Reading::New,
@@ -199,7 +203,7 @@ impl Pair<'_> {
             detail: Detail::Everything,
             max_hints,
         };
-        let parse_failure = |source: &Source, error| {
+        let parse_failure = |source: &LoadedSchema, error| {
             let hint = pinpoint::avro_error(source, profile).unwrap_or_default() + &parse_error_hint(source, &error);
             ParseFailure { file: source.name.clone(), hint, error }
         };
@@ -267,7 +271,7 @@ fn is_same_schema(schema_type: SchemaType, one: &str, other: &str) -> bool {
 }
 
 /// The names of the references whose content changed.
-fn changed_references<'a>(old: &Source, new: &'a Source) -> Vec<&'a str> {
+fn changed_references<'a>(old: &LoadedSchema, new: &'a LoadedSchema) -> Vec<&'a str> {
     let before = old.references();
     let is_kept = |now: &Reference<'_>| {
         before.iter().any(|one| one.name == now.name && is_same_schema(new.schema_type, one.text, now.text))

@@ -3,13 +3,13 @@
 use annotate_snippets::{AnnotationKind, Level};
 
 use super::comparison::ExplainedFinding;
-use crate::cli::output::diagnostic::Shown;
+use crate::cli::output::diagnostic::DisplayedDiagnostic;
 use crate::cli::output::excerpt::{Excerpt, SourceFile};
 use crate::cli::output::{Terminal, message_line};
 use crate::compat::advice::Advice;
 use crate::compat::explain::locate::{Located, Side};
 use crate::repository::formats::pinpoint::Location;
-use crate::repository::formats::source::Source;
+use crate::repository::formats::source::LoadedSchema;
 
 /// Lays out diagnostics about two texts.
 pub struct ExcerptRenderer {
@@ -20,14 +20,14 @@ pub struct ExcerptRenderer {
 }
 
 impl ExcerptRenderer {
-    pub fn new(old: &Source, new: &Source, terminal: Terminal) -> ExcerptRenderer {
-        let shown = |source: &Source| SourceFile::new(&source.name, source.file_text());
+    pub fn new(old: &LoadedSchema, new: &LoadedSchema, terminal: Terminal) -> ExcerptRenderer {
+        let shown = |source: &LoadedSchema| SourceFile::new(&source.name, source.file_text());
         let have_references = [old, new].iter().any(|source| !source.references().is_empty());
         ExcerptRenderer { terminal, old: shown(old), new: shown(new), have_references }
     }
 
     pub fn render_difference(&self, level: Level<'_>, reported: &ExplainedFinding) -> String {
-        let mut shown = Shown::new(level, reported.difference.rule.name(), &reported.message);
+        let mut shown = DisplayedDiagnostic::new(level, reported.difference.rule.name(), &reported.message);
         match &reported.place {
             Some(place) => shown.excerpts = self.excerpts(place),
             None if reported.difference.path.is_empty() => {}
@@ -37,7 +37,7 @@ impl ExcerptRenderer {
             let places = if more == 1 { "1 more location".to_owned() } else { format!("{more} more locations") };
             shown.notes.push(format!("the same subschema is used in {places}"));
         }
-        Shown { hint: reported.hint.as_deref(), fix: &reported.fix, ..shown }.render(self.terminal)
+        DisplayedDiagnostic { hint: reported.hint.as_deref(), fix: &reported.fix, ..shown }.render(self.terminal)
     }
 
     fn location_outside_excerpt(&self, reported: &ExplainedFinding) -> String {
@@ -67,8 +67,8 @@ impl ExcerptRenderer {
     }
 
     pub fn render_advice(&self, level: Level<'_>, advice: &Advice, location: Option<&Location>) -> String {
-        let shown = Shown::new(level, advice.code.as_str(), &advice.message);
+        let shown = DisplayedDiagnostic::new(level, advice.code.as_str(), &advice.message);
         let notes = location.iter().map(|location| format!("at {location}")).collect();
-        Shown { notes, hint: advice.remedy.as_deref(), ..shown }.render(self.terminal)
+        DisplayedDiagnostic { notes, hint: advice.remedy.as_deref(), ..shown }.render(self.terminal)
     }
 }

@@ -5,7 +5,7 @@ use std::fmt::Write;
 use annotate_snippets::Level as Grade;
 use annotate_snippets::renderer::{AnsiColor, Style};
 
-use super::comparison::{Comparison, ComparisonOptions, ExplainedFinding};
+use super::comparison::{CompareResult, ComparisonOptions, ExplainedFinding};
 use super::diagnostic::ExcerptRenderer;
 use crate::api::Level;
 use crate::cli::output::{Terminal, message_line};
@@ -15,7 +15,7 @@ use crate::compat::explain::locate::Side;
 use crate::compat::model::direction::{Direction, UpgradeOrder};
 use crate::compat::model::levels::directions;
 use crate::compat::verdicts::Answer;
-use crate::repository::formats::source::Source;
+use crate::repository::formats::source::LoadedSchema;
 
 /// The number of differences shown. `-o json` lists all.
 const MAX_SHOWN_LENGTH: usize = 50;
@@ -24,9 +24,9 @@ const MAX_SHOWN_LENGTH: usize = 50;
 const MAX_PER_CODE: usize = 3;
 
 pub struct Report<'a> {
-    pub comparison: &'a Comparison,
-    pub old: &'a Source,
-    pub new: &'a Source,
+    pub comparison: &'a CompareResult,
+    pub old: &'a LoadedSchema,
+    pub new: &'a LoadedSchema,
     pub terms: &'a ComparisonOptions<'a>,
     /// Whether to show differences that do not violate the level.
     pub shows_all: bool,

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
-use super::comparison::{Comparison, ComparisonOptions, ExplainedFinding};
+use super::comparison::{CompareResult, ComparisonOptions, ExplainedFinding};
 use super::verdict::{self, VerdictName};
 use crate::api::{Level, SchemaType};
 use crate::cli::output::{escape_controls_in_json, message_line};
@@ -12,8 +12,8 @@ use crate::compat::advice::{Advice, Code};
 use crate::compat::explain::locate::Side;
 use crate::compat::model::direction::UpgradeOrder;
 use crate::repository::formats::pinpoint::Location;
-use crate::repository::formats::position::Lines;
-use crate::repository::formats::source::Source;
+use crate::repository::formats::position::LineIndex;
+use crate::repository::formats::source::LoadedSchema;
 
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -63,7 +63,12 @@ struct AdviceEntry<'a> {
     location: Option<Location>,
 }
 
-pub fn render_json(comparison: &Comparison, old: &Source, new: &Source, terms: &ComparisonOptions<'_>) -> String {
+pub fn render_json(
+    comparison: &CompareResult,
+    old: &LoadedSchema,
+    new: &LoadedSchema,
+    terms: &ComparisonOptions<'_>,
+) -> String {
     let words = comparison.levels.map(VerdictName::from);
     let report = Report {
         old: &old.name,
@@ -92,8 +97,12 @@ pub fn render_json(comparison: &Comparison, old: &Source, new: &Source, terms: &
     escape_controls_in_json(&text) + "\n"
 }
 
-fn difference_findings<'a>(comparison: &'a Comparison, old: &'a Source, new: &'a Source) -> Vec<Finding<'a>> {
-    let (in_old, in_new) = (Lines::of(old.file_text()), Lines::of(new.file_text()));
+fn difference_findings<'a>(
+    comparison: &'a CompareResult,
+    old: &'a LoadedSchema,
+    new: &'a LoadedSchema,
+) -> Vec<Finding<'a>> {
+    let (in_old, in_new) = (LineIndex::of(old.file_text()), LineIndex::of(new.file_text()));
     let at_old = |at: usize| Location { file: old.name.clone(), position: in_old.position_of(at) };
     let at_new = |at: usize| Location { file: new.name.clone(), position: in_new.position_of(at) };
     let one = |reported: &'a ExplainedFinding| Finding {

@@ -16,11 +16,11 @@ use crate::cli::output::{self, Format, Terminal, message_line};
 use crate::cli::values;
 use crate::gate::counterexample::{DecodingSide, SearchBudget};
 use crate::repository::formats::plain::{PlainFile, SchemaBody};
-use crate::repository::formats::source::{self, ComparedFiles, NamedFile, Source};
+use crate::repository::formats::source::{self, ComparedFiles, LoadedSchema, NamedFile};
 use crate::repository::inventory::Inventory;
 use crate::repository::paths;
 use crate::repository::references::imports::ImportIndex;
-use crate::repository::scope::Scope;
+use crate::repository::scope::InputScope;
 use crate::repository::tree::disk::Disk;
 
 use crate::api::{Level, SchemaType};
@@ -28,7 +28,7 @@ use crate::compat::advice::Code;
 use crate::compat::model::levels::directions;
 use crate::compat::model::profile::{Policy, Profile};
 use crate::compat::verdicts::Answer;
-use comparison::{Comparison, ComparisonOptions};
+use comparison::{CompareResult, ComparisonOptions};
 
 /// The arguments of `compare`.
 #[derive(Debug, clap::Args)]
@@ -151,11 +151,14 @@ fn compare_files(arguments: &CompareArguments, schemas: [&Path; 2]) -> Result<Ex
 }
 
 /// Adds the files that each schema needs and that no flag has named.
-fn add_included_references(roots: &[PathBuf], sources: [&mut Source; 2]) -> Result<(), Box<dyn std::error::Error>> {
+fn add_included_references(
+    roots: &[PathBuf],
+    sources: [&mut LoadedSchema; 2],
+) -> Result<(), Box<dyn std::error::Error>> {
     if roots.is_empty() {
         return Ok(());
     }
-    let inventory = Inventory::of_plain_files(&Disk::default(), &Scope::new(roots, None)?, Default::default())?
+    let inventory = Inventory::of_plain_files(&Disk::default(), &InputScope::new(roots, None)?, Default::default())?
         .require_complete()?;
     let files: Vec<_> = inventory.plain_files().collect();
     let index = ImportIndex::new(&files, &[]);
@@ -165,7 +168,7 @@ fn add_included_references(roots: &[PathBuf], sources: [&mut Source; 2]) -> Resu
     for source in sources {
         let named = std::mem::take(&mut source.referenced);
         let mut seen = named.iter().map(|(name, _)| name.clone()).collect();
-        let mut needed = |name: &str, of: &Source| {
+        let mut needed = |name: &str, of: &LoadedSchema| {
             let all = index.dependency_closure(
                 &PlainFile {
                     path: PathBuf::new(),
@@ -180,7 +183,7 @@ fn add_included_references(roots: &[PathBuf], sources: [&mut Source; 2]) -> Resu
                     .map(|(name, file)| {
                         (
                             name,
-                            Source::from_whole_file(
+                            LoadedSchema::from_whole_file(
                                 paths::display(&file.path),
                                 file.body.schema_type,
                                 file.body.text.to_string(),
@@ -201,7 +204,12 @@ fn add_included_references(roots: &[PathBuf], sources: [&mut Source; 2]) -> Resu
     Ok(())
 }
 
-fn find_counterexamples(comparison: &Comparison, old: &Source, new: &Source, level: Level) -> Vec<String> {
+fn find_counterexamples(
+    comparison: &CompareResult,
+    old: &LoadedSchema,
+    new: &LoadedSchema,
+    level: Level,
+) -> Vec<String> {
     if (old.schema_type, new.schema_type) != (SchemaType::Avro, SchemaType::Avro) {
         return Vec::new();
     }
@@ -221,7 +229,7 @@ fn find_counterexamples(comparison: &Comparison, old: &Source, new: &Source, lev
     all
 }
 
-fn exit_code(comparison: &Comparison) -> ExitCode {
+fn exit_code(comparison: &CompareResult) -> ExitCode {
     match comparison.verdict {
         Answer::Compatible => ExitCode::SUCCESS,
         Answer::Incompatible => ExitCode::FAILURE,

@@ -6,7 +6,7 @@ use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 
-use super::object::Object;
+use super::object::JsonObject;
 use super::verdict::{self, VerdictName};
 use crate::api::SchemaType;
 use crate::compat::formats::{self, Parsed, Unreadable};
@@ -22,7 +22,7 @@ const OLD_VERSION: Version = Version::FIRST;
 /// Unknown keys are rejected: ignoring a misspelt `schema_type` would run the wrong comparison.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
-struct Pair<'a> {
+struct PairInput<'a> {
     #[serde(borrow)]
     id: Option<&'a RawValue>,
     schema_type: Option<SchemaType>,
@@ -31,15 +31,15 @@ struct Pair<'a> {
     #[serde(borrow)]
     new: Cow<'a, str>,
     #[serde(borrow, default)]
-    old_references: Option<Vec<Object<Named<'a>>>>,
+    old_references: Option<Vec<JsonObject<ReferenceInput<'a>>>>,
     #[serde(borrow, default)]
-    new_references: Option<Vec<Object<Named<'a>>>>,
+    new_references: Option<Vec<JsonObject<ReferenceInput<'a>>>>,
     policy: Option<String>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Named<'a> {
+struct ReferenceInput<'a> {
     #[serde(borrow)]
     name: Cow<'a, str>,
     #[serde(borrow)]
@@ -76,8 +76,8 @@ struct DifferenceEntry {
 
 /// Compares the pair in one input line.
 pub fn compare_input_line<'a>(line: &'a [u8], profile: &Profile) -> OutputLine<'a> {
-    let pair = match serde_json::from_slice::<Object<Pair>>(line) {
-        Ok(Object(pair)) => pair,
+    let pair = match serde_json::from_slice::<JsonObject<PairInput>>(line) {
+        Ok(JsonObject(pair)) => pair,
         Err(error) => {
             return malformed_line_output(id_of_malformed_pair(line), format!("the line is not a valid pair: {error}"));
         }
@@ -110,8 +110,8 @@ pub fn compare_input_line<'a>(line: &'a [u8], profile: &Profile) -> OutputLine<'
     }
 }
 
-fn borrow_references<'a>(named: &'a [Object<Named<'_>>]) -> Vec<Reference<'a>> {
-    named.iter().map(|Object(one)| Reference { name: &one.name, text: &one.schema }).collect()
+fn borrow_references<'a>(named: &'a [JsonObject<ReferenceInput<'_>>]) -> Vec<Reference<'a>> {
+    named.iter().map(|JsonObject(one)| Reference { name: &one.name, text: &one.schema }).collect()
 }
 
 fn comparison_output<'a>(
@@ -172,7 +172,7 @@ fn id_of_malformed_pair(line: &[u8]) -> Option<&RawValue> {
         #[serde(borrow)]
         id: Option<&'a RawValue>,
     }
-    serde_json::from_slice::<Object<Named>>(line).ok()?.0.id
+    serde_json::from_slice::<JsonObject<Named>>(line).ok()?.0.id
 }
 
 #[cfg(test)]

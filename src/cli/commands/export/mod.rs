@@ -16,7 +16,7 @@ use crate::gate::progress::progress_bar;
 use crate::reconcile::connection::session::Session;
 use crate::reconcile::failure::RegistryFailure;
 use crate::reconcile::settings::found;
-use crate::registry::admin::{Scope, Section};
+use crate::registry::admin::{Section, SettingsScope};
 use crate::registry::settings::Settings;
 use crate::registry::{Stored, StoredReference};
 use crate::repository::error::CommandError;
@@ -117,7 +117,7 @@ async fn read_all_subjects(
     while let Some((name, result)) = results.next().await {
         match result {
             Ok(one) => all.extend(one),
-            Err(failure) if failure.is_of_subject => skipped.push(format!("{name:?}: {}", failure.message)),
+            Err(failure) if failure.is_of_subject => skipped.push(format!("{name:?}: {}", CommandError::from(failure))),
             Err(failure) => return Err(failure.into()),
         }
         bar.inc(1);
@@ -128,7 +128,7 @@ async fn read_all_subjects(
 async fn read_subject(session: &Session, name: &str) -> Result<Option<ExportedSubject>, RegistryFailure> {
     let subject =
         Subject::parse(name).map_err(|error| RegistryFailure::permanent(Reason::InvalidSubject, error.to_string()))?;
-    let (connection, scope) = (&session.connection, Scope::Subject(&subject));
+    let (connection, scope) = (&session.connection, SettingsScope::Subject(&subject));
     let Some(latest) = connection.latest(&subject).await? else { return Ok(None) };
     let found = found::read(session, scope, None).await?;
     let mut settings = found.own.unwrap_or_default();

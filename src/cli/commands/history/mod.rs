@@ -20,7 +20,7 @@ use crate::repository::past::loader::Loader;
 use crate::repository::past::revision::{Revision, RevisionPair};
 use crate::repository::past::search::SHALLOW_CLONE_ERROR;
 use crate::repository::paths;
-use crate::repository::scope::Scope;
+use crate::repository::scope::InputScope;
 use crate::repository::tree::commit::Commit;
 use crate::repository::tree::disk::Disk;
 use crate::repository::tree::git;
@@ -116,7 +116,7 @@ fn from_git(arguments: &HistoryArguments) -> Result<SubjectHistory, CommandError
         return Err(CommandError::for_file(file, "no such file; for a subject, add --registry URL"));
     }
     let (disk, mut reader) = (Disk::default(), FileClassifier::default());
-    let scope = Scope::new(&[&arguments.include[..], &[file.to_owned()]].concat(), None)?;
+    let scope = InputScope::new(&[&arguments.include[..], &[file.to_owned()]].concat(), None)?;
     let now = Revision::new(Inventory::load(&disk, &mut reader, &scope)?.require_complete()?, None);
     let in_file = now.schemas.iter().filter(|placed| placed.path().canonicalize().ok() == file.canonicalize().ok());
     let subjects: Vec<_> = in_file.clone().map(|placed| format!("{:?}", placed.subject)).collect();
@@ -143,7 +143,7 @@ fn from_git(arguments: &HistoryArguments) -> Result<SubjectHistory, CommandError
     }
     let hash = git::resolve_revision(&top, &arguments.rev)?;
     let commit = Commit::open(&top, hash.as_deref())?;
-    let scope = Scope { working_tree_projects: Some(now.inventory.projects.clone()), ..scope };
+    let scope = InputScope { working_tree_projects: Some(now.inventory.projects.clone()), ..scope };
     let loader = Loader { reader: Rc::new(reader.into()), scope, ..Loader::default() };
     let start = |earlier: &Revision| {
         RevisionPair { earlier, later: &now, later_tree: Some(&disk) }

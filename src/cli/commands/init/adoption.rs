@@ -3,8 +3,8 @@
 use std::collections::{BTreeSet, HashSet};
 use std::path::{Path, PathBuf};
 
-use super::matching::{Match, Normalization, Placement, RegisteredSubject, SchemaFile, place};
-use super::registered::{self, Registered};
+use super::matching::{Match, Normalization, RegisteredSubject, RegistryMatch, SchemaFile, place};
+use super::registered::{self, RegistryContents};
 use super::rules::SubjectRule;
 use crate::api::{Level, SchemaType};
 use crate::cli::connect::{RegistryFlags, warn_if_subjects_may_be_hidden};
@@ -26,8 +26,8 @@ pub struct RegistrySource<'a> {
 
 pub struct Adoption {
     files: Vec<SchemaFile>,
-    placements: Vec<Placement>,
-    registered: Registered,
+    placements: Vec<RegistryMatch>,
+    registered: RegistryContents,
     /// The subjects that have a source.
     placed_subjects: HashSet<String>,
 }
@@ -38,12 +38,12 @@ impl Adoption {
             let session = source.flags.connect().await?.session;
             let registered = registered::read(&session, source.patterns, &files).await?;
             let placements = place(&files, &registered.subjects, &registered.matches);
-            if placements.iter().any(|placement| matches!(placement, Placement::Unregistered)) {
+            if placements.iter().any(|placement| matches!(placement, RegistryMatch::Unregistered)) {
                 warn_if_subjects_may_be_hidden(&session.connection);
             }
             Ok::<_, CommandError>((registered, placements))
         })?;
-        if placements.iter().all(|placement| matches!(placement, Placement::Unregistered)) {
+        if placements.iter().all(|placement| matches!(placement, RegistryMatch::Unregistered)) {
             let of_streams = registered.of_streams.first().map_or_else(String::new, |subject| {
                 format!(
                     "; {subject:?} looks like a subject of Kafka Streams, and counts only if --subject names it exactly"
@@ -56,12 +56,13 @@ impl Adoption {
                 registered.subjects.len()
             )));
         }
-        let sources = placements.iter().filter_map(|it| if let Placement::Source(own) = it { Some(own) } else { None });
+        let sources =
+            placements.iter().filter_map(|it| if let RegistryMatch::Source(own) = it { Some(own) } else { None });
         let placed_subjects = sources.flatten().map(|found| registered.subjects[found.subject].name.clone()).collect();
         Ok(Adoption { files, placements, registered, placed_subjects })
     }
 
-    fn placed_files(&self) -> impl Iterator<Item = (&SchemaFile, &Placement)> {
+    fn placed_files(&self) -> impl Iterator<Item = (&SchemaFile, &RegistryMatch)> {
         self.files.iter().zip(&self.placements)
     }
 
@@ -76,7 +77,7 @@ impl Adoption {
     /// Each match of a file with a subject whose source it is.
     fn sources(&self) -> impl Iterator<Item = (&Match, &RegisteredSubject)> {
         let matches = self.placements.iter().flat_map(|placement| match placement {
-            Placement::Source(own) => &own[..],
+            RegistryMatch::Source(own) => &own[..],
             _ => &[],
         });
         matches.map(|found| (found, &self.registered.subjects[found.subject]))
@@ -107,7 +108,7 @@ impl Adoption {
         if !self.sources().any(|(found, _)| self.has_only_generated_text(found)) {
             return None;
         }
-        let has_inlined_files = self.placements.iter().any(|placement| matches!(placement, Placement::Used));
+        let has_inlined_files = self.placements.iter().any(|placement| matches!(placement, RegistryMatch::Used));
         let (flag, reason) = if has_inlined_files && !self.inlines_avro_types() {
             (" --new-registry", " The second flag confirms that the inlined types never had subjects.")
         } else {
@@ -128,7 +129,7 @@ impl Adoption {
     pub fn rules(&self, is_included: impl Fn(&Path) -> bool) -> Vec<SubjectRule> {
         let mut rules = Vec::new();
         for (file, placement) in self.placed_files().filter(|(file, _)| is_included(&file.path)) {
-            let Placement::Source(own) = placement else { continue };
+            let RegistryMatch::Source(own) = placement else { continue };
             let stem = file.path.file_stem().unwrap_or_default().to_string_lossy();
             for subject in own.iter().map(|found| &self.registered.subjects[found.subject]) {
                 let is_default = own.len() == 1 && names_a_subject(&stem) && stem == subject.name;
@@ -179,21 +180,21 @@ impl Adoption {
                 )
             };
             let why = match placement {
-                Placement::Source(own) => {
+                RegistryMatch::Source(own) => {
                     sources.extend(own.iter().map(|found| format!("{name}: {}", self.describe(found))));
                     continue;
                 }
-                Placement::Superseded(found) => format!(
+                RegistryMatch::Superseded(found) => format!(
                     "left out; it is version {} of {}, which has another file",
                     found.version, subjects[found.subject].name
                 ),
-                Placement::Differs(subject) => resemblance(subject),
-                Placement::Misnamed(subject) => format!("left out; {}, and include it", resemblance(subject)),
-                Placement::Used if body.schema_type == SchemaType::Avro && self.inlines_avro_types() => {
+                RegistryMatch::Differs(subject) => resemblance(subject),
+                RegistryMatch::Misnamed(subject) => format!("left out; {}, and include it", resemblance(subject)),
+                RegistryMatch::Used if body.schema_type == SchemaType::Avro && self.inlines_avro_types() => {
                     "it is written into the files that use it".to_owned()
                 }
-                Placement::Used => "another file uses it, so apply would register it".to_owned(),
-                Placement::Unregistered => {
+                RegistryMatch::Used => "another file uses it, so apply would register it".to_owned(),
+                RegistryMatch::Unregistered => {
                     "left out; to use it, remove it from exclude or add its directory to include".to_owned()
                 }
             };

@@ -59,7 +59,7 @@ pub struct Match {
 }
 
 /// What the registry says about one file.
-pub enum Placement {
+pub enum RegistryMatch {
     /// It is the source of these subjects. References lead to the first.
     Source(Vec<Match>),
     /// Another file is the source of the subject that it matches.
@@ -101,7 +101,7 @@ fn name_similarity(file: &SchemaFile, subject: &str) -> f64 {
 }
 
 /// The placement of each file.
-pub fn place(files: &[SchemaFile], subjects: &[RegisteredSubject], matches: &[Match]) -> Vec<Placement> {
+pub fn place(files: &[SchemaFile], subjects: &[RegisteredSubject], matches: &[Match]) -> Vec<RegistryMatch> {
     let mut by_subject = BTreeMap::<_, Vec<_>>::new();
     matches.iter().for_each(|found| by_subject.entry(found.subject).or_default().push(*found));
     let similarity = |found: &Match| name_similarity(&files[found.file], &subjects[found.subject].name);
@@ -136,17 +136,17 @@ pub fn place(files: &[SchemaFile], subjects: &[RegisteredSubject], matches: &[Ma
         let differing =
             || (0..subjects.len()).find(|it| !placed.contains(it) && subjects[*it].resembles(&files[position]));
         if !own.is_empty() {
-            Placement::Source(own)
+            RegistryMatch::Source(own)
         } else if let Some(found) = matches.iter().find(|found| found.file == position) {
-            Placement::Superseded(*found)
+            RegistryMatch::Superseded(*found)
         } else {
             let stem = files[position].path.file_stem().unwrap_or_default().to_string_lossy();
             match differing() {
                 Some(subject) if names_a_subject(&stem) && stem != subjects[subject].name => {
-                    Placement::Misnamed(subject)
+                    RegistryMatch::Misnamed(subject)
                 }
-                Some(subject) => Placement::Differs(subject),
-                None => Placement::Unregistered,
+                Some(subject) => RegistryMatch::Differs(subject),
+                None => RegistryMatch::Unregistered,
             }
         }
     };
@@ -155,19 +155,19 @@ pub fn place(files: &[SchemaFile], subjects: &[RegisteredSubject], matches: &[Ma
     placements
 }
 
-impl Placement {
+impl RegistryMatch {
     /// Whether the file belongs to the project.
     pub fn is_kept(&self) -> bool {
-        matches!(self, Placement::Source(_) | Placement::Differs(_) | Placement::Used)
+        matches!(self, RegistryMatch::Source(_) | RegistryMatch::Differs(_) | RegistryMatch::Used)
     }
 }
 
-fn keep_used_files(files: &[SchemaFile], placements: &mut [Placement]) {
+fn keep_used_files(files: &[SchemaFile], placements: &mut [RegistryMatch]) {
     let mut users: Vec<_> = (0..files.len()).filter(|position| placements[*position].is_kept()).collect();
     while let Some(user) = users.pop() {
         for (position, placement) in placements.iter_mut().enumerate() {
-            if matches!(placement, Placement::Unregistered) && may_use(&files[user].body, &files[position]) {
-                *placement = Placement::Used;
+            if matches!(placement, RegistryMatch::Unregistered) && may_use(&files[user].body, &files[position]) {
+                *placement = RegistryMatch::Used;
                 users.push(position);
             }
         }

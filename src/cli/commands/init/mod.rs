@@ -24,8 +24,8 @@ use crate::cli::output::{self, message_line};
 use crate::repository::error::CommandError;
 use crate::repository::paths;
 use crate::repository::project::FILE_NAME;
-use crate::repository::scope::Scope;
-use crate::repository::tree::Listing;
+use crate::repository::scope::InputScope;
+use crate::repository::tree::TreeListing;
 use crate::repository::tree::disk::Disk;
 use crate::repository::tree::git;
 
@@ -53,8 +53,8 @@ pub fn run(arguments: &InitArguments) -> Result<u8, CommandError> {
     } else if file.symlink_metadata().is_ok() {
         return Err(CommandError::for_file(&name, "exists already; edit it, or move it away to start again"));
     }
-    Scope { paths: vec![directory.clone()], ..Scope::default() }
-        .refuse_misnamed_file(&Disk::default(), &Listing::new())?;
+    InputScope { paths: vec![directory.clone()], ..InputScope::default() }
+        .refuse_misnamed_file(&Disk::default(), &TreeListing::new())?;
     let registry = RegistrySource { flags: &arguments.connection, patterns: &arguments.subject };
     let layout = Layout::inspect(&directory, arguments.connection.is_given().then_some(&registry))?;
     let created = std::fs::File::create_new(&file)

@@ -11,11 +11,16 @@ use crate::repository::formats::source::extension;
 use crate::repository::paths;
 use crate::repository::project::names_a_subject;
 use crate::repository::tree::disk::Disk;
-use crate::repository::tree::{Listing, Tree};
+use crate::repository::tree::{Tree, TreeListing};
 
 /// The files that a description reaches by `$ref`, and the YAML in its folder. A file that names a draft of JSON Schema
 /// or a subject is not among them.
-pub fn openapi_fragment_files(disk: &Disk, listing: &Listing, files: &[File], top: &Path) -> Option<HashSet<PathBuf>> {
+pub fn openapi_fragment_files(
+    disk: &Disk,
+    listing: &TreeListing,
+    files: &[File],
+    top: &Path,
+) -> Option<HashSet<PathBuf>> {
     let is_vague = |file: &&File| {
         let stem = file.path.file_stem().unwrap_or_default().to_string_lossy();
         let body = file.body.as_ref().filter(|body| body.schema_type == SchemaType::Json);

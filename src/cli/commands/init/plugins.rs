@@ -10,7 +10,7 @@ use crate::api::Level;
 use crate::repository::formats::file_names::is_candidate;
 use crate::repository::paths;
 use crate::repository::tree::disk::Disk;
-use crate::repository::tree::{Listing, Tree};
+use crate::repository::tree::{Tree, TreeListing};
 
 /// The name under which Maven's plugin sets the registry's global level.
 const GLOBAL_SUBJECT: &str = "__GLOBAL";
@@ -29,7 +29,7 @@ pub struct Declarations {
 }
 
 impl Declarations {
-    pub fn read_build_files(disk: &Disk, listing: &Listing) -> Declarations {
+    pub fn read_build_files(disk: &Disk, listing: &TreeListing) -> Declarations {
         let mut all = Declarations::default();
         for build_file in listing.keys() {
             let text = || disk.text(build_file, 1).and_then(Result::ok).unwrap_or_default();
@@ -113,7 +113,7 @@ fn gradle_pairs(script: &str) -> Option<Vec<(String, String)>> {
 }
 
 /// A path is relative to the build file's project or to one above it, and may start with a variable for that directory.
-fn resolve_declared_path(build_file: &Path, written: &str, listing: &Listing) -> Option<PathBuf> {
+fn resolve_declared_path(build_file: &Path, written: &str, listing: &TreeListing) -> Option<PathBuf> {
     let relative = if written.starts_with('$') { written.split_once('/')?.1 } else { written };
     let candidates = build_file.ancestors().skip(1).map(|directory| paths::normalize(&directory.join(relative)));
     let mut existing = candidates.filter(|file| listing.contains_key(file));

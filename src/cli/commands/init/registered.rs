@@ -22,7 +22,7 @@ use crate::schema::{CanonicalForm, Subject, Version};
 
 const CONCURRENT_REQUESTS: usize = 16;
 
-pub struct Registered {
+pub struct RegistryContents {
     pub subjects: Vec<RegisteredSubject>,
     pub matches: Vec<Match>,
     pub global_level: Option<Level>,
@@ -31,7 +31,11 @@ pub struct Registered {
 }
 
 /// Reads the subjects that match one of `patterns`, and compares them with `files`.
-pub async fn read(session: &Session, patterns: &[String], files: &[SchemaFile]) -> Result<Registered, CommandError> {
+pub async fn read(
+    session: &Session,
+    patterns: &[String],
+    files: &[SchemaFile],
+) -> Result<RegistryContents, CommandError> {
     let connection = &session.connection;
     let mut names = connection.subjects().await?.ok_or_else(CommandError::truncated_subject_list)?;
     names.retain(|name| matches_any(patterns, name));
@@ -47,8 +51,12 @@ pub async fn read(session: &Session, patterns: &[String], files: &[SchemaFile]) 
         result
     };
     let found: Vec<_> = stream::iter(&names).map(&read_one).buffered(CONCURRENT_REQUESTS).try_collect().await?;
-    let mut all =
-        Registered { subjects: Vec::new(), matches: Vec::new(), global_level: session.server.global.level, of_streams };
+    let mut all = RegistryContents {
+        subjects: Vec::new(),
+        matches: Vec::new(),
+        global_level: session.server.global.level,
+        of_streams,
+    };
     for (subject, versions) in found.into_iter().flatten() {
         let position = all.subjects.len();
         all.matches.extend(versions.into_iter().map(|(file, version)| Match { file, subject: position, version }));

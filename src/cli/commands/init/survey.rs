@@ -16,9 +16,9 @@ use crate::repository::inventory::reader::FileClassifier;
 use crate::repository::paths;
 use crate::repository::project::is_generated;
 use crate::repository::resources::resource::Role;
-use crate::repository::scope::Scope;
+use crate::repository::scope::InputScope;
 use crate::repository::tree::disk::Disk;
-use crate::repository::tree::{Listing, Tree};
+use crate::repository::tree::{Tree, TreeListing};
 
 /// A schema file.
 pub struct File {
@@ -41,7 +41,7 @@ pub struct ExistingResources {
 
 impl ExistingResources {
     pub fn find(disk: &Disk, top: &Path, files: &[File]) -> ExistingResources {
-        let scope = Scope { paths: vec![top.to_owned()], ..Scope::default() };
+        let scope = InputScope { paths: vec![top.to_owned()], ..InputScope::default() };
         let (inventory, mut existing) = (
             Inventory::load(disk, &mut FileClassifier::default(), &scope).unwrap_or_default(),
             ExistingResources::default(),
@@ -81,7 +81,7 @@ pub fn relative_path_text(path: &Path, directory: &Path) -> String {
     if rest.as_os_str().is_empty() { ".".to_owned() } else { paths::with_slashes(rest) }
 }
 
-pub fn schema_files(disk: &Disk, listing: &Listing, top: &Path) -> Vec<File> {
+pub fn schema_files(disk: &Disk, listing: &TreeListing, top: &Path) -> Vec<File> {
     let (mut reader, real_top) = (FileClassifier::default(), dunce::canonicalize(top).unwrap_or_default());
     let mut all = Vec::new();
     for (path, entry) in listing {
@@ -110,7 +110,7 @@ pub fn schemas_in(disk: &Disk, top: &Path, files: &[File]) -> Result<Vec<SchemaF
     });
     let mut all: Vec<_> = readable.collect();
     if files.iter().any(|file| extension(&file.path) == "avdl") {
-        let scope = Scope { paths: vec![top.to_owned()], ..Scope::default() };
+        let scope = InputScope { paths: vec![top.to_owned()], ..InputScope::default() };
         let inventory = Inventory::load(disk, &mut FileClassifier::default(), &scope)?;
         all.extend(inventory.plain_files().filter(|plain| extension(&plain.path) == "avdl").map(|plain| {
             let part = plain.part.as_ref().map(|part| format!("#{part}")).unwrap_or_default();

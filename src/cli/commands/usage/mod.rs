@@ -11,7 +11,7 @@ use crate::api::{SchemaConsumer, condition, find_condition};
 use crate::cli::connect::ClusterFlags;
 use crate::cli::connect::RegistryFlags;
 use crate::cli::output::{self, Format, files};
-use crate::reconcile::consumer::source::Source;
+use crate::reconcile::consumer::source::ConsumerSchema;
 use crate::repository::error::CommandError;
 use crate::repository::formats::document::KINDS;
 use crate::repository::formats::validate::Validator;
@@ -22,7 +22,7 @@ use crate::repository::resources::catalog::{Catalog, Snapshot};
 use crate::repository::resources::consumers::NoReader;
 use crate::repository::resources::deployed;
 use crate::repository::resources::resource::{Resource, Role};
-use crate::repository::scope::Scope;
+use crate::repository::scope::InputScope;
 use crate::repository::tree::disk::Disk;
 use crate::schema::Subject;
 
@@ -68,7 +68,10 @@ pub async fn run(arguments: &UsageArguments) -> Result<u8, CommandError> {
                     schema.document.file_name()
                 )
             }));
-            (Source::stored(&snapshot.stored, snapshot.references.clone()), schema.document.file_name().to_owned())
+            (
+                ConsumerSchema::stored(&snapshot.stored, snapshot.references.clone()),
+                schema.document.file_name().to_owned(),
+            )
         }
         (None, Some((_, schema)), Some(Err(why))) => {
             return Err(CommandError::for_file(schema.document.file_name(), why));
@@ -133,7 +136,7 @@ impl UsageArguments {
         let paths = if self.paths.is_empty() && !self.cluster.cluster { &here[..] } else { &self.paths };
         let mut inventory = match paths.is_empty() {
             true => Inventory::default(),
-            false => Inventory::load(&Disk::default(), &mut FileClassifier::default(), &Scope::new(paths, None)?)?
+            false => Inventory::load(&Disk::default(), &mut FileClassifier::default(), &InputScope::new(paths, None)?)?
                 .require_complete()?,
         };
         validate_consumers(&inventory.resources)?;

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use crate::reconcile::Session;
-use crate::reconcile::consumer::source::Source;
+use crate::reconcile::consumer::source::ConsumerSchema;
 use crate::reconcile::history::references;
 use crate::reconcile::schema::references::pinned_version;
 use crate::registry::{Stored, StoredReference};
@@ -13,7 +13,10 @@ use crate::repository::resources::resource::Resource;
 use crate::schema::{CanonicalForm, Reading, Subject, Version};
 
 /// The subject's latest version, and its name.
-pub async fn fetch_latest_version(subject: &Subject, session: &Session) -> Result<(Source, String), CommandError> {
+pub async fn fetch_latest_version(
+    subject: &Subject,
+    session: &Session,
+) -> Result<(ConsumerSchema, String), CommandError> {
     let missing = || CommandError::Usage(format!("the registry has no subject {:?}", subject.as_str()));
     let stored = session.connection.latest(subject).await?.ok_or_else(missing)?;
     Ok((
@@ -28,7 +31,7 @@ pub async fn fetch_reader_schema(
     resource: &Rc<Resource>,
     subject: &Subject,
     session: &Session,
-) -> Result<Result<Source, String>, CommandError> {
+) -> Result<Result<ConsumerSchema, String>, CommandError> {
     if let Some(number) = resource.consumer().and_then(|consumer| consumer.spec.version) {
         return match session.connection.version(subject, Version::new(number.into()).unwrap_or(Version::FIRST)).await? {
             Some(stored) => source_with_registered_references(&stored, session).await,
@@ -38,7 +41,7 @@ pub async fn fetch_reader_schema(
     match consumer_with_references(catalog, resource) {
         Ok(stored) => Ok(source_with_registered_references(&stored, session)
             .await?
-            .map(|source| Source { reading: Reading::New, ..source })),
+            .map(|source| ConsumerSchema { reading: Reading::New, ..source })),
         Err(why) => Ok(Err(why)),
     }
 }
@@ -77,7 +80,7 @@ fn consumer_with_references(catalog: &Catalog, resource: &Rc<Resource>) -> Resul
 async fn source_with_registered_references(
     stored: &Stored,
     session: &Session,
-) -> Result<Result<Source, String>, CommandError> {
+) -> Result<Result<ConsumerSchema, String>, CommandError> {
     let all = references::resolve(&stored.subject, &stored.references, &session.connection, None).await?;
-    Ok(all.map(|references| Source::stored(stored, references)).map_err(|why| why.to_string()))
+    Ok(all.map(|references| ConsumerSchema::stored(stored, references)).map_err(|why| why.to_string()))
 }

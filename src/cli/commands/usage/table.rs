@@ -10,7 +10,7 @@ use crate::cli::output::message_line;
 use crate::compat::consumer::{Effect, Field, Fields, Parsed, Unreadable, fields, fields_read, problems};
 use crate::reconcile::consumer::impact::Consumer;
 use crate::reconcile::consumer::readability::parse_reader;
-use crate::reconcile::consumer::source::Source;
+use crate::reconcile::consumer::source::ConsumerSchema;
 use crate::reconcile::one_line;
 
 /// With more consumers, the terminal shows only their number for each field.
@@ -19,7 +19,7 @@ const MAX_COLUMNS: usize = 24;
 /// A consumer with its schema, or the reason why that is not known.
 pub struct Column {
     pub consumer: Consumer,
-    pub reader: Result<Source, String>,
+    pub reader: Result<ConsumerSchema, String>,
     /// Whether only this command lacks the schema, and the operator may have it.
     pub is_known_elsewhere: bool,
     /// Why its status says that this schema is not rolled out.
@@ -71,7 +71,7 @@ struct FieldEntry {
 impl Table {
     pub fn new(
         subject: &str,
-        (writer, source): (&Source, String),
+        (writer, source): (&ConsumerSchema, String),
         columns: &[Column],
         mut notes: Vec<String>,
     ) -> Result<Table, Unreadable> {
@@ -162,7 +162,7 @@ impl Table {
 /// A consumer's entry, and the paths that it reads.
 fn check_consumer(
     Column { consumer, reader, is_known_elsewhere, awaited_rollout }: &Column,
-    (source, writer): (&Source, &Parsed),
+    (source, writer): (&ConsumerSchema, &Parsed),
     written: &Fields,
 ) -> (ConsumerEntry, BTreeSet<String>) {
     let parsed = reader

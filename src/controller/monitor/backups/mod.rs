@@ -15,9 +15,9 @@ use self::error::BackupError;
 use self::prefix::writer;
 use self::take::{Stored, back_up};
 use crate::api::ManagedKind;
-use crate::backup::store::followed::Followed;
+use crate::backup::store::followed::SeriesSoFar;
 use crate::controller::context::Context;
-use crate::ids::timeline::Owner;
+use crate::ids::timeline::SeriesOwner;
 use crate::reconcile::Connection;
 use crate::reconcile::connection::backup_report::BackupReport;
 use crate::reconcile::connection::id_check::evidence;
@@ -44,7 +44,7 @@ pub async fn run(connection: &Connection, context: &Context) {
         if Instant::now() >= due || versions != seen || is_wanted {
             seen = versions;
             let followed = followed.get_or_insert_with(|| {
-                Followed::new(Some(owner(connection, context)), connection.ledger.digests.clone())
+                SeriesSoFar::new(Some(owner(connection, context)), connection.ledger.digests.clone())
             });
             let result = back_up(spec, followed, connection, context).await;
             let are_writes_waiting = connection.ledger.has_unreadable_backups();
@@ -62,8 +62,8 @@ pub async fn run(connection: &Connection, context: &Context) {
     }
 }
 
-fn owner(connection: &Connection, context: &Context) -> Owner {
-    Owner {
+fn owner(connection: &Connection, context: &Context) -> SeriesOwner {
+    SeriesOwner {
         writer: writer(connection),
         has_accepted_a_loss: evidence::annotations(connection, &context.env).epoch.is_some(),
     }

@@ -2,9 +2,9 @@
 
 use super::error::BackupError;
 use crate::api::{BackupSpec, DataKind};
-use crate::backup::store::connect::{Address, Opened, connect};
+use crate::backup::store::connect::{Address, OpenedStore, connect};
 use crate::backup::store::error::StoreError;
-use crate::backup::store::followed::Followed;
+use crate::backup::store::followed::SeriesSoFar;
 use crate::backup::store::keys::Identity;
 use crate::backup::store::series::{Name, Series};
 use crate::controller::context::Context;
@@ -23,7 +23,7 @@ pub fn writer(connection: &Connection) -> String {
 /// Reads the new backups of the prefix, and gives their ids to the connection. An error does not take earlier ones away.
 pub async fn read_series(
     spec: &BackupSpec,
-    followed: &mut Followed,
+    followed: &mut SeriesSoFar,
     connection: &Connection,
     context: &Context,
 ) -> Result<Series, BackupError> {
@@ -52,14 +52,14 @@ pub async fn read_series(
 }
 
 pub fn unread_newest<'a>(
-    followed: &'a Followed,
+    followed: &'a SeriesSoFar,
     connection: &Connection,
     context: &Context,
 ) -> Option<&'a (Name, StoreError)> {
     followed.unread_of_owner().filter(|_| !evidence::is_disposable(connection, &context.env))
 }
 
-pub fn note_unread_newest(followed: &Followed, connection: &Connection, context: &Context) {
+pub fn note_unread_newest(followed: &SeriesSoFar, connection: &Connection, context: &Context) {
     let why = unread_newest(followed, connection, context).map(|(_, error)| error.to_string());
     connection.ledger.state().unread_backup = why;
 }
@@ -88,5 +88,5 @@ async fn open(spec: &BackupSpec, connection: &Connection, context: &Context) -> 
     };
     let address = Address { url: &spec.url, endpoint: spec.endpoint.as_deref(), region: spec.region.as_deref() };
     // That advice is for a person at the command line.
-    Ok(Series(Opened { advice: None, ..connect(&address, &identity, connection.allows_link_local)? }))
+    Ok(Series(OpenedStore { advice: None, ..connect(&address, &identity, connection.allows_link_local)? }))
 }

@@ -5,20 +5,20 @@ use tokio::time::Instant;
 use super::error::BackupError;
 use super::prefix::{note_unread_newest, read_series, unread_newest, writer};
 use crate::api::{BackupSpec, BackupStatus};
-use crate::backup::capture::{Captured, capture};
+use crate::backup::capture::{RegistryCapture, capture};
 use crate::backup::contents::Summary;
 use crate::backup::store::error::StoreError;
-use crate::backup::store::followed::Followed;
+use crate::backup::store::followed::SeriesSoFar;
 use crate::controller::context::Context;
-use crate::ids::account::Issued;
-use crate::ids::danger::Danger;
+use crate::ids::account::HighestIssuedIds;
+use crate::ids::danger::ReissueRisk;
 use crate::ids::known::Annotations;
 use crate::ids::set::{Id, IdSet};
 use crate::ids::timeline::{Declarations, Timeline};
 use crate::reconcile::Connection;
 use crate::reconcile::connection::findings::Findings;
-use crate::reconcile::connection::id_check::compare::{Listing, compare};
-use crate::reconcile::connection::id_check::evidence::{self, Evidence};
+use crate::reconcile::connection::id_check::compare::{BackupListing, compare};
+use crate::reconcile::connection::id_check::evidence::{self, KnownIdSources};
 use crate::reconcile::connection::id_messages;
 use crate::reconcile::connection::ledger::Backups;
 use crate::registry::archive::versions::Scan;
@@ -36,7 +36,7 @@ pub struct Stored {
 
 pub async fn back_up(
     spec: &BackupSpec,
-    followed: &mut Followed,
+    followed: &mut SeriesSoFar,
     connection: &Connection,
     context: &Context,
 ) -> Result<Stored, BackupError> {
@@ -48,7 +48,7 @@ pub async fn back_up(
     let reader = connection.reader();
     // With one request at a time, a reconcile never waits for more than one of the rate limit's tokens.
     let scan = Scan { reader: &reader, only: None, lanes: 1, progress: &|_, _| {} };
-    let recorded_before = Evidence::collect(connection, &context.env).ids_in_statuses();
+    let recorded_before = KnownIdSources::collect(connection, &context.env).ids_in_statuses();
     let mut captured = capture(scan, server.version.clone(), &followed.digests).await?;
 
     // An empty backup would pass for proof that the registry is new.
@@ -56,9 +56,9 @@ pub async fn back_up(
         return Err(BackupError::EmptyAfterUnread(error.to_string()));
     }
     let annotations = evidence::annotations(connection, &context.env);
-    let listing = Listing { snapshot: &captured.snapshot, recorded_before: &recorded_before };
+    let listing = BackupListing { snapshot: &captured.snapshot, recorded_before: &recorded_before };
     let findings = compare(connection, &context.env, Some(listing)).await.map_err(BackupError::Registry)?;
-    if findings.danger >= Danger::Unknown {
+    if findings.danger >= ReissueRisk::Unknown {
         return Err(BackupError::DataLoss);
     }
     if connection.ledger.suspension().is_some() || !context.is_leader() {
@@ -105,13 +105,13 @@ fn highest_ids(summary: &Summary) -> IdSet {
 }
 
 /// Whether the registry has issued, in each context, the highest id that the resource's status records for this object.
-fn is_past(object: &str, captured: &Captured, connection: &Connection, context: &Context) -> bool {
+fn is_past(object: &str, captured: &RegistryCapture, connection: &Connection, context: &Context) -> bool {
     let recorded = context.env.with_registry(&connection.registry, |registry| registry.status.as_ref()?.backup.clone());
     let recorded = recorded.flatten().filter(|backup| backup.object == object);
     let Some(Ok(highest)) = recorded.and_then(|backup| backup.highest_ids).map(|list| list.parse::<IdSet>()) else {
         return false;
     };
-    let issued = Issued(captured.summary.highest_ids.clone());
+    let issued = HighestIssuedIds(captured.summary.highest_ids.clone());
     highest.iter().all(|id| issued.covers(id))
 }
 
@@ -119,7 +119,7 @@ fn declarations(
     timeline: &Timeline,
     findings: &Findings,
     annotations: Annotations,
-    captured: &Captured,
+    captured: &RegistryCapture,
     connection: &Connection,
 ) -> Declarations {
     let was_set_now = connection.ledger.state().newly_accepted == annotations.epoch;

@@ -1,9 +1,7 @@
 //! Predicts how a change breaks the schema lookups of producers, by comparing a Schema with the base.
 //!
-//! A version is *hidden* if it is still registered, but a lookup of its text no longer finds it. That can happen when
-//! normalization is switched on, or when the *contract* (the metadata and rules of a version) changes.
-//!
-//! The *base* is the revision that the change is compared with.
+//! A version can stay registered although a lookup of its text no longer finds it. That happens when normalization is
+//! switched on, or when the data contract changes.
 
 use serde_json::Value;
 
@@ -11,7 +9,7 @@ use super::files::declared_settings;
 use crate::api::{AdviceStatus, Follow, SchemaReference, SchemaSpec, SchemaType};
 use crate::codes::REFERENCE_BEHIND;
 use crate::reconcile::producer::java_strings::{change_of_java_strings, has_java_strings};
-use crate::reconcile::producer::obstacle::Obstacle;
+use crate::reconcile::producer::obstacle::LookupProblem;
 use crate::reconcile::producer::running_builds::{
     CONTRACT_SETTINGS, NORMALIZE, contract_setting, is_import_path, normalizes,
 };
@@ -27,20 +25,20 @@ use crate::repository::resources::catalog::{Snapshot, is_same_stored_schema};
 use crate::schema::spelling::{depends_on_normalization, is_spelled_alike};
 
 /// One Schema before and after the change.
-pub struct Change<'a> {
-    old: Side<'a>,
-    new: Side<'a>,
+pub struct SchemaChange<'a> {
+    old: SchemaAtRevision<'a>,
+    new: SchemaAtRevision<'a>,
     /// The name of the base.
     label: &'a str,
 }
 
-struct Side<'a> {
+struct SchemaAtRevision<'a> {
     spec: &'a SchemaSpec,
     snapshot: &'a Snapshot,
     settings: Settings,
 }
 
-impl Side<'_> {
+impl SchemaAtRevision<'_> {
     fn texts(&self) -> impl Iterator<Item = &str> {
         let referenced = self.snapshot.references.iter().map(|named| &*named.stored.text);
         referenced.chain([&*self.snapshot.stored.text])
@@ -60,26 +58,26 @@ impl Side<'_> {
     }
 }
 
-impl<'a> Change<'a> {
+impl<'a> SchemaChange<'a> {
     /// Pairs a Schema with its latest version in the base. None if the base has no version of this subject.
-    pub fn since(past: &'a SchemaPast, placed: &'a PlacedSchema, snapshot: &'a Snapshot) -> Option<Change<'a>> {
+    pub fn since(past: &'a SchemaPast, placed: &'a PlacedSchema, snapshot: &'a Snapshot) -> Option<SchemaChange<'a>> {
         let latest: &Version = past.versions().last().filter(|latest| placed.has_subject_of(&latest.snapshot))?;
-        let old = Side {
+        let old = SchemaAtRevision {
             spec: &latest.placed.resource.schema()?.spec,
             snapshot: &latest.snapshot,
             settings: declared_settings(&latest.placed, None),
         };
         let settings = declared_settings(placed, Some(&latest.placed));
-        Some(Change {
+        Some(SchemaChange {
             old,
-            new: Side { spec: &placed.resource.schema()?.spec, snapshot, settings },
+            new: SchemaAtRevision { spec: &placed.resource.schema()?.spec, snapshot, settings },
             label: &latest.label,
         })
     }
 
     /// Whether nothing that affects a lookup has changed.
     pub fn is_empty(&self) -> bool {
-        let Change { old, new, .. } = self;
+        let SchemaChange { old, new, .. } = self;
         old.spec == new.spec
             && old.settings == new.settings
             && old.texts().eq(new.texts())
@@ -87,7 +85,7 @@ impl<'a> Change<'a> {
     }
 
     /// Lists the ways in which this change makes a producer's lookup fail.
-    pub fn obstacles(&self) -> Vec<Obstacle> {
+    pub fn obstacles(&self) -> Vec<LookupProblem> {
         // Avro's Java generator can add `avro.java.string` properties, which make it another text for the registry.
         let had_java_strings = self.old.texts().any(has_java_strings);
         let now_has_java_strings = self.new.texts().any(has_java_strings);
@@ -101,19 +99,19 @@ impl<'a> Change<'a> {
     }
 
     /// Detects an edit that registers no version but changes the text that is looked up, such as reordered keys.
-    fn respelled(&self) -> Option<Obstacle> {
-        let Change { old, new, .. } = self;
+    fn respelled(&self) -> Option<LookupProblem> {
+        let SchemaChange { old, new, .. } = self;
         let format = new.spec.schema_type;
         let is_respelled = format != SchemaType::Avro
             && !new.is_normalized()
             && !is_new_version(old.snapshot, new.snapshot)
             && !is_spelled_alike(format, &old.snapshot.stored.text, &new.snapshot.stored.text);
-        is_respelled.then_some(Obstacle::Respelled { format, normalizing_helps: true })
+        is_respelled.then_some(LookupProblem::Respelled { format, normalizing_helps: true })
     }
 
     /// Detects a change to an existing contract.
-    fn hidden_by_contract(&self) -> Option<Obstacle> {
-        let Change { old, new, label } = self;
+    fn hidden_by_contract(&self) -> Option<LookupProblem> {
+        let SchemaChange { old, new, label } = self;
         // The parts that the new spec does not declare are inherited from the old contract.
         let mut next_contract = contract::declared(old.spec);
         next_contract.extend(contract::completed(&contract::declared(new.spec), &next_contract, &[]));
@@ -124,20 +122,23 @@ impl<'a> Change<'a> {
         let keeps_text = old.snapshot.has_same_text(new.snapshot) && old.snapshot.has_same_references(new.snapshot);
         // The same text gets a new version number, which matters to the Protobuf schemas that import it.
         if keeps_text && is_import_path(&new.snapshot.stored.subject) {
-            return Some(Obstacle::ImportRenumbered);
+            return Some(LookupProblem::ImportRenumbered);
         }
         let versions = if keeps_text { "an earlier text".to_owned() } else { format!("the version in {label}") };
-        Some(Obstacle::HiddenByContract { format: new.spec.schema_type, versions })
+        Some(LookupProblem::HiddenByContract { format: new.spec.schema_type, versions })
     }
 
     /// Detects a change of `normalize`, or of a setting that adds to the contract.
-    fn hidden_by_setting(&self) -> Option<Obstacle> {
-        let Change { old, new, label } = self;
-        let hidden_by = |setting| Obstacle::HiddenBySetting { setting, versions: format!("the version in {label}") };
+    fn hidden_by_setting(&self) -> Option<LookupProblem> {
+        let SchemaChange { old, new, label } = self;
+        let hidden_by =
+            |setting| LookupProblem::HiddenBySetting { setting, versions: format!("the version in {label}") };
         let normalization_matters = || old.texts().any(|text| depends_on_normalization(old.spec.schema_type, text));
         match (normalizes(&old.settings), normalizes(&new.settings)) {
             (_, Some(true)) if !old.is_normalized() && normalization_matters() => return Some(hidden_by(NORMALIZE)),
-            (Some(true), Some(false) | None) if normalization_matters() => return Some(Obstacle::NormalizationEnds),
+            (Some(true), Some(false) | None) if normalization_matters() => {
+                return Some(LookupProblem::NormalizationEnds);
+            }
             _ => {}
         }
 
@@ -156,7 +157,9 @@ impl<'a> Change<'a> {
             |reference: &&SchemaReference| pinned_version(reference).is_none() && reference.follow != Follow::Always;
         let mut all = Vec::new();
         for reference in self.new.spec.references.iter().filter(stays) {
-            let target = |side: &Side<'a>| side.snapshot.references.iter().find(|named| named.name == reference.name);
+            let target = |side: &SchemaAtRevision<'a>| {
+                side.snapshot.references.iter().find(|named| named.name == reference.name)
+            };
             if let (Some(old), Some(new)) = (target(&self.old), target(&self.new))
                 && !is_same_stored_schema(&old.stored, &new.stored)
             {

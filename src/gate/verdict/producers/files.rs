@@ -1,13 +1,11 @@
 //! Predicts from the files of one revision why a producer's lookup of its schema would fail.
 //!
-//! A serializer with `auto.register.schemas=false` looks up its own text. An *obstacle* is a reason why that fails. A
-//! `PlacedSchema` (`placed`) is a Schema with its subject and the catalog of resources around it. A *plain* file is a
-//! schema in its own file, such as an `.avsc`.
+//! A serializer with `auto.register.schemas=false` looks up its own text.
 
 use crate::api::{Schema, SchemaType};
-use crate::reconcile::history::references::Named;
+use crate::reconcile::history::references::NamedReference;
 use crate::reconcile::producer::java_strings::has_java_strings;
-use crate::reconcile::producer::obstacle::Obstacle;
+use crate::reconcile::producer::obstacle::LookupProblem;
 use crate::reconcile::producer::requests::Requests;
 use crate::reconcile::producer::running_builds::normalizes;
 use crate::reconcile::settings;
@@ -21,7 +19,7 @@ use crate::repository::resources::resource::Role;
 use crate::schema::spelling::depends_on_normalization;
 
 /// Compares the lookups that a serializer would send with what the resources would register.
-pub fn predicted_obstacles(placed: &PlacedSchema, snapshot: &Snapshot, is_on_confluent: bool) -> Vec<Obstacle> {
+pub fn predicted_obstacles(placed: &PlacedSchema, snapshot: &Snapshot, is_on_confluent: bool) -> Vec<LookupProblem> {
     let schema_is_normalized = placed.resource.schema().is_some_and(is_normalized);
     // Most Avro and JSON texts can have no obstacle, and are not parsed again.
     let is_self_contained = snapshot.stored.schema_type != SchemaType::Protobuf && snapshot.references.is_empty();
@@ -31,9 +29,9 @@ pub fn predicted_obstacles(placed: &PlacedSchema, snapshot: &Snapshot, is_on_con
 
     let schema_of = |subject: &str| placed.catalog.of_subject("Schema", subject).find_map(|resource| resource.schema());
     let mut referenced = Vec::new();
-    for Named { name, stored } in &snapshot.references {
+    for NamedReference { name, stored } in &snapshot.references {
         let stored = with_references(stored, schema_of(&stored.subject), snapshot);
-        referenced.push(Named { name: name.clone(), stored });
+        referenced.push(NamedReference { name: name.clone(), stored });
     }
     let requests = Requests::of(&with_references(&snapshot.stored, placed.resource.schema(), snapshot), &referenced);
 
@@ -44,7 +42,7 @@ pub fn predicted_obstacles(placed: &PlacedSchema, snapshot: &Snapshot, is_on_con
         // A producer that normalizes its schema also normalizes the imports that it looks up.
         for import in requests.imports.iter().filter(|import| import.depends_on_normalization) {
             if schema_is_normalized && !schema_of(&import.expected.subject).is_some_and(is_normalized) {
-                obstacles.push(Obstacle::ImportNotFound { import: import.name.clone() });
+                obstacles.push(LookupProblem::ImportNotFound { import: import.name.clone() });
             }
         }
     }
@@ -77,20 +75,20 @@ pub fn declared_settings(placed: &PlacedSchema, predecessor: Option<&PlacedSchem
 }
 
 /// Adds the obstacles that only a plain file has, and removes those that its registrar.yaml shows to be intended.
-pub fn adjust_for_plain_file(placed: &PlacedSchema, obstacles: &mut Vec<Obstacle>, is_new_on_confluent: bool) {
+pub fn adjust_for_plain_file(placed: &PlacedSchema, obstacles: &mut Vec<LookupProblem>, is_new_on_confluent: bool) {
     let source = &placed.resource.source;
     let (Some(plain), Some(project)) = (&source.plain, &source.project) else { return };
     if plain.body.had_crlf_in_doc {
-        obstacles.push(Obstacle::CrlfInComment);
+        obstacles.push(LookupProblem::CrlfInComment);
     }
     match project.normalize {
         // An explicit list of formats shows that normalization is intended.
-        Some(Normalize::Formats(_)) => obstacles.retain(|obstacle| *obstacle != Obstacle::StoredNormalized),
+        Some(Normalize::Formats(_)) => obstacles.retain(|obstacle| *obstacle != LookupProblem::StoredNormalized),
         Some(Normalize::All(true)) if is_new_on_confluent && plain.body.schema_type == SchemaType::Json => {
             let mut schemas = placed.catalog.of_kind("Schema").filter_map(|resource| resource.schema());
             let may_be_meant_for_protobuf = schemas.any(|schema| schema.spec.schema_type == SchemaType::Protobuf);
             if may_be_meant_for_protobuf && depends_on_normalization(SchemaType::Json, &plain.body.text) {
-                obstacles.push(Obstacle::StoredNormalized);
+                obstacles.push(LookupProblem::StoredNormalized);
             }
         }
         _ => {}
@@ -105,8 +103,8 @@ pub fn is_referenced(placed: &PlacedSchema) -> bool {
 }
 
 /// Reports a project's file whose subject defaults to its path, unless another Schema references it.
-pub fn unnamed_subject(placed: &PlacedSchema) -> Option<Obstacle> {
+pub fn unnamed_subject(placed: &PlacedSchema) -> Option<LookupProblem> {
     let source = &placed.resource.source;
     let is_unnamed = source.role == Role::Included && source.is_unnamed() && !source.is_only_inlined;
-    if is_unnamed && !is_referenced(placed) { Some(Obstacle::UnnamedSubject) } else { None }
+    if is_unnamed && !is_referenced(placed) { Some(LookupProblem::UnnamedSubject) } else { None }
 }

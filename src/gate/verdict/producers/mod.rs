@@ -1,11 +1,8 @@
 //! Warns of producers that would not find their schema in the registry. No IO.
 //!
-//! A producer with `auto.register.schemas=false` looks up the text that it was built with. An *obstacle* makes
-//! that lookup fail although the schema is registered, such as a Protobuf import under an unexpected subject. Only
-//! the Schemas that a change touches get warnings, and each cause is reported once.
-//!
-//! A `PlacedSchema` (`placed`) is a Schema with its subject and the catalog of resources around it. A *plain* file is a
-//! schema in its own file, such as an `.avsc`.
+//! A producer with `auto.register.schemas=false` looks up the text that it was built with. That can fail although the
+//! schema is registered, for example if a Protobuf import is under an unexpected subject. Only the Schemas that a
+//! change touches get warnings, and each cause is reported once.
 
 mod change;
 mod files;
@@ -13,7 +10,7 @@ mod remedies;
 
 use std::collections::HashMap;
 
-use self::change::Change;
+use self::change::SchemaChange;
 pub use self::files::is_referenced;
 use super::details::location_in_text;
 use super::preflight::CheckedResources;
@@ -22,8 +19,8 @@ use crate::codes::{LEVEL_NOT_SET, REFERENCE_BEHIND};
 use crate::compat::advice::{Code, UNION_REMEDY};
 use crate::compat::diff::listed;
 use crate::compat::model::profile::Profile;
-use crate::gate::report::{Action, Diagnostic, Entry};
-use crate::reconcile::producer::obstacle::Obstacle;
+use crate::gate::report::{Action, Diagnostic, ReportEntry};
+use crate::reconcile::producer::obstacle::LookupProblem;
 use crate::reconcile::schema::report::advice::{acknowledges, is_about_a_gap};
 use crate::repository::past::levels;
 use crate::repository::past::revision::PlacedSchema;
@@ -40,7 +37,7 @@ pub struct ProducerAdvice {
     /// The subjects that share each message, by whether its cause is older than the change.
     subjects: HashMap<(String, bool), Vec<String>>,
     /// The obstacles that each SubjectConfig causes, as far as the files show.
-    obstacles_by_config: HashMap<ResourceId, Vec<Obstacle>>,
+    obstacles_by_config: HashMap<ResourceId, Vec<LookupProblem>>,
 }
 
 impl ProducerAdvice {
@@ -54,7 +51,7 @@ impl ProducerAdvice {
     }
 
     /// Collects the warnings for one Schema, and removes the advice that does not apply to it from `entry`.
-    pub fn review(&mut self, placed: &PlacedSchema, past: Option<&SchemaPast>, entry: &mut Entry) {
+    pub fn review(&mut self, placed: &PlacedSchema, past: Option<&SchemaPast>, entry: &mut ReportEntry) {
         let resource = &placed.resource;
         if matches!(entry.action, Action::Rejected | Action::Unknown) || resource.source.role == Role::Generated {
             return;
@@ -77,8 +74,8 @@ impl ProducerAdvice {
                 finding.message = finding.message.replace(Code::SharedTypeChanged.finding().remedy, UNION_REMEDY);
             }
         }
-        let change = past.and_then(|past| Change::since(past, placed, &snapshot));
-        if entry.action == Action::Unchanged && change.as_ref().is_some_and(Change::is_empty) {
+        let change = past.and_then(|past| SchemaChange::since(past, placed, &snapshot));
+        if entry.action == Action::Unchanged && change.as_ref().is_some_and(SchemaChange::is_empty) {
             // Advice that the registry differs from the files (a gap) is not caused by this change.
             entry.findings.retain(|finding| !is_about_a_gap(&finding.code) || finding.code == LEVEL_NOT_SET);
             return;
@@ -87,7 +84,8 @@ impl ProducerAdvice {
         let obstacles = self.find_obstacles(placed, &snapshot, change.as_ref(), is_for_a_registry, entry);
         self.record_for_configs(placed, &obstacles);
 
-        let is_old = |obstacle: &Obstacle| matches!(obstacle, Obstacle::MissedByRegistry { is_new: false, .. });
+        let is_old =
+            |obstacle: &LookupProblem| matches!(obstacle, LookupProblem::MissedByRegistry { is_new: false, .. });
         let mut all_advice: Vec<_> =
             obstacles.iter().map(|obstacle| (remedies::advice(obstacle, placed), is_old(obstacle))).collect();
         if let Some(change) = &change
@@ -108,10 +106,10 @@ impl ProducerAdvice {
         &self,
         placed: &PlacedSchema,
         snapshot: &Snapshot,
-        change: Option<&Change<'_>>,
+        change: Option<&SchemaChange<'_>>,
         is_for_a_registry: bool,
-        entry: &mut Entry,
-    ) -> Vec<Obstacle> {
+        entry: &mut ReportEntry,
+    ) -> Vec<LookupProblem> {
         let is_on_confluent = self.is_on_confluent(placed);
 
         let mut obstacles = Vec::new();
@@ -156,9 +154,9 @@ impl ProducerAdvice {
     }
 
     /// Attributes each obstacle that a setting causes to the SubjectConfigs that declare the setting.
-    fn record_for_configs(&mut self, placed: &PlacedSchema, obstacles: &[Obstacle]) {
+    fn record_for_configs(&mut self, placed: &PlacedSchema, obstacles: &[LookupProblem]) {
         for obstacle in obstacles {
-            let Obstacle::HiddenBySetting { setting, .. } = obstacle else { continue };
+            let LookupProblem::HiddenBySetting { setting, .. } = obstacle else { continue };
             for config in levels::config_resources(placed) {
                 if !config.document.value["spec"][setting].is_null() {
                     self.obstacles_by_config.entry(config.id).or_default().push(obstacle.clone());
@@ -177,7 +175,7 @@ impl ProducerAdvice {
         }
     }
 
-    fn report_on_schema(&mut self, schema: &Resource, entry: &mut Entry) {
+    fn report_on_schema(&mut self, schema: &Resource, entry: &mut ReportEntry) {
         for mut warning in self.warnings.remove(&schema.id).unwrap_or_default() {
             if let Some([_own, others @ ..]) =
                 self.subjects.get(&(warning.message.clone(), warning.is_old)).map(Vec::as_slice)
@@ -189,7 +187,7 @@ impl ProducerAdvice {
         }
     }
 
-    fn report_on_config(&mut self, config: &Resource, entry: &mut Entry) {
+    fn report_on_config(&mut self, config: &Resource, entry: &mut ReportEntry) {
         let obstacles = match entry.obstacles.take() {
             Some(observed) => observed,
             None => self.obstacles_by_config.remove(&config.id).unwrap_or_default(),

@@ -2,16 +2,15 @@
 //!
 //! The operator's advice names fields of a Schema's spec. A plain file has no spec, so its advice names registrar.yaml.
 //!
-//! A *plain* file is a schema in its own file, such as an `.avsc`. A *rule* in registrar.yaml gives such files their
-//! subject. An `Obstacle` is the reason why a serializer does not find its schema in the registry.
+//! An `LookupProblem` is the reason why a serializer does not find its schema in the registry.
 
 use crate::api::{AdviceStatus, SchemaType};
-use crate::reconcile::producer::obstacle::Obstacle;
+use crate::reconcile::producer::obstacle::LookupProblem;
 use crate::repository::formats::plain::PlainFile;
 use crate::repository::past::revision::PlacedSchema;
 use crate::repository::project::{AvroTypes, Normalize, Project};
 
-pub fn advice(obstacle: &Obstacle, placed: &PlacedSchema) -> AdviceStatus {
+pub fn advice(obstacle: &LookupProblem, placed: &PlacedSchema) -> AdviceStatus {
     match remedy_in_project(obstacle, placed) {
         Some(remedy) => AdviceStatus { message: format!("{}; {remedy}", obstacle.cause()), ..obstacle.advice() },
         None => obstacle.advice(),
@@ -19,12 +18,12 @@ pub fn advice(obstacle: &Obstacle, placed: &PlacedSchema) -> AdviceStatus {
 }
 
 /// Returns the edit of registrar.yaml that removes an obstacle. None if the operator's advice applies.
-fn remedy_in_project(obstacle: &Obstacle, placed: &PlacedSchema) -> Option<String> {
+fn remedy_in_project(obstacle: &LookupProblem, placed: &PlacedSchema) -> Option<String> {
     let file = placed.resource.source.plain.as_ref()?;
     let project = placed.resource.source.project.as_ref()?;
     let format = file.body.schema_type;
     Some(match obstacle {
-        Obstacle::ImportUnderOtherSubject { import, subject } => {
+        LookupProblem::ImportUnderOtherSubject { import, subject } => {
             let imported = placed.catalog.of_subject("Schema", subject).find_map(|schema| schema.source.plain.as_ref());
             let is_declared = project.references_of(file).iter().any(|reference| reference.name == *import);
             if !is_declared && let Some(imported) = imported {
@@ -34,28 +33,29 @@ fn remedy_in_project(obstacle: &Obstacle, placed: &PlacedSchema) -> Option<Strin
                 format!("in registrar.yaml, give that file and its reference the subject {import:?}")
             }
         }
-        Obstacle::MessageWithoutSubject { subject, .. } => {
+        LookupProblem::MessageWithoutSubject { subject, .. } => {
             let subjects = subjects_of(file, project).into_iter().chain([subject.clone()]);
             format!("if it is sent, {}", suggest_rules(file, project, subjects))
         }
-        Obstacle::MissedByRegistry { .. } if keeps_references_despite_inlining(placed) => {
+        LookupProblem::MissedByRegistry { .. } if keeps_references_despite_inlining(placed) => {
             "set use.schema.id in those producers to the id of their own version".to_owned()
         }
-        Obstacle::ImportWithoutReference { .. } => {
+        LookupProblem::ImportWithoutReference { .. } => {
             "copy the file that your build uses to that path, below a directory of include in registrar.yaml".to_owned()
         }
-        Obstacle::SurplusReference { name } => {
+        LookupProblem::SurplusReference { name } => {
             format!("in registrar.yaml, add {name:?} to exclude, or remove it from the references of its rule")
         }
-        Obstacle::NeedsNormalization | Obstacle::Respelled { normalizing_helps: true, .. } => format!(
+        LookupProblem::NeedsNormalization | LookupProblem::Respelled { normalizing_helps: true, .. } => format!(
             "set normalize: [{}] in registrar.yaml, and then normalize.schemas=true in the producers",
             formats_with(format, project)
         ),
-        Obstacle::StoredNormalized => format!(
+        LookupProblem::StoredNormalized => format!(
             "if normalize: true is meant only for Protobuf, write normalize: [PROTOBUF] in registrar.yaml before this \
              text is registered; otherwise add {format} to that list, and set normalize.schemas=true in the producers"
         ),
-        Obstacle::StoredUnnormalized(SchemaType::Json | SchemaType::Protobuf) | Obstacle::ImportNotFound { .. } => {
+        LookupProblem::StoredUnnormalized(SchemaType::Json | SchemaType::Protobuf)
+        | LookupProblem::ImportNotFound { .. } => {
             format!(
                 "with {format} under normalize in registrar.yaml, apply registers a normalized version; the operator does so \
              at the next edit of that file"

@@ -1,12 +1,12 @@
 //! The outline of a JSON Schema: its objects and their properties, through `$ref`s and combinations.
 
-mod node;
+pub mod node;
 mod top_level;
 
 use std::collections::{HashMap, HashSet, VecDeque};
 
 use self::node::{DEFINITIONS, Documents, Node};
-use super::item::{Item, Kind, Outline, Root, Size, TOP, documents, has_text, inline_tags};
+use super::item::{Item, ItemKind, Outline, Root, Size, TOP, documents, has_text, inline_tags};
 use crate::policy::version::Version;
 use crate::schema::json_text::Json;
 
@@ -133,7 +133,7 @@ impl<'a> Walk<'_, 'a> {
         Ok(())
     }
 
-    fn item(&self, kind: Kind, Visit { node, data_path, .. }: &Visit<'a>) -> Item {
+    fn item(&self, kind: ItemKind, Visit { node, data_path, .. }: &Visit<'a>) -> Item {
         Item {
             kind,
             path: node.pointer.clone(),
@@ -148,7 +148,7 @@ impl<'a> Walk<'_, 'a> {
         let json = visit.node.json;
         if describes_an_object(json) && !visit.is_conditional && !visit.is_reused {
             let states_additional_properties = has_any(json, &OTHER_PROPERTIES);
-            let object = Item { states_additional_properties, ..self.item(Kind::Object, visit) };
+            let object = Item { states_additional_properties, ..self.item(ItemKind::Object, visit) };
             self.items.push((object, visit.branch));
         }
     }
@@ -162,7 +162,7 @@ impl<'a> Walk<'_, 'a> {
         let tags: Vec<_> = chain.iter().copied().flat_map(inline_tags).collect();
         self.size.add(tags.iter().map(|tag| size_of::<String>() + tag.len()).sum(), 1)?;
         let is_documented = chain.iter().any(|json| has_text(json, "description"));
-        let property = Item { name: name.to_owned(), is_documented, tags, ..self.item(Kind::Property, visit) };
+        let property = Item { name: name.to_owned(), is_documented, tags, ..self.item(ItemKind::Property, visit) };
         self.items.push((property, visit.branch));
         Ok(())
     }

@@ -9,17 +9,17 @@ use crate::policy::outline::item::Size;
 const MAX_DEPTH: usize = 32;
 
 pub fn property_names<'a>(documents: &Documents<'a>) -> Result<Vec<String>, String> {
-    let mut search = Search { documents, known: HashMap::new(), size: Size::default() };
+    let mut search = PropertySearch { documents, known: HashMap::new(), size: Size::default() };
     Ok(search.names(&documents.root_of(0), 0)?.into_iter().map(str::to_owned).collect())
 }
 
-struct Search<'s, 'a> {
+struct PropertySearch<'s, 'a> {
     documents: &'s Documents<'a>,
     known: HashMap<(usize, usize), BTreeSet<&'a str>>,
     size: Size,
 }
 
-impl<'a> Search<'_, 'a> {
+impl<'a> PropertySearch<'_, 'a> {
     fn names(&mut self, node: &Node<'a>, depth: usize) -> Result<BTreeSet<&'a str>, String> {
         if depth <= MAX_DEPTH && !self.known.contains_key(&node.id()) {
             self.size.add(node.pointer.len(), node.width())?;

@@ -2,10 +2,6 @@
 //!
 //! A comparison reads what the registry serves for each id. If ids are gone, it also reads the id counters, which show
 //! whether the registry would issue those ids again. The connection keeps the result in its `ledger`.
-//!
-//! An id is *known* if a Schema's status or a backup records it, and *given up* if it was declared deleted on purpose.
-//! A context's *counter* is the highest id that it has issued; a *witness* is an existing id that is read to learn it.
-//! A *peer* is another connection to the same storage. A *purge* is a permanent delete.
 
 use std::cmp::Reverse;
 use std::collections::HashMap;
@@ -14,11 +10,11 @@ use std::sync::Arc;
 use tokio::sync::MutexGuard;
 use tokio::time::Instant;
 
-use super::evidence::{self, Evidence, IdToCheck};
+use super::evidence::{self, IdToCheck, KnownIdSources};
 use super::{read, transient};
 use crate::api::{Management, Mode, Reason};
-use crate::ids::account::{Entry, Issued, Observation, Served, account};
-use crate::ids::known::{Known, Source};
+use crate::ids::account::{AccountedId, HighestIssuedIds, IdAnswer, Observation, account};
+use crate::ids::known::{IdRecord, RecordSource};
 use crate::ids::loss::Loss;
 use crate::ids::set::{Id, IdSet};
 use crate::ids::snapshot::{Snapshot, SnapshotBuilder};
@@ -36,22 +32,22 @@ const ENOUGH_CONFIRMATIONS: usize = 32;
 
 /// A listing of the whole registry that the caller has just read, for a backup.
 #[derive(Clone, Copy)]
-pub struct Listing<'a> {
+pub struct BackupListing<'a> {
     pub snapshot: &'a Snapshot,
     /// The ids that statuses had when the read began.
     pub recorded_before: &'a IdSet,
 }
 
-impl Listing<'_> {
+impl BackupListing<'_> {
     /// Whether the id was registered too late for this listing. The next one accounts for it.
-    fn predates(&self, known: &Known<'_>) -> bool {
+    fn predates(&self, known: &IdRecord<'_>) -> bool {
         let is_new = !known.is_from_backup() && !self.recorded_before.contains(known.id);
-        is_new && self.snapshot.serves(known) == Served::Nothing
+        is_new && self.snapshot.serves(known) == IdAnswer::Nothing
     }
 }
 
 /// Runs a comparison, after any that is in progress. A `listing` saves most of the requests.
-pub async fn compare(connection: &Connection, env: &Env, listing: Option<Listing<'_>>) -> Result<Arc<Findings>> {
+pub async fn compare(connection: &Connection, env: &Env, listing: Option<BackupListing<'_>>) -> Result<Arc<Findings>> {
     compare_locked(connection.ledger.comparison_turn.lock().await, connection, env, listing).await
 }
 
@@ -69,7 +65,7 @@ pub(super) async fn compare_locked(
     _turn: MutexGuard<'_, ()>,
     connection: &Connection,
     env: &Env,
-    listing: Option<Listing<'_>>,
+    listing: Option<BackupListing<'_>>,
 ) -> Result<Arc<Findings>> {
     connection.ledger.state().wants_comparison = false;
     let result = compare_and_store(connection, env, listing).await;
@@ -79,8 +75,12 @@ pub(super) async fn compare_locked(
     result
 }
 
-async fn compare_and_store(connection: &Connection, env: &Env, listing: Option<Listing<'_>>) -> Result<Arc<Findings>> {
-    let evidence = Evidence::collect(connection, env);
+async fn compare_and_store(
+    connection: &Connection,
+    env: &Env,
+    listing: Option<BackupListing<'_>>,
+) -> Result<Arc<Findings>> {
+    let evidence = KnownIdSources::collect(connection, env);
     let annotations = &evidence.annotations;
     let initial_suspension = connection.ledger.suspension();
     let active_suspension = match &initial_suspension {
@@ -163,7 +163,12 @@ fn rule_out_purges(records: &mut [IdToCheck<'_>], previous: Option<&Findings>, i
 }
 
 /// Builds the findings. The ids that a recorded loss still waits for also block writes.
-fn summarize(entries: &[Entry<'_>], issued: &Issued, loss: Option<&Loss>, deleted_ids: &IdSet) -> Findings {
+fn summarize(
+    entries: &[AccountedId<'_>],
+    issued: &HighestIssuedIds,
+    loss: Option<&Loss>,
+    deleted_ids: &IdSet,
+) -> Findings {
     let mut findings = Findings::of(entries, issued);
     findings.exempt_in_use = findings::exempt_in_use(entries, deleted_ids);
     if let Some(loss) = loss {
@@ -209,7 +214,7 @@ async fn try_list(connection: &Connection) -> Option<Snapshot> {
 /// Reads what the registry serves for each of these ids from backups. For the command line.
 pub async fn observe_backups<'a>(
     connection: &'a Connection,
-    known: Vec<Known<'a>>,
+    known: Vec<IdRecord<'a>>,
     listing: Option<&Snapshot>,
 ) -> Result<Vec<Observation<'a>>> {
     let needs_listing = listing.is_none() && known.len() > MAX_SINGLE_READS;
@@ -238,14 +243,14 @@ async fn observe<'a>(
 
     for record in records {
         let IdToCheck { known, via, is_given_up, is_transient } = record;
-        let is_from_peer = matches!(known.source, Source::OtherStatus);
+        let is_from_peer = matches!(known.source, RecordSource::OtherStatus);
         let listed = listing.and_then(|listing| look_up(listing, &known));
 
         let mut served = match listed {
             Some(listed) if is_conclusive(listed, &record, confirmations) => listed,
             _ if failed_peers.contains(&&via.registry) => continue,
             _ => match read::served_via(via, connection, &known).await {
-                Ok(Served::Unreadable) if is_from_peer => continue,
+                Ok(IdAnswer::Unreadable) if is_from_peer => continue,
                 Err(failure) if is_from_peer && !failure.passes => {
                     failed_peers.push(&via.registry);
                     continue;
@@ -254,11 +259,11 @@ async fn observe<'a>(
             },
         };
 
-        let is_unlisted = listed == Some(Served::Nothing);
+        let is_unlisted = listed == Some(IdAnswer::Nothing);
         if is_unlisted && !is_given_up {
-            confirmations = if served == Served::Nothing { confirmations + 1 } else { 0 };
+            confirmations = if served == IdAnswer::Nothing { confirmations + 1 } else { 0 };
         }
-        if is_unlisted && served == Served::Same && known.is_from_backup() {
+        if is_unlisted && served == IdAnswer::Same && known.is_from_backup() {
             served = served_but_unlisted;
         }
         observations.push(Observation { known, served, is_given_up, is_transient });
@@ -267,37 +272,37 @@ async fn observe<'a>(
 }
 
 /// Returns the listing's answer for an id, or None if it has several schemas under that id.
-fn look_up(listing: &Snapshot, known: &Known<'_>) -> Option<Served> {
+fn look_up(listing: &Snapshot, known: &IdRecord<'_>) -> Option<IdAnswer> {
     if listing.is_ambiguous(known.id) { None } else { Some(listing.serves(known)) }
 }
 
 /// Whether the listing's answer stands without a read of the id.
-fn is_conclusive(listed: Served, record: &IdToCheck<'_>, confirmations: usize) -> bool {
+fn is_conclusive(listed: IdAnswer, record: &IdToCheck<'_>, confirmations: usize) -> bool {
     if record.is_given_up {
         return true;
     }
     match listed {
-        Served::Same => true,
+        IdAnswer::Same => true,
         // The fingerprint in a status may differ only because an earlier algorithm made it.
-        Served::OtherSchema => record.known.is_from_backup(),
-        Served::Nothing => confirmations >= ENOUGH_CONFIRMATIONS,
+        IdAnswer::OtherSchema => record.known.is_from_backup(),
+        IdAnswer::Nothing => confirmations >= ENOUGH_CONFIRMATIONS,
         _ => false,
     }
 }
 
 /// Says what it means when this product serves an id that its listing lacks.
-fn meaning_of_unlisted_id(connection: &Connection) -> Served {
+fn meaning_of_unlisted_id(connection: &Connection) -> IdAnswer {
     match connection.reader().dialect().listing.id_without_version {
         // It serves no id without a version, so the listing has hidden the version.
-        IdWithoutVersion::Forgotten => Served::Same,
-        IdWithoutVersion::Orphaned => Served::Orphaned,
-        IdWithoutVersion::Served => Served::SameWithoutVersion,
+        IdWithoutVersion::Forgotten => IdAnswer::Same,
+        IdWithoutVersion::Orphaned => IdAnswer::Orphaned,
+        IdWithoutVersion::Served => IdAnswer::SameWithoutVersion,
     }
 }
 
 #[derive(Default)]
 struct Counters {
-    issued: Issued,
+    issued: HighestIssuedIds,
     /// For each context, the existing id that was read to learn its counter.
     witnesses: HashMap<String, i64>,
 }
@@ -330,7 +335,7 @@ async fn read_counters(
 
 /// Whether the registry returned any schema for the id.
 fn exists(observation: &Observation<'_>) -> bool {
-    !matches!(observation.served, Served::Nothing | Served::Unreadable)
+    !matches!(observation.served, IdAnswer::Nothing | IdAnswer::Unreadable)
 }
 
 /// Returns the highest id of each context, among the selected observations.

@@ -1,8 +1,7 @@
 //! Collects the ids that a connection knows: those of its backups, and those in the statuses of Schemas and consumers.
 //!
-//! The Schemas of *peers* count too. A peer is another connection to the same storage, as when two namespaces each have
-//! a SchemaRegistry with the same URL. A write through one of them could reissue an id that only the other has
-//! recorded.
+//! A peer is another connection to the same storage, as when two namespaces each have a SchemaRegistry with the same
+//! URL. A write through one of them could reissue an id that only the other has recorded.
 
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
@@ -13,7 +12,7 @@ use crate::api::{
     DeletionPolicy, ManagedKind, Reason, RegistryKind, RegistryRef, Schema, SchemaRegistry, SchemaStatus, condition,
     find_condition,
 };
-use crate::ids::known::{Annotations, Known, Source, in_status, of_consumer, subject_of};
+use crate::ids::known::{Annotations, IdRecord, RecordSource, in_status, of_consumer, subject_of};
 use crate::ids::set::IdSet;
 use crate::ids::snapshot::Snapshot;
 use crate::ids::timeline::Timeline;
@@ -23,7 +22,7 @@ use crate::reconcile::{CachedConsumer, CachedSchema, Connection, Env, Guarded, i
 /// A known id, and the connection through which it is read.
 #[derive(Clone, Copy)]
 pub struct IdToCheck<'a> {
-    pub known: Known<'a>,
+    pub known: IdRecord<'a>,
     pub via: &'a Connection,
     /// Whether a user or a deletion policy has declared the id deleted on purpose.
     pub is_given_up: bool,
@@ -32,7 +31,7 @@ pub struct IdToCheck<'a> {
 }
 
 /// The sources of a connection's known ids, at one moment.
-pub struct Evidence<'a> {
+pub struct KnownIdSources<'a> {
     connection: &'a Connection,
     pub annotations: Annotations,
     peers: Vec<Peer>,
@@ -88,12 +87,12 @@ fn usable_peers(connection: &Connection, env: &Env) -> Vec<Peer> {
     usable
 }
 
-impl<'a> Evidence<'a> {
+impl<'a> KnownIdSources<'a> {
     /// Collects the evidence from memory, without a request. A disposable registry has none.
-    pub fn collect(connection: &'a Connection, env: &Env) -> Evidence<'a> {
+    pub fn collect(connection: &'a Connection, env: &Env) -> KnownIdSources<'a> {
         env.follow_ledger(connection);
         let annotations = annotations(connection, env);
-        let mut evidence = Evidence {
+        let mut evidence = KnownIdSources {
             connection,
             annotations,
             peers: Vec::new(),
@@ -214,9 +213,9 @@ impl<'a> Evidence<'a> {
     }
 
     /// The record of an id in a status. `annotations` are those of the connection `via`.
-    fn record<'s>(&self, mut known: Known<'s>, via: &'s Connection, annotations: &Annotations) -> IdToCheck<'s> {
+    fn record<'s>(&self, mut known: IdRecord<'s>, via: &'s Connection, annotations: &Annotations) -> IdToCheck<'s> {
         if via.registry != self.connection.registry {
-            known.source = Source::OtherStatus;
+            known.source = RecordSource::OtherStatus;
         }
         let is_given_up = annotations.deleted_ids.contains(known.id) || self.annotations.deleted_ids.contains(known.id);
         IdToCheck { known, via, is_given_up, is_transient: false }

@@ -3,10 +3,6 @@
 //! A registry issues ids in ascending order. If the highest known id is 40, and the registry still serves the same
 //! schema under 40, its next id is above every known one. So one read is usually enough. All ids are compared only if
 //! the answer differs from what the last comparison found.
-//!
-//! An id is *known* if a Schema's status or a backup records it. The connection's `ledger` keeps the *findings* of the
-//! last comparison. A context's *counter* is the highest id that it has issued. A *peer* is another registry resource
-//! for the same storage; a ClusterSchemaRegistry *governs* the namespaced ones.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -14,12 +10,12 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 use super::compare::{compare, compare_locked};
-use super::evidence::{self, Evidence, IdToCheck};
+use super::evidence::{self, IdToCheck, KnownIdSources};
 use super::read;
 use crate::api::{Reason, SchemaRegistry, condition, find_condition};
-use crate::ids::account::Served;
-use crate::ids::danger::Danger;
-use crate::ids::known::{Known, LastSeen, Source};
+use crate::ids::account::IdAnswer;
+use crate::ids::danger::ReissueRisk;
+use crate::ids::known::{IdRecord, LastSeen, RecordSource};
 use crate::ids::set::Id;
 use crate::reconcile::connection::findings::Findings;
 use crate::reconcile::connection::id_messages;
@@ -194,7 +190,7 @@ pub async fn check_highest(connection: &Connection, env: &Env, context: &str) ->
 
     let findings = compare_locked(turn, connection, env, None).await?;
     expect_not_suspended(connection)?;
-    if findings.danger == Danger::Unknown {
+    if findings.danger == ReissueRisk::Unknown {
         Err(unreadable_ids_error(connection, &findings))
     } else {
         Ok(Proof::Counter)
@@ -209,7 +205,7 @@ fn unreadable_ids_error(connection: &Connection, findings: &Findings) -> Registr
 ///
 /// It reads the highest id that should exist. If a higher one was lacking, it also reads that one and the counter.
 async fn confirm_findings(connection: &Connection, env: &Env, context: &str) -> Result<Option<Proof>> {
-    let evidence = Evidence::collect(connection, env);
+    let evidence = KnownIdSources::collect(connection, env);
     let findings = connection.ledger.findings().unwrap_or_else(|| Arc::new(Findings::intact()));
     let mut records = records_to_confirm(evidence.records(), context, &findings);
 
@@ -219,7 +215,7 @@ async fn confirm_findings(connection: &Connection, env: &Env, context: &str) -> 
         let served = match read::served_via(via, connection, &known).await {
             Err(failure) if failure.passes => return Err(failure),
             // Another account's error must neither block this connection nor replace its check.
-            Ok(Served::Unreadable) | Err(_) if matches!(known.source, Source::OtherStatus) => {
+            Ok(IdAnswer::Unreadable) | Err(_) if matches!(known.source, RecordSource::OtherStatus) => {
                 records.retain(|record| record.via.registry != via.registry);
                 continue;
             }
@@ -227,8 +223,11 @@ async fn confirm_findings(connection: &Connection, env: &Env, context: &str) -> 
         };
 
         let was_lacking = findings.lacks(known.id);
-        let is_unchanged =
-            if was_lacking { matches!(served, Served::Nothing | Served::Unreadable) } else { served == Served::Same };
+        let is_unchanged = if was_lacking {
+            matches!(served, IdAnswer::Nothing | IdAnswer::Unreadable)
+        } else {
+            served == IdAnswer::Same
+        };
         if !is_unchanged {
             return Ok(None);
         }
@@ -250,7 +249,7 @@ async fn confirm_findings(connection: &Connection, env: &Env, context: &str) -> 
         return Ok(Some(proof));
     }
     // Another comparison would find the same. The monitor repeats it with each drift check.
-    if findings.danger == Danger::Unknown && findings.blocking.contains(lacking) {
+    if findings.danger == ReissueRisk::Unknown && findings.blocking.contains(lacking) {
         return Err(unreadable_ids_error(connection, &findings));
     }
     Ok(None)
@@ -274,7 +273,7 @@ fn records_to_confirm<'a>(mut records: Vec<IdToCheck<'a>>, context: &str, findin
 /// Removes the record with the highest id. Among records of one id, it prefers one that has the schema, and then one
 /// from a status.
 fn take_highest<'a>(records: &mut Vec<IdToCheck<'a>>) -> Option<IdToCheck<'a>> {
-    let rank = |known: &Known<'_>| (known.id.number, known.has_schema(), !known.is_from_backup());
+    let rank = |known: &IdRecord<'_>| (known.id.number, known.has_schema(), !known.is_from_backup());
     let (position, _) = records.iter().enumerate().max_by_key(|(_, record)| rank(&record.known))?;
     Some(records.swap_remove(position))
 }
@@ -291,7 +290,7 @@ async fn has_counter_reached(connection: &Connection, id: Id<'_>) -> Result<bool
 
 /// Checks the highest id of every context, or all ids if some were missing when they were last checked.
 pub async fn check_all_contexts(connection: &Connection, env: &Env) -> Result<()> {
-    let evidence = Evidence::collect(connection, env);
+    let evidence = KnownIdSources::collect(connection, env);
     let records = evidence.records();
     let was_missing = records.iter().any(|record| record.known.last_seen == LastSeen::Gone)
         || reports_missing_ids(connection)

@@ -1,68 +1,65 @@
 //! Asks a registry which schema it has under one known id, and which is the highest id that it has issued.
-//!
-//! An id is *known* if a backup or a Schema's status records it. A backup records hashes of its schema (`Meaning`). A
-//! status records a fingerprint, or only the id.
 
 use std::sync::Arc;
 
-use crate::ids::account::Served;
-use crate::ids::known::{Known, Recorded};
-use crate::ids::meaning::Expected;
+use crate::ids::account::IdAnswer;
+use crate::ids::known::{IdRecord, RecordedSchema};
+use crate::ids::meaning::ExpectedSchema;
 use crate::ids::set::Id;
 use crate::reconcile::{Connection, Result};
 use crate::registry::Stored;
-use crate::registry::archive::model::{Archived, ArchivedReference};
+use crate::registry::archive::model::{ArchivedReference, ArchivedVersion};
 use crate::schema::{Subject, Version};
 
 /// Reads a known id, and compares the registry's schema with the recorded one.
 ///
-/// An error that concerns only the id's subject becomes [`Served::Unreadable`].
-pub async fn served(connection: &Connection, known: &Known<'_>) -> Result<Served> {
+/// An error that concerns only the id's subject becomes [`IdAnswer::Unreadable`].
+pub async fn served(connection: &Connection, known: &IdRecord<'_>) -> Result<IdAnswer> {
     match served_or_error(connection, known).await {
-        Err(failure) if failure.is_of_subject => Ok(Served::Unreadable),
+        Err(failure) if failure.is_of_subject => Ok(IdAnswer::Unreadable),
         result => result,
     }
 }
 
 /// Like [`served`], through the connection `via` that knows the id. If that is an unavailable peer, `own` reads the id.
-pub async fn served_via(via: &Connection, own: &Connection, known: &Known<'_>) -> Result<Served> {
+pub async fn served_via(via: &Connection, own: &Connection, known: &IdRecord<'_>) -> Result<IdAnswer> {
     match served_or_error(via, known).await {
         Err(failure) if failure.passes && via.registry != own.registry => served(own, known).await,
-        Err(failure) if failure.is_of_subject => Ok(Served::Unreadable),
+        Err(failure) if failure.is_of_subject => Ok(IdAnswer::Unreadable),
         result => result,
     }
 }
 
 /// Like [`served`], but returns every error.
-pub async fn served_or_error(connection: &Connection, known: &Known<'_>) -> Result<Served> {
-    let wanted = Archived {
+pub async fn served_or_error(connection: &Connection, known: &IdRecord<'_>) -> Result<IdAnswer> {
+    let wanted = ArchivedVersion {
         subject: known.subject.to_owned(),
         version: known.version,
         id: known.id.number,
         schema_type: known.schema_type,
-        ..Archived::default()
+        ..ArchivedVersion::default()
     };
     let found = match known.recorded {
-        Recorded::Meaning(_) => by_id(connection, wanted).await?,
-        Recorded::Fingerprint { .. } | Recorded::Nothing => by_version_or_id(connection, wanted).await?,
+        RecordedSchema::Meaning(_) => by_id(connection, wanted).await?,
+        RecordedSchema::Fingerprint { .. } | RecordedSchema::Nothing => by_version_or_id(connection, wanted).await?,
     };
-    let Some(mut found) = found else { return Ok(Served::Nothing) };
+    let Some(mut found) = found else { return Ok(IdAnswer::Nothing) };
 
     // A record that has only the id accepts any schema.
-    let Some(expected) = known.expected().map(Arc::new) else { return Ok(Served::Same) };
+    let Some(expected) = known.expected().map(Arc::new) else { return Ok(IdAnswer::Same) };
     if is_expected_schema(&expected, &found).await {
-        return Ok(Served::Same);
+        return Ok(IdAnswer::Same);
     }
     if found.references.is_empty() {
-        return Ok(Served::OtherSchema);
+        return Ok(IdAnswer::OtherSchema);
     }
 
     // A restore may have given a referenced version another number, so compare the references by id as well.
     read_reference_ids(connection, &mut found).await?;
-    if is_expected_schema(&expected, &found).await { Ok(Served::Same) } else { Ok(Served::OtherSchema) }
+    if is_expected_schema(&expected, &found).await { Ok(IdAnswer::Same) } else { Ok(IdAnswer::OtherSchema) }
 }
 
-async fn read_reference_ids(connection: &Connection, version: &mut Archived) -> Result<()> {
+async fn read_reference_ids(connection: &Connection, version: &mut ArchivedVersion) -> Result<()> {
     for position in 0..version.references.len() {
         let target = version.target_of(&version.references[position]);
         version.references[position].id = connection.id_of_version(&target).await?;
@@ -71,14 +68,14 @@ async fn read_reference_ids(connection: &Connection, version: &mut Archived) -> 
 }
 
 /// Parses and compares the schema on a blocking thread. A panic there counts as a mismatch.
-async fn is_expected_schema(expected: &Arc<Expected>, found: &Archived) -> bool {
+async fn is_expected_schema(expected: &Arc<ExpectedSchema>, found: &ArchivedVersion) -> bool {
     let expected = expected.clone();
     let found = found.clone();
     tokio::task::spawn_blocking(move || expected.is_met_by(&found)).await.unwrap_or(false)
 }
 
 /// Reads an id that a backup recorded, through the same API as the backup.
-async fn by_id(connection: &Connection, wanted: Archived) -> Result<Option<Archived>> {
+async fn by_id(connection: &Connection, wanted: ArchivedVersion) -> Result<Option<ArchivedVersion>> {
     let dialect = connection.reader().dialect();
     if dialect.has_native_api() {
         return connection.content_by_id(wanted).await;
@@ -93,7 +90,7 @@ async fn by_id(connection: &Connection, wanted: Archived) -> Result<Option<Archi
 
 /// Reads an id that a status recorded. Tries its subject and version first, because an account may be allowed to read
 /// its subjects and nothing else.
-async fn by_version_or_id(connection: &Connection, wanted: Archived) -> Result<Option<Archived>> {
+async fn by_version_or_id(connection: &Connection, wanted: ArchivedVersion) -> Result<Option<ArchivedVersion>> {
     let subject_error = match by_version(connection, &wanted).await {
         Ok(Some(stored)) if stored.id.0 == wanted.id => return Ok(Some(to_archived(stored, wanted))),
         Ok(_) => None,
@@ -123,13 +120,13 @@ async fn by_version_or_id(connection: &Connection, wanted: Archived) -> Result<O
 }
 
 /// Reads the recorded version. An invalid subject or version number counts as not found.
-async fn by_version(connection: &Connection, wanted: &Archived) -> Result<Option<Stored>> {
+async fn by_version(connection: &Connection, wanted: &ArchivedVersion) -> Result<Option<Stored>> {
     let Ok(subject) = Subject::parse(&wanted.subject) else { return Ok(None) };
     let Some(version) = Version::new(wanted.version) else { return Ok(None) };
     connection.version(&subject, version).await
 }
 
-fn to_archived(stored: Stored, wanted: Archived) -> Archived {
+fn to_archived(stored: Stored, wanted: ArchivedVersion) -> ArchivedVersion {
     let references = stored.references.into_iter().map(|reference| ArchivedReference {
         name: reference.name,
         subject: reference.subject,
@@ -137,7 +134,7 @@ fn to_archived(stored: Stored, wanted: Archived) -> Archived {
         version: reference.version.map_or(-1, Version::number),
         id: None,
     });
-    Archived {
+    ArchivedVersion {
         schema_type: stored.schema_type,
         schema: stored.text.to_string(),
         references: references.collect(),
@@ -155,7 +152,8 @@ pub async fn highest_issued(connection: &Connection, witness: Id<'_>) -> Result<
     }
 
     // In a read by id, the subject only selects the context.
-    let wanted = Archived { subject: witness.context.to_owned(), id: witness.number, ..Archived::default() };
+    let wanted =
+        ArchivedVersion { subject: witness.context.to_owned(), id: witness.number, ..ArchivedVersion::default() };
     let mut found = connection.schema_by_id(&wanted).await?;
     if found.is_none() && connection.reader().dialect().has_native_api() {
         found = connection.content_by_id(wanted).await?;

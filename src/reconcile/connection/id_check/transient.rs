@@ -2,7 +2,7 @@
 
 use super::evidence::IdToCheck;
 use crate::api::{ManagedKind, SchemaRegistry};
-use crate::ids::known::Recorded;
+use crate::ids::known::RecordedSchema;
 use crate::ids::set::IdSet;
 use crate::matching;
 use crate::reconcile::Env;
@@ -16,7 +16,7 @@ pub fn is_transient(registry: &SchemaRegistry, subject: &str, env: &Env) -> bool
 /// Marks the ids of backups that only transient subjects have. An id that a Schema has applied, or that is among the
 /// `lost` ones, still has to come back.
 pub fn mark(records: &mut [IdToCheck<'_>], registry: &SchemaRegistry, lost: &IdSet, env: &Env) {
-    let applied = records.iter().filter(|record| matches!(record.known.recorded, Recorded::Fingerprint { .. }));
+    let applied = records.iter().filter(|record| matches!(record.known.recorded, RecordedSchema::Fingerprint { .. }));
     let needed = applied.map(|record| record.known.id).collect::<IdSet>().union(lost);
     for record in records.iter_mut().filter(|record| record.known.is_from_backup()) {
         record.is_transient = !needed.contains(record.known.id)

@@ -1,7 +1,4 @@
 //! Asks the registry's compatibility endpoint, and explains its rejections. Reads only.
-//!
-//! The *candidate* is the schema that would become the next version. The *engine* is the operator's own compatibility
-//! checker. A *compatibility group* limits the comparison to the versions that share a metadata property.
 
 use serde_json::json;
 use tokio::time::Instant;

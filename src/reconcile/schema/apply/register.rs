@@ -1,7 +1,4 @@
 //! Registers the candidate, and records the write until it is read back.
-//!
-//! The *candidate* is the schema that would become the next version. A write is *read back* once a read returns it,
-//! which takes a while on a lagging registry node.
 
 use tokio::time::Instant;
 

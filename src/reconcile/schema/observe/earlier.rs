@@ -3,7 +3,7 @@
 use super::equality::{Baseline, compare_contract, is_lookup_reliable};
 use crate::api::EarlierVersion;
 use crate::reconcile::Result;
-use crate::reconcile::consumer::source::Source;
+use crate::reconcile::consumer::source::ConsumerSchema;
 use crate::reconcile::history::references::{self, borrowed};
 use crate::reconcile::history::{self, Texts};
 use crate::reconcile::schema::Target;
@@ -45,7 +45,7 @@ pub async fn has_same_content(target: &Target, stored: &Stored) -> Result<bool> 
     let (Some(ours), Some(theirs)) = (source(target, &target.as_stored()).await?, source(target, stored).await?) else {
         return Ok(false);
     };
-    let content = |source: Source| {
+    let content = |source: ConsumerSchema| {
         CanonicalForm::content_fingerprint(source.schema_type, &source.text, &borrowed(&source.references))
     };
     let is_same = move || content(ours).is_some_and(|ours| Some(ours) == content(theirs));
@@ -53,7 +53,7 @@ pub async fn has_same_content(target: &Target, stored: &Stored) -> Result<bool> 
 }
 
 /// A version with the texts of its references. None if one of those is gone.
-async fn source(target: &Target, stored: &Stored) -> Result<Option<Source>> {
+async fn source(target: &Target, stored: &Stored) -> Result<Option<ConsumerSchema>> {
     let referenced = references::resolve(&stored.subject, &stored.references, &target.session.connection, None).await?;
-    Ok(referenced.ok().map(|referenced| Source::stored(stored, referenced)))
+    Ok(referenced.ok().map(|referenced| ConsumerSchema::stored(stored, referenced)))
 }

@@ -1,15 +1,10 @@
 //! Decides whether a stored version is the spec: its resolved schema, its references and its declared contract.
 //! Reads only, and never asks the registry's lookup.
-//!
-//! "The spec" is the schema that the resource declares. The *last applied* version is the one that the resource last
-//! registered or adopted. A *form* is a schema's canonical form, and a *fingerprint* is its hash. A *contract* is a
-//! version's `metadata` and `ruleSet`. Its *entries* are single properties, tags and rules; an *extra* one is stored
-//! but not declared. A *manifest* is a Schema that the command line read from a file, without a status.
 
 use crate::api::{Adoption, DriftPolicy};
 use crate::reconcile::Result;
 use crate::reconcile::history::references::{self, borrowed};
-use crate::reconcile::schema::contract::{self, Difference, Entry};
+use crate::reconcile::schema::contract::{self, ContractEntry, Difference};
 use crate::reconcile::schema::{Applied, Observed, Target, form_in, references_of, with_references};
 use crate::registry::Stored;
 use crate::registry::contract::Contract;
@@ -48,7 +43,7 @@ pub struct ContractMatch {
     /// Whether the registry is known to drop the missing entries, so that registering again would not add them.
     pub is_dropped: bool,
     /// The stored entries that the spec does not declare. The next version keeps them.
-    pub undeclared: Vec<Entry>,
+    pub undeclared: Vec<ContractEntry>,
 }
 
 impl Equality {
@@ -67,7 +62,7 @@ impl ContractMatch {
     /// Whether the only difference is that declared rules are missing.
     pub fn lacks_only_rules(&self) -> bool {
         let Difference { missing, changed, extra } = &self.difference;
-        !missing.is_empty() && missing.iter().all(Entry::is_rule) && changed.is_empty() && extra.is_empty()
+        !missing.is_empty() && missing.iter().all(ContractEntry::is_rule) && changed.is_empty() && extra.is_empty()
     }
 }
 
@@ -152,7 +147,7 @@ pub async fn compare_contract(baseline: &Baseline<'_>, version: Version) -> Resu
     // Only a write would show whether the registry drops rules, and adopting must not write.
     let must_not_write = is_manifest || (is_new && baseline.observed.spec.adoption != Adoption::Update);
     if must_not_write && !is_dropped && found.lacks_only_rules() && !stored.contains_key("ruleSet") {
-        let rule_type = found.difference.missing.iter().find_map(Entry::rule_type).unwrap_or_default();
+        let rule_type = found.difference.missing.iter().find_map(ContractEntry::rule_type).unwrap_or_default();
         found.is_dropped = !connection.is_known_to_store_rules(rule_type).await?;
     }
     Ok(found)
@@ -182,7 +177,11 @@ async fn ignore_accepted_extras(
 }
 
 /// Keeps the `undeclared` entries that were already in the subject and that this resource never declared.
-async fn inherited(baseline: &Baseline<'_>, applied: &Applied, undeclared: Vec<Entry>) -> Result<Vec<Entry>> {
+async fn inherited(
+    baseline: &Baseline<'_>,
+    applied: &Applied,
+    undeclared: Vec<ContractEntry>,
+) -> Result<Vec<ContractEntry>> {
     // Without `status.declaredEntries`, any of these entries may be one that the pending edit removes on purpose.
     let record = baseline.observed.contract.recorded.as_deref();
     let can_detect_removals =

@@ -4,15 +4,14 @@
 //! although the schema is registered, for example if it was stored normalized. For a registered spec, this module sends
 //! the serializer's requests. For a pending one, it predicts the result from the texts.
 //!
-//! "The spec" is the schema that the resource declares. A *respelled* version is the same schema in another order or
-//! spelling. `Asked` is a result whose error means that the registry could not be asked, or did not answer.
+//! `LookupResult` is a result whose error means that the registry could not be asked, or did not answer.
 
 use super::hidden_versions;
 use crate::api::{ManagedKind, Schema, SchemaType};
 use crate::reconcile::producer::java_strings::{change_of_java_strings, has_java_strings};
-use crate::reconcile::producer::lookup::{self, Answer, Asked, Unanswered};
+use crate::reconcile::producer::lookup::{self, Answer, LookupResult, NoAnswerReason};
 use crate::reconcile::producer::missed_lookups;
-use crate::reconcile::producer::obstacle::Obstacle;
+use crate::reconcile::producer::obstacle::LookupProblem;
 use crate::reconcile::producer::requests::Requests;
 use crate::reconcile::producer::running_builds::{NORMALIZE, contract_setting, is_import_path, normalizes};
 use crate::reconcile::schema::observed::{Findability, Latest};
@@ -28,7 +27,7 @@ pub async fn observe(
     target: &Target,
     was_just_registered: bool,
     state: &mut SchemaState,
-) -> Asked<Findability> {
+) -> LookupResult<Findability> {
     let session = &target.session;
     let requests = lookup::requests_for(session, target.as_stored()).await?;
     let producer = Producer { target, requests, declared: declared_settings(schema, target) };
@@ -42,7 +41,7 @@ pub async fn observe(
         |subject: &str| !session.env.claimants(ManagedKind::Schema, subject, &session.registry_id()).is_empty();
     if let Some(miss) = producer.known_miss(observed.latest()) {
         // No spelling would be found.
-        found.obstacles.retain(|obstacle| !matches!(obstacle, Obstacle::Respelled { .. }));
+        found.obstacles.retain(|obstacle| !matches!(obstacle, LookupProblem::Respelled { .. }));
         found.obstacles.push(miss);
     }
     found.obstacles.extend(hidden_versions::observe(observed, target, state).await?);
@@ -71,7 +70,7 @@ struct Producer<'a> {
 
 impl Producer<'_> {
     /// Predicts the obstacles for a spec that is not registered yet.
-    async fn check_candidate(&self, latest: Option<&Latest>) -> Asked<Findability> {
+    async fn check_candidate(&self, latest: Option<&Latest>) -> LookupResult<Findability> {
         let mut obstacles = self.requests.obstacles();
         obstacles.extend(self.predicted_normalization().await?);
         if obstacles.is_empty() {
@@ -86,15 +85,15 @@ impl Producer<'_> {
     }
 
     /// No request can show such a miss, because ours have the registered spelling.
-    fn known_miss(&self, latest: Option<&Latest>) -> Option<Obstacle> {
+    fn known_miss(&self, latest: Option<&Latest>) -> Option<LookupProblem> {
         let session = &self.target.session;
         let kind = missed_lookups::first_that_applies(session.quirks().missed_lookups, &self.requests.own.expected)?;
         let is_new = !latest.is_some_and(|latest| latest.is_spec() || latest.is_missed_by_lookups);
-        Some(Obstacle::MissedByRegistry { registry: session.server.dialect().name, kind, is_new })
+        Some(LookupProblem::MissedByRegistry { registry: session.server.dialect().name, kind, is_new })
     }
 
     /// Looks up the imports of a new text, unless a dry run has only planned one of them.
-    async fn check_imports(&self) -> Asked<Option<Obstacle>> {
+    async fn check_imports(&self) -> LookupResult<Option<LookupProblem>> {
         if self.requests.imports.is_empty() || self.target.has_planned_reference() || !self.is_on_confluent() {
             return Ok(None);
         }
@@ -105,7 +104,7 @@ impl Producer<'_> {
     }
 
     /// Finds the obstacles for a spec that is the latest version.
-    async fn check_registered(&self, latest: &Latest, was_just_registered: bool) -> Asked<Findability> {
+    async fn check_registered(&self, latest: &Latest, was_just_registered: bool) -> LookupResult<Findability> {
         let mut found = Findability { obstacles: self.requests.obstacles(), ..Findability::default() };
         let is_worth_asking = found.obstacles.is_empty() && self.may_miss(latest, was_just_registered);
         // Our lookup sends the file's own spelling, so it cannot show what a Protobuf serializer would get.
@@ -151,7 +150,7 @@ impl Producer<'_> {
     }
 
     /// Predicts a miss that depends on normalization, unless the registry normalizes every request.
-    async fn predicted_normalization(&self) -> Asked<Option<Obstacle>> {
+    async fn predicted_normalization(&self) -> LookupResult<Option<LookupProblem>> {
         let obstacle = self.requests.normalization_obstacle(self.spec_normalizes());
         if obstacle.is_none() || !self.is_on_confluent() {
             return Ok(None);
@@ -164,31 +163,31 @@ impl Producer<'_> {
     }
 
     /// Checks whether a normalized Avro schema is found without `normalize.schemas`, which Avro producers rarely set.
-    async fn avro_without_normalization(&self) -> Asked<Option<Obstacle>> {
+    async fn avro_without_normalization(&self) -> LookupResult<Option<LookupProblem>> {
         let is_normalized_avro = self.format() == SchemaType::Avro && self.spec_normalizes();
         let is_missed = is_normalized_avro && self.send(/* normalize */ false).await? == Answer::Absent;
-        Ok(is_missed.then_some(Obstacle::StoredNormalized))
+        Ok(is_missed.then_some(LookupProblem::StoredNormalized))
     }
 
     /// Checks whether a successful lookup relies on a `normalize` setting that is about to be turned off.
-    async fn ending_normalization(&self) -> Asked<Option<Obstacle>> {
+    async fn ending_normalization(&self) -> LookupResult<Option<LookupProblem>> {
         let is_ending = normalizes(&self.declared) == Some(false)
             && self.requests.own.depends_on_normalization
             && normalizes(&self.effective_settings().await?) == Some(true);
-        Ok(is_ending.then_some(Obstacle::NormalizationEnds))
+        Ok(is_ending.then_some(LookupProblem::NormalizationEnds))
     }
 
     /// Finds the reason why the lookup misses a registered schema.
-    async fn explain_miss(&self, latest: &Latest) -> Asked<Option<Obstacle>> {
+    async fn explain_miss(&self, latest: &Latest) -> LookupResult<Option<LookupProblem>> {
         let format = self.format();
         if !self.is_on_confluent() {
             let is_missed = self.send(!self.normalizes_lookups()).await? == Answer::Absent;
-            return Ok(is_missed.then_some(Obstacle::Respelled { format, normalizing_helps: false }));
+            return Ok(is_missed.then_some(LookupProblem::Respelled { format, normalizing_helps: false }));
         }
 
         let effective = self.effective_settings().await?;
         let hidden_by =
-            |setting| Obstacle::HiddenBySetting { setting, versions: format!("version {}", latest.version) };
+            |setting| LookupProblem::HiddenBySetting { setting, versions: format!("version {}", latest.version) };
         // A setting such as `defaultMetadata` adds a data contract to each lookup, which this version may lack.
         if let Some(setting) = contract_setting(&effective) {
             let own = Stored { version: latest.version, ..self.target.as_stored() };
@@ -202,25 +201,25 @@ impl Producer<'_> {
             // The setting is about to be turned off.
             (Some(false), Some(true)) => None,
             (Some(true), _) | (_, Some(true)) => Some(hidden_by(NORMALIZE)),
-            _ if self.spec_normalizes() => Some(Obstacle::StoredUnnormalized(format)),
+            _ if self.spec_normalizes() => Some(LookupProblem::StoredUnnormalized(format)),
             _ => {
                 // `spec.normalize` registers no new version of an Avro text.
                 let normalizing_helps =
                     format != SchemaType::Avro || self.send(/* normalize */ true).await? != Answer::Absent;
-                Some(Obstacle::Respelled { format, normalizing_helps })
+                Some(LookupProblem::Respelled { format, normalizing_helps })
             }
         })
     }
 
-    async fn send(&self, normalize: bool) -> Asked<Answer> {
+    async fn send(&self, normalize: bool) -> LookupResult<Answer> {
         // Requests with this text keep timing out.
         if !self.target.may_send {
-            return Err(Unanswered::NotAskable);
+            return Err(NoAnswerReason::NotAskable);
         }
         lookup::send(&self.target.session.connection, &self.requests, normalize).await
     }
 
-    async fn effective_settings(&self) -> Asked<Settings> {
+    async fn effective_settings(&self) -> LookupResult<Settings> {
         Ok(self.target.session.connection.effective_settings(&self.target.subject).await?)
     }
 

@@ -5,13 +5,13 @@
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 
-use crate::reconcile::history::references::{self, Named, borrowed};
-use crate::reconcile::producer::lookup::{Asked, Unanswered};
-use crate::reconcile::producer::obstacle::Obstacle;
+use crate::reconcile::history::references::{self, NamedReference, borrowed};
+use crate::reconcile::producer::lookup::{LookupResult, NoAnswerReason};
+use crate::reconcile::producer::obstacle::LookupProblem;
 use crate::reconcile::producer::running_builds::{
-    RECENT_VERSIONS, Registered, hidden_versions, is_import_path, is_renumbered, newly_hidden_versions,
+    ComparedVersion, RECENT_VERSIONS, hidden_versions, is_import_path, is_renumbered, newly_hidden_versions,
 };
-use crate::reconcile::schema::contract::Entry;
+use crate::reconcile::schema::contract::ContractEntry;
 use crate::reconcile::schema::observed::Latest;
 use crate::reconcile::schema::state::RecentVersions;
 use crate::reconcile::schema::{Observed, SchemaState, Target};
@@ -20,7 +20,11 @@ use crate::registry::contract::{Contract, normalized};
 use crate::registry::features::Contracts;
 use crate::schema::{CanonicalForm, Version};
 
-pub async fn observe(observed: &Observed, target: &Target, state: &mut SchemaState) -> Asked<Vec<Obstacle>> {
+pub async fn observe(
+    observed: &Observed,
+    target: &Target,
+    state: &mut SchemaState,
+) -> LookupResult<Vec<LookupProblem>> {
     let Some(latest) = observed.latest() else { return Ok(Vec::new()) };
     if target.contract.is_empty() || target.session.connection.contracts() != Contracts::All {
         return Ok(Vec::new());
@@ -36,11 +40,11 @@ pub async fn observe(observed: &Observed, target: &Target, state: &mut SchemaSta
     Ok(as_obstacles(&hidden_versions(&recent_versions(latest, target, state).await?), target))
 }
 
-fn as_obstacles(hidden: &[String], target: &Target) -> Vec<Obstacle> {
+fn as_obstacles(hidden: &[String], target: &Target) -> Vec<LookupProblem> {
     if hidden.is_empty() {
         return Vec::new();
     }
-    vec![Obstacle::HiddenByContract { format: target.candidate.schema_type, versions: hidden.join(" or ") }]
+    vec![LookupProblem::HiddenByContract { format: target.candidate.schema_type, versions: hidden.join(" or ") }]
 }
 
 /// Predicts the versions that registering the pending change would hide.
@@ -49,15 +53,15 @@ async fn hidden_by_candidate(
     latest: &Latest,
     target: &Target,
     state: &mut SchemaState,
-) -> Asked<Vec<Obstacle>> {
+) -> LookupResult<Vec<LookupProblem>> {
     let difference = &observed.contract.difference;
     if difference.is_empty() {
         return Ok(Vec::new());
     }
     let mut contract = target.stored_contract(latest.version).await?;
     // On a registry that drops rules, they differ at every change, but are never stored.
-    if difference.entries().all(Entry::is_rule) && !contract.contains_key("ruleSet") {
-        let rule_type = difference.entries().find_map(Entry::rule_type).unwrap_or_default();
+    if difference.entries().all(ContractEntry::is_rule) && !contract.contains_key("ruleSet") {
+        let rule_type = difference.entries().find_map(ContractEntry::rule_type).unwrap_or_default();
         if !target.session.connection.is_known_to_store_rules(rule_type).await? {
             return Ok(Vec::new());
         }
@@ -69,13 +73,17 @@ async fn hidden_by_candidate(
     let mut all = as_obstacles(&newly_hidden_versions(&versions, next.clone()), target);
     // For a Protobuf import, a lookup that returns a new version number changes the references that importers send.
     if is_import_path(target.subject.as_str()) && is_renumbered(&versions, &next) {
-        all.push(Obstacle::ImportRenumbered);
+        all.push(LookupProblem::ImportRenumbered);
     }
     Ok(all)
 }
 
 /// The newest live versions, oldest first. They are read again only if the subject has changed.
-async fn recent_versions(latest: &Latest, target: &Target, state: &mut SchemaState) -> Asked<Vec<Registered>> {
+async fn recent_versions(
+    latest: &Latest,
+    target: &Target,
+    state: &mut SchemaState,
+) -> LookupResult<Vec<ComparedVersion>> {
     let live = target.versions().await?;
     let numbers = live[live.len().saturating_sub(RECENT_VERSIONS)..].to_vec();
     if let Some(known) = &state.recent_versions
@@ -87,7 +95,7 @@ async fn recent_versions(latest: &Latest, target: &Target, state: &mut SchemaSta
 
     let mut versions = Vec::new();
     for &number in &numbers {
-        let stored = target.version(number).await?.ok_or(Unanswered::NotAskable)?;
+        let stored = target.version(number).await?.ok_or(NoAnswerReason::NotAskable)?;
         versions.push(lookup_identity(stored, target.stored_contract(number).await?, target).await?);
     }
     state.recent_versions =
@@ -96,18 +104,18 @@ async fn recent_versions(latest: &Latest, target: &Target, state: &mut SchemaSta
 }
 
 /// Reduces a version to the parts that a lookup compares: its content with all references, and its contract.
-async fn lookup_identity(stored: Stored, contract: Contract, target: &Target) -> Asked<Registered> {
+async fn lookup_identity(stored: Stored, contract: Contract, target: &Target) -> LookupResult<ComparedVersion> {
     let resolved = references::resolve(&stored.subject, &stored.references, &target.session.connection, None).await?;
-    let mut referenced = resolved.map_err(|_| Unanswered::NotAskable)?;
+    let mut referenced = resolved.map_err(|_| NoAnswerReason::NotAskable)?;
     referenced.sort_by(|one, other| one.name.cmp(&other.name));
     let name = format!("version {} (id {})", stored.version, stored.id.0);
     let content =
-        target.session.blocking(move || content_hash(&stored, &referenced)).await.ok_or(Unanswered::NotAskable)?;
-    Ok(Registered { name, content, contract: normalized(&contract.into()) })
+        target.session.blocking(move || content_hash(&stored, &referenced)).await.ok_or(NoAnswerReason::NotAskable)?;
+    Ok(ComparedVersion { name, content, contract: normalized(&contract.into()) })
 }
 
 /// Hashes the canonical forms of a version and its references. A text that does not parse is hashed as it is.
-fn content_hash(stored: &Stored, referenced: &[Named]) -> u64 {
+fn content_hash(stored: &Stored, referenced: &[NamedReference]) -> u64 {
     let mut hasher = DefaultHasher::new();
     for part in referenced.iter().map(|named| &named.stored).chain([stored]) {
         match CanonicalForm::read(part.schema_type, &part.text) {

@@ -1,9 +1,4 @@
 //! Finds the spec and the last applied schema among a subject's versions, without relying on the registry's lookup.
-//!
-//! "The spec" is the schema that the resource declares. The *last applied* version is the one that the resource last
-//! registered or adopted. A *lookup* is the request that asks the registry which version has a given text. A *contract*
-//! is a version's `metadata` and `ruleSet`. A *manifest* is a Schema that the command line read from a file, without a
-//! status.
 
 use super::earlier;
 use super::equality::{self, Baseline};
@@ -13,15 +8,19 @@ use crate::reconcile::history::{self, MAX_VERSIONS};
 use crate::reconcile::schema::canonical::references_of;
 use crate::reconcile::schema::observed::Latest;
 use crate::reconcile::schema::references::satisfies;
-use crate::reconcile::schema::state::{Found, SearchKey};
+use crate::reconcile::schema::state::{MatchingVersions, SearchKey};
 use crate::reconcile::schema::{Applied, SchemaState, Target, form_in};
 use crate::registry::Stored;
 use crate::schema::{CanonicalForm, Version};
 
 /// Searches the versions before the latest for the spec. Lookups miss versions with other metadata or comments.
-pub async fn find_in_history(baseline: &Baseline<'_>, latest: &Stored, state: &mut SchemaState) -> Result<Found> {
+pub async fn find_in_history(
+    baseline: &Baseline<'_>,
+    latest: &Stored,
+    state: &mut SchemaState,
+) -> Result<MatchingVersions> {
     let target = baseline.target;
-    let mut found = Found::default();
+    let mut found = MatchingVersions::default();
     if latest.version == Version::FIRST {
         return Ok(found);
     }

@@ -1,9 +1,6 @@
 //! The first stage: everything about a Schema that needs no registry.
 //!
-//! The result is the planner's input, which later stages complete. A *form* is a schema's canonical form, and a
-//! *fingerprint* is its hash. A *claim* is a resource's entry in the index that decides which resource owns a subject.
-//! An *override* (`spec.override`) permits one breaking change, if necessary by lowering the level to NONE for one
-//! request.
+//! The result is the planner's input, which later stages complete.
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -3,22 +3,22 @@
 //!
 //! A Schema and several SubjectConfigs may each declare a compatibility level. One of them is written to the registry,
 //! and the operator enforces the others itself. A *rival* is a SubjectConfig in another namespace than the one that
-//! owns the subject. `before` is the status from before this reconcile.
+//! owns the subject.
 
 use tokio::time::Instant;
 
 use crate::api::{Level, Management, Mode, Reason, Schema, SchemaStatus, SubjectConfig};
 use crate::reconcile::bindings::entries::MatchedEntry;
-use crate::reconcile::bindings::levels::{ConfigLevel, Standing, declared_levels};
+use crate::reconcile::bindings::levels::{ConfigLevel, ConfigRole, declared_levels};
 use crate::reconcile::levels::owner::{entry_for, request_level};
 use crate::reconcile::levels::records;
 use crate::reconcile::schema::observed::Levels;
 use crate::reconcile::schema::{ConfigView, Declarer, Observed, SchemaState, Target, Update};
 use crate::reconcile::settings::task::Assessment;
-use crate::reconcile::settings::{Copying, Decision, Goal, Task, declared, only_level};
+use crate::reconcile::settings::{CopyRecord, Decision, SettingsGoal, Task, declared, only_level};
 use crate::reconcile::subject_config::readiness::{declared_level, is_converged, is_unsettled, sets_its_level};
 use crate::reconcile::{ObjectKey, RegistryFailure, Result, key_of};
-use crate::registry::admin::{Scope, mode_of};
+use crate::registry::admin::{SettingsScope, mode_of};
 use crate::registry::{LevelInForce, LevelSource};
 use crate::sync::lock;
 
@@ -45,7 +45,7 @@ pub async fn observe(
     if let Some(config) = &config {
         (view, level) = observe_config(config, observed, level, target).await?;
         if let Some(level) = config.spec.compatibility {
-            config_levels.push(ConfigLevel { key: key_of(config), level, standing: Standing::Owner });
+            config_levels.push(ConfigLevel { key: key_of(config), level, standing: ConfigRole::Owner });
         }
     }
     if let Some(owner) = &owner {
@@ -77,7 +77,7 @@ pub async fn observe(
             Some(Task { record: Some(record()), ..task(target, own_level, Some(copying)) })
         }
         _ if schema.spec.compatibility.is_none() && applied.is_some() => {
-            Some(Task::of_removal(&target.session, Scope::Subject(&target.subject), record()))
+            Some(Task::of_removal(&target.session, SettingsScope::Subject(&target.subject), record()))
         }
         _ => None,
     };
@@ -97,7 +97,7 @@ pub async fn observe(
                 }
             }
             // An account that may not read levels can still register.
-            Err(failure) if level.is_none() && failure.reason == Reason::RegistryUnauthorized => {
+            Err(failure) if level.is_none() && failure.is_denial() => {
                 let writes = target.session.connection.management == Management::Full;
                 levels.denied = schema.spec.compatibility.filter(|_| writes);
             }
@@ -146,16 +146,16 @@ fn levels_of_rivals(owner: &ObjectKey, target: &Target) -> Vec<ConfigLevel> {
         let Some(level) = declared_level(&config, env) else { continue };
         let registry = env.registry_id_at(&key.registry(&config.spec.registry_ref));
         if registry.is_some_and(|registry| registry.is_same(&target.session.registry_id())) {
-            levels.push(ConfigLevel { key, level, standing: Standing::Rival });
+            levels.push(ConfigLevel { key, level, standing: ConfigRole::Rival });
         }
     }
     levels
 }
 
 /// The inherited settings that were copied to the subject, because a subject with its own level stops inheriting them.
-fn copied_settings(before: &SchemaStatus, observed: &Observed, config: Option<&SubjectConfig>) -> Copying {
+fn copied_settings(before: &SchemaStatus, observed: &Observed, config: Option<&SubjectConfig>) -> CopyRecord {
     let of_this_reconcile = observed.settings.levels.inheritance.as_ref();
-    Copying {
+    CopyRecord {
         recorded: of_this_reconcile.map_or(&before.inherited_settings, |inheritance| &inheritance.copies).clone(),
         is_new: of_this_reconcile.is_none() && before.observed_generation != Some(observed.generation),
         reserved: config.map(|config| declared(&config.spec)).unwrap_or_default(),
@@ -192,8 +192,8 @@ fn record_assessment(
 }
 
 /// The task that sets the subject's level.
-pub fn task(target: &Target, level: Level, copying: Option<Copying>) -> Task<'_> {
-    Task::of(&target.session, &target.subject, Goal::Declared(only_level(level), copying))
+pub fn task(target: &Target, level: Level, copying: Option<CopyRecord>) -> Task<'_> {
+    Task::of(&target.session, &target.subject, SettingsGoal::Declared(only_level(level), copying))
 }
 
 /// The level to use in a dry run: the planned one for a pending change, otherwise the current one.

@@ -1,15 +1,15 @@
 //! Migrates `status.lastApplied` to the current fingerprint algorithm, so that an upgrade never looks like an edit.
 //!
-//! A *fingerprint* is a hash of a schema's canonical form, and names the algorithm that made it. The record has that of
-//! the spec (`fingerprint`) and, if the registry stored another text, that text's (`stored`). Users copy fingerprints
-//! into `spec.override` to permit one breaking change, so those must keep matching.
+//! `status.lastApplied` has the fingerprint of the spec (`fingerprint`) and, if the registry stored another text, that
+//! text's (`stored`). Users copy fingerprints into `spec.override` to permit one breaking change, so those must keep
+//! matching.
 
 use std::sync::Arc;
 
 use super::equality::Baseline;
 use crate::api::{Override, SchemaType};
 use crate::reconcile::Result;
-use crate::reconcile::history::references::{self, Named, borrowed};
+use crate::reconcile::history::references::{self, NamedReference, borrowed};
 use crate::reconcile::schema::update::OverrideFingerprints;
 use crate::reconcile::schema::{Applied, Observed, Target, form_in};
 use crate::registry::Stored;
@@ -119,7 +119,7 @@ async fn content_fingerprint(
     target: &Target,
     schema_type: SchemaType,
     text: Arc<str>,
-    referenced: Option<Vec<Named>>,
+    referenced: Option<Vec<NamedReference>>,
 ) -> Option<Fingerprint> {
     let hash = move || CanonicalForm::content_fingerprint(schema_type, &text, &borrowed(&referenced?));
     target.session.blocking(hash).await.flatten()

@@ -1,8 +1,7 @@
 //! Collects the planner's input for one `Schema`, in stages: inputs, references, subject, ids, levels, policies.
 //! Reads only.
 //!
-//! `before` is the status from before this reconcile. `restoring` is set if `spec.override` lowered the subject's
-//! level, and it could not be restored yet.
+//! `restoring` is set if `spec.override` lowered the subject's level, and it could not be restored yet.
 
 pub mod deleted_version;
 mod earlier;
@@ -106,7 +105,7 @@ pub async fn observe(
             .or_else(|| Some(state.override_pause.as_ref()?.failure())),
         consumer_count: env.consumers(&consumers::producer(schema, &target.subject, &target.session)).len(),
         hides_consumers: env.resources.hides_consumers(),
-        may_hide_subjects: target.session.connection.may_hide_subjects(),
+        may_hide_subjects: target.session.connection.absence_may_be_a_denial(),
     }));
 
     if let Err(failure) = read_registry(schema, before, age, &mut observed, &mut target, state).await {

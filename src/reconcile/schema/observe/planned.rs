@@ -2,22 +2,20 @@
 //!
 //! One commit may set a SubjectConfig to FULL and edit the Schema. A real apply writes the level first, so a dry run
 //! has to assume FULL although the registry does not have it yet.
-//!
-//! A subject's *parent* is the context or global config that it inherits from. A subject with its own config inherits
-//! nothing, so the operator writes *copies* of the inherited settings into it. "The check" is the registry's
-//! compatibility endpoint, which knows only the current settings.
 
 use crate::api::{Level, ManagedKind, Management, Schema, VerdictChoice};
 use crate::reconcile::common::object::key_of;
-use crate::reconcile::schema::update::Assumed;
+use crate::reconcile::schema::update::PlannedEffect;
 use crate::reconcile::schema::{Observed, Target};
-use crate::reconcile::settings::found::{Found, only_level, with_modes};
+use crate::reconcile::settings::found::{FoundSettings, only_level, with_modes};
 use crate::reconcile::settings::task::planned_parent;
-use crate::reconcile::settings::{Assessment, Copying, Decision, Goal, Step, Task, Tracker, declared, differing};
+use crate::reconcile::settings::{
+    Assessment, CopyRecord, Decision, SettingsGoal, Step, Task, Tracker, declared, differing,
+};
 use crate::reconcile::subject_config::observe::record_of;
 use crate::reconcile::subject_config::readiness::is_active;
 use crate::reconcile::{Result, Session};
-use crate::registry::admin::{LEVEL, MODE, Scope, level_of, mode_of};
+use crate::registry::admin::{LEVEL, MODE, SettingsScope, level_of, mode_of};
 use crate::registry::settings::Settings;
 use crate::schema::Subject;
 
@@ -26,7 +24,7 @@ const GUESSED_LEVEL_CAVEAT: &str =
     "only the SubjectConfig's status shows whether the subject's level follows the global one";
 
 /// Returns the subject's effective settings that the same apply would change, and their effect on the check.
-pub async fn observe(schema: &Schema, observed: &Observed, target: &Target) -> Result<(Settings, Assumed)> {
+pub async fn observe(schema: &Schema, observed: &Observed, target: &Target) -> Result<(Settings, PlannedEffect)> {
     let session = &target.session;
     let connection = &session.connection;
     let is_registered = observed.latest().is_some_and(|latest| latest.is_spec());
@@ -42,7 +40,7 @@ pub async fn observe(schema: &Schema, observed: &Observed, target: &Target) -> R
     };
     // The schema is registered, so only the level may still be written. Only the mode affects that write.
     if is_registered {
-        return Ok((planned.into_iter().filter(|(name, _)| name == MODE).collect(), Assumed::default()));
+        return Ok((planned.into_iter().filter(|(name, _)| name == MODE).collect(), PlannedEffect::default()));
     }
 
     let level = level_of(&planned);
@@ -57,7 +55,7 @@ pub async fn observe(schema: &Schema, observed: &Observed, target: &Target) -> R
     } else {
         None
     };
-    let assumed = Assumed {
+    let assumed = PlannedEffect {
         level,
         mode: mode_of(&planned),
         changes_check,
@@ -79,7 +77,7 @@ struct Prediction {
 /// Plans the subject's SubjectConfig on top of the planned settings of its parent.
 async fn predict(session: &Session, subject: &Subject) -> Result<Prediction> {
     let env = &session.env;
-    let scope = Scope::Subject(subject);
+    let scope = SettingsScope::Subject(subject);
     let kind = ManagedKind::SubjectConfig;
     let owner = env.claimants(kind, subject.without_default_context(), &session.registry_id()).into_iter().next();
     let config = owner.and_then(|key| env.with_config(&key, Clone::clone)).filter(|config| is_active(config, env));
@@ -95,8 +93,8 @@ async fn predict(session: &Session, subject: &Subject) -> Result<Prediction> {
     let level_may_be_copy = is_new && !declared.contains_key(LEVEL);
     let record = config.as_ref().map(|config| record_of(config, config.status.as_ref(), subject, session));
     let recorded = config.and_then(|config| config.status?.inherited_settings);
-    let copying = Copying { recorded, is_new, ..Copying::default() };
-    let task = Task { record, ..Task::of(session, subject, Goal::Declared(declared, Some(copying))) };
+    let copying = CopyRecord { recorded, is_new, ..CopyRecord::default() };
+    let task = Task { record, ..Task::of(session, subject, SettingsGoal::Declared(declared, Some(copying))) };
     let Assessment { mut found, changes, decision, .. } = task.assess(&mut Tracker::default()).await?;
     if found.mode.is_none() && found.planned.contains_key(MODE) {
         let manages_mode = false;
@@ -137,7 +135,7 @@ async fn predict(session: &Session, subject: &Subject) -> Result<Prediction> {
 }
 
 /// Returns the subject's own level, if its parent has the same one.
-fn level_shared_with_parent(found: &Found) -> Option<Level> {
+fn level_shared_with_parent(found: &FoundSettings) -> Option<Level> {
     let own = level_of(found.own.as_ref()?)?;
     let parent = level_of(found.parent.as_ref()?)?;
     if own == parent { Some(own) } else { None }

@@ -1,16 +1,14 @@
 //! Checks a pending change against the policies of its registry. Reads only.
 //!
-//! - A *trap* is something in a first version that makes later changes hard. It only gets advice.
-//! - A *stand-in* is the Schema's text in the base. A dry run uses it as the previous version if the registry has none.
-//!
-//! A *policy* is a set of rules for schemas in a registry resource. A `Scope` has the policies for one subject. The
-//! *base* is the git revision or directory that the command line compares with. A violation that the previous version
-//! also has does not count against a change.
+//! If the registry has no previous version, a dry run compares with the one in git.
 
 use super::precedents;
 use crate::api::{Enforcement, ManagedKind, Reason, Schema, SchemaType};
 use crate::matching::Namespace;
-use crate::policy::{self, Import, Past, PolicyReview, PolicySet, Problem, Scope, Trap, Violation, next_tags};
+use crate::policy::{
+    self, FirstVersionAdvice, Import, PolicyReview, PolicyScope, PolicySet, PriorVersions, Problem, Violation,
+    next_tags,
+};
 use crate::reconcile::common::object::registry_name;
 use crate::reconcile::env::GivenPolicies;
 use crate::reconcile::failure::RegistryFailure;
@@ -32,18 +30,18 @@ pub async fn observe(
     if !observed.is_pending() || is_latest || observed.settings.is_replica {
         return Ok(None);
     }
-    let GivenPolicies { mut scope, stand_in, .. } = policies_of(schema, target)?;
-    let is_first = observed.latest().is_none() && observed.last_applied.is_none() && stand_in.is_none();
+    let GivenPolicies { mut scope, previous_version_in_git, .. } = policies_of(schema, target)?;
+    let is_first = observed.latest().is_none() && observed.last_applied.is_none() && previous_version_in_git.is_none();
     let mut violations = Vec::new();
     if scope.has_policies() {
-        violations = match judge(&key_of(schema), &mut scope, stand_in, observed, target, state).await {
+        violations = match judge(&key_of(schema), &mut scope, previous_version_in_git, observed, target, state).await {
             // A policy that only warns must not hold a change.
             Err(failure) if !scope.may_block() => policy::not_checked(&scope, &Problem::unchecked(&failure.message)),
             result => result?,
         };
     }
-    let trap = if is_first { trap(&scope, observed, target).await } else { None };
-    Ok(Some(Update::Policies(PolicyReview::new(violations, trap))))
+    let first_version_advice = if is_first { first_version_advice(&scope, observed, target).await } else { None };
+    Ok(Some(Update::Policies(PolicyReview::new(violations, first_version_advice))))
 }
 
 /// Returns a Schema's policies. They come from the cache, because a connection outlives an edit of them.
@@ -55,22 +53,22 @@ fn policies_of(schema: &Schema, target: &Target) -> Result<GivenPolicies> {
         return Ok(given.clone());
     }
     let sets = sets_of(&target.session.connection.registry, env)?;
-    let scope = Scope { is_key: target.is_key, ..scope_of(&key, &target.subject, sets, env) };
-    Ok(GivenPolicies { scope, stand_in: None, content: None })
+    let scope = PolicyScope { is_key: target.is_key, ..scope_of(&key, &target.subject, sets, env) };
+    Ok(GivenPolicies { scope, previous_version_in_git: None, content: None })
 }
 
-fn scope_of(schema: &ObjectKey, subject: &Subject, sets: Vec<PolicySet>, env: &Env) -> Scope {
+fn scope_of(schema: &ObjectKey, subject: &Subject, sets: Vec<PolicySet>, env: &Env) -> PolicyScope {
     let labels = env.resources.namespace(&schema.namespace).map(|info| info.labels.clone());
-    Scope {
+    PolicyScope {
         sets,
         subjects: vec![subject.without_default_context().to_owned()],
         namespace: Namespace { name: Some(schema.namespace.clone()), labels },
-        ..Scope::default()
+        ..PolicyScope::default()
     }
 }
 
 /// Returns the scope of another Schema, or None if it is not indexed.
-fn scope_of_other(schema: &ObjectKey, subject: &Subject, env: &Env) -> Option<Scope> {
+fn scope_of_other(schema: &ObjectKey, subject: &Subject, env: &Env) -> Option<PolicyScope> {
     match env.given_policies.get(schema) {
         Some(given) => Some(given.scope.clone()),
         None => Some(scope_of(schema, subject, sets_of_schema(schema, env)?, env)),
@@ -92,7 +90,7 @@ fn sets_of(key: &ObjectKey, env: &Env) -> Result<Vec<PolicySet>> {
 }
 
 /// Adds the policies of the Schemas that own the imported subjects.
-fn add_sets_of_imports(scope: &mut Scope, imports: &[Import], session: &Session) {
+fn add_sets_of_imports(scope: &mut PolicyScope, imports: &[Import], session: &Session) {
     let env = &session.env;
     let id = session.registry_id();
     for import in imports {
@@ -125,8 +123,8 @@ async fn settings(target: &Target) -> Result<Settings> {
 /// Reads the earlier versions and the imports, and returns the candidate's violations.
 async fn judge(
     key: &ObjectKey,
-    scope: &mut Scope,
-    stand_in: Option<policy::Version>,
+    scope: &mut PolicyScope,
+    previous_version_in_git: Option<policy::Version>,
     observed: &Observed,
     target: &Target,
     state: &mut SchemaState,
@@ -140,9 +138,9 @@ async fn judge(
 
     let mut reader = PastReader { connection, subject: &target.subject, scope, texts: &mut state.texts };
     let registered = reader.before_next(observed.latest().map(|latest| latest.version)).await?;
-    // A stand-in may never have been registered. So the candidate is also checked without it, which can add a warning.
-    let uses_stand_in = registered.previous.is_none() && stand_in.is_some();
-    let mut past = complete_past(registered, stand_in, observed);
+    // The version in git may never have been registered. So the candidate is also checked without it, which can add a warning.
+    let uses_version_in_git = registered.previous.is_none() && previous_version_in_git.is_some();
+    let mut past = complete_past(registered, previous_version_in_git, observed);
 
     // Only a live version passes its metadata on. The spec's own tags count even where the registry drops them.
     let inherited = match &past.previous {
@@ -154,30 +152,30 @@ async fn judge(
     let candidate = policy::Version { tags, ..with_imports(&target.as_stored(), connection).await? };
     add_sets_of_imports(scope, &candidate.imports, &target.session);
 
-    let violations = violations_of(scope, candidate.clone(), past.clone(), uses_stand_in, &target.session).await;
+    let violations = violations_of(scope, candidate.clone(), past.clone(), uses_version_in_git, &target.session).await;
     // The search takes requests, so it runs only if it could change the result.
-    if violations.iter().any(|violation| violation.rule.is_on_text()) {
+    if violations.iter().any(|violation| violation.rule.is_on_text() || violation.rule.is_about_tables()) {
         past.precedents = precedents::find(key, scope, scope_of_other, observed, target).await?;
     }
     if past.precedents.is_empty() {
         return Ok(violations);
     }
-    Ok(violations_of(scope, candidate, past, uses_stand_in, &target.session).await)
+    Ok(violations_of(scope, candidate, past, uses_version_in_git, &target.session).await)
 }
 
 /// Runs the policies on a blocking thread.
 async fn violations_of(
-    scope: &Scope,
+    scope: &PolicyScope,
     candidate: policy::Version,
-    past: Past,
-    uses_stand_in: bool,
+    past: PriorVersions,
+    uses_version_in_git: bool,
     session: &Session,
 ) -> Vec<Violation> {
     let owned = scope.clone();
     let work = move || {
         let mut violations = policy::judge(&owned, &candidate, &past);
-        if uses_stand_in && !violations.iter().any(Violation::blocks) {
-            let registered = Past { precedents: past.precedents, ..Past::default() };
+        if uses_version_in_git && !violations.iter().any(Violation::blocks) {
+            let registered = PriorVersions { precedents: past.precedents, ..PriorVersions::default() };
             violations
                 .extend(policy::judge(&owned, &candidate, &registered).into_iter().find_map(downgrade_to_warning));
         }
@@ -199,8 +197,12 @@ fn downgrade_to_warning(violation: Violation) -> Option<Violation> {
 }
 
 /// Adds what is known of a subject for which the registry has no version.
-fn complete_past(mut past: Past, stand_in: Option<policy::Version>, observed: &Observed) -> Past {
-    past.previous = past.previous.or(stand_in);
+fn complete_past(
+    mut past: PriorVersions,
+    previous_version_in_git: Option<policy::Version>,
+    observed: &Observed,
+) -> PriorVersions {
+    past.previous = past.previous.or(previous_version_in_git);
     if past.previous.is_none()
         && let Some(applied) = &observed.last_applied
     {
@@ -212,8 +214,8 @@ fn complete_past(mut past: Past, stand_in: Option<policy::Version>, observed: &O
     past
 }
 
-/// Looks for a trap in a first version. It is only advice, so a failure returns None.
-async fn trap(scope: &Scope, observed: &Observed, target: &Target) -> Option<Trap> {
+/// Looks for a choice in a first version that later versions cannot repair. It is only advice, so a failure returns None.
+async fn first_version_advice(scope: &PolicyScope, observed: &Observed, target: &Target) -> Option<FirstVersionAdvice> {
     let session = &target.session;
     let declared = &observed.settings.levels;
     let is_json = target.candidate.schema_type == SchemaType::Json;
@@ -228,7 +230,8 @@ async fn trap(scope: &Scope, observed: &Observed, target: &Target) -> Option<Tra
     let required = declared.required.iter().map(|(level, _)| *level).chain(scope.levels());
     let levels: Vec<_> = declared.due.or(observed.known_level()).into_iter().chain(required).collect();
     let version = policy_version(&target.as_stored(), &[]);
-    let trap = session.blocking(move || policy::trap(&version, &levels)).await.flatten()?;
+    let first_version_advice =
+        session.blocking(move || policy::first_version_advice(&version, &levels)).await.flatten()?;
 
     if is_json {
         let settings = settings(target).await.ok()?;
@@ -236,7 +239,7 @@ async fn trap(scope: &Scope, observed: &Observed, target: &Target) -> Option<Tra
             return None;
         }
     }
-    Some(trap)
+    Some(first_version_advice)
 }
 
 #[cfg(test)]

@@ -2,7 +2,7 @@
 
 use super::equality::is_same_schema;
 use crate::api::{LastApplied, ManagedKind};
-use crate::policy::{FieldTags, Precedent, Scope, tags_of};
+use crate::policy::{FieldTags, PolicyScope, Precedent, tags_of};
 use crate::reconcile::schema::{Observed, Target, form_in};
 use crate::reconcile::{Env, ObjectKey, Result, key_of};
 use crate::schema::{Subject, Version};
@@ -11,10 +11,10 @@ use crate::schema::{Subject, Version};
 const MAX_READ: usize = 16;
 
 /// Finds the policies of another Schema.
-type ScopeOf = fn(&ObjectKey, &Subject, &Env) -> Option<Scope>;
+type ScopeOf = fn(&ObjectKey, &Subject, &Env) -> Option<PolicyScope>;
 
 /// Another Schema that seems to have the same text. Only the registry can confirm that.
-struct Twin {
+struct SchemaWithSameText {
     key: ObjectKey,
     /// None on the command line, where Schemas have no status.
     applied: Option<LastApplied>,
@@ -23,7 +23,7 @@ struct Twin {
 /// Searches the Schema's own subject or, if that has no version, those of other Schemas.
 pub async fn find(
     own: &ObjectKey,
-    scope: &Scope,
+    scope: &PolicyScope,
     scope_of_other: ScopeOf,
     observed: &Observed,
     target: &Target,
@@ -37,7 +37,7 @@ pub async fn find(
 
 async fn in_other_subjects(
     own: &ObjectKey,
-    scope: &Scope,
+    scope: &PolicyScope,
     scope_of_other: ScopeOf,
     target: &Target,
 ) -> Result<Vec<Precedent>> {
@@ -71,14 +71,14 @@ async fn in_other_subjects(
 }
 
 /// None unless the command line has supplied the policies.
-fn twins_in_files(own: &ObjectKey, target: &Target) -> Option<Vec<Twin>> {
+fn twins_in_files(own: &ObjectKey, target: &Target) -> Option<Vec<SchemaWithSameText>> {
     let all = &target.session.env.given_policies;
     let content = all.get(own)?.content.as_ref()?;
     let same = all.iter().filter(|(_, given)| given.content.as_ref() == Some(content));
-    Some(same.map(|(key, _)| Twin { key: key.clone(), applied: None }).collect())
+    Some(same.map(|(key, _)| SchemaWithSameText { key: key.clone(), applied: None }).collect())
 }
 
-fn twins_in_statuses(target: &Target) -> Vec<Twin> {
+fn twins_in_statuses(target: &Target) -> Vec<SchemaWithSameText> {
     let without_contract = (*target.form).clone().with_contract(Default::default());
     let fingerprints = [target.form.fingerprint(), without_contract.fingerprint()];
     let is_spec = |recorded: &String| fingerprints.iter().any(|own| own.as_str() == recorded);
@@ -88,7 +88,7 @@ fn twins_in_statuses(target: &Target) -> Vec<Twin> {
         let Ok(schema) = &cached.0 else { continue };
         let Some(applied) = schema.status.as_ref().and_then(|status| status.last_applied.as_ref()) else { continue };
         if is_spec(&applied.fingerprint) || applied.stored.as_ref().is_some_and(is_spec) {
-            twins.push(Twin { key: key_of(&*cached), applied: Some(applied.clone()) });
+            twins.push(SchemaWithSameText { key: key_of(&*cached), applied: Some(applied.clone()) });
         }
     }
     twins
@@ -106,7 +106,7 @@ fn owned_subject(schema: &ObjectKey, target: &Target) -> Option<Subject> {
 }
 
 /// The live version of a twin's subject that has the spec's text.
-async fn confirm(twin: &Twin, subject: &Subject, target: &Target) -> Result<Option<Version>> {
+async fn confirm(twin: &SchemaWithSameText, subject: &Subject, target: &Target) -> Result<Option<Version>> {
     let connection = &target.session.connection;
     let stored = match twin.applied.as_ref().and_then(|applied| Version::new(applied.version)) {
         Some(version) => connection.version(subject, version).await?,
@@ -123,7 +123,7 @@ async fn confirm(twin: &Twin, subject: &Subject, target: &Target) -> Result<Opti
 }
 
 /// The tags of a version, if a rule needs them.
-async fn tags(subject: &Subject, version: Version, scope: &Scope, target: &Target) -> Result<FieldTags> {
+async fn tags(subject: &Subject, version: Version, scope: &PolicyScope, target: &Target) -> Result<FieldTags> {
     if !scope.has_tags_rule() {
         return Ok(FieldTags::new());
     }

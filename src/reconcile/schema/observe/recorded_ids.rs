@@ -2,13 +2,10 @@
 //!
 //! For example, status records id 42, and the registry is then restored from an older backup. Kafka records still carry
 //! that id, so it is kept in `status.missingVersions`.
-//!
-//! The connection's *ledger* has the findings of the last comparison of all recorded ids with the registry. Setting
-//! `wants_comparison` requests a new one. `before` is the status from before this reconcile.
 
 use crate::api::{MissingVersion, Schema, SchemaStatus};
-use crate::ids::account::Served;
-use crate::ids::known::{Known, LastSeen, in_status};
+use crate::ids::account::IdAnswer;
+use crate::ids::known::{IdRecord, LastSeen, in_status};
 use crate::reconcile::Result;
 use crate::reconcile::connection::id_check::{compare, evidence, guard, read};
 use crate::reconcile::schema::observed::RecordedIds;
@@ -34,11 +31,11 @@ pub async fn observe(schema: &Schema, before: &SchemaStatus, observed: &Observed
     let records: Vec<_> = in_status(schema, before, connection.reader().has_contexts()).collect();
     for known in records {
         let served = if is_confirmed(&known, before, observed) {
-            Served::Same
+            IdAnswer::Same
         } else {
             read::served(connection, &known).await?
         };
-        let is_gone = served != Served::Same;
+        let is_gone = served != IdAnswer::Same;
         let is_last_applied = before.last_applied.as_ref().is_some_and(|applied| applied.id == known.id.number);
         found.is_applied_id_gone |= is_gone && is_last_applied;
 
@@ -55,12 +52,12 @@ pub async fn observe(schema: &Schema, before: &SchemaStatus, observed: &Observed
 
         match served {
             // The id was reused. Compare all ids now, and fail if that suspends writes to the registry.
-            Served::OtherSchema => {
+            IdAnswer::OtherSchema => {
                 compare::compare_unless_suspended(connection, env).await?;
                 guard::expect_ready(connection).await?;
             }
             // This may be a deliberate delete. Fail only if the registry has lost data.
-            Served::Nothing => {
+            IdAnswer::Nothing => {
                 guard::check_highest(connection, env, known.id.context).await?;
             }
             _ => {}
@@ -78,7 +75,7 @@ pub async fn observe(schema: &Schema, before: &SchemaStatus, observed: &Observed
 }
 
 /// Whether the read of the subject already shows that the id is there.
-fn is_confirmed(known: &Known<'_>, before: &SchemaStatus, observed: &Observed) -> bool {
+fn is_confirmed(known: &IdRecord<'_>, before: &SchemaStatus, observed: &Observed) -> bool {
     let (Some(reading), Some(latest)) = (observed.reading(), observed.latest()) else { return false };
     let is_latest = (latest.version.number(), latest.id.0) == (known.version, known.id.number);
     // Status has no fingerprint for this id, so only the numbers can be compared.

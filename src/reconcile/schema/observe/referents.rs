@@ -8,13 +8,13 @@
 use crate::api::{Follow, ReadyWhen, Reason, RegistryRef, Schema, SchemaReference, condition, find_condition};
 use crate::reconcile::common::deadline::is_waiting;
 use crate::reconcile::index::dependencies::config_map_of;
-use crate::reconcile::schema::references::{Available, Declared, find_path, pinned_version};
+use crate::reconcile::schema::references::{AvailableVersion, DeclaredReference, find_path, pinned_version};
 use crate::reconcile::schema::report::consumers::is_held;
 use crate::reconcile::{Env, InputError, ObjectKey, has_reason, key_of, subject_of};
 use crate::schema::Subject;
 
 /// The references of a Schema. Fails if a `schemaRef` is missing or part of a cycle.
-pub fn declared(schema: &Schema, subject: &Subject, env: &Env) -> Result<Vec<Declared>, InputError> {
+pub fn declared(schema: &Schema, subject: &Subject, env: &Env) -> Result<Vec<DeclaredReference>, InputError> {
     let key = key_of(schema);
     if let Some(cycle) = find_schema_path(&key, env, schema_refs, |name| name == key.name) {
         return Err(InputError::Cycle(cycle));
@@ -27,7 +27,7 @@ pub fn declared(schema: &Schema, subject: &Subject, env: &Env) -> Result<Vec<Dec
             None => (reference.subject.clone().unwrap_or_default(), state_by_subject(schema, reference, env)),
         };
         let lookup_version = lookup_version(&key, reference, env);
-        all.push(Declared {
+        all.push(DeclaredReference {
             name: reference.name.clone(),
             subject,
             follow: reference.follow,
@@ -42,11 +42,11 @@ pub fn declared(schema: &Schema, subject: &Subject, env: &Env) -> Result<Vec<Dec
 }
 
 /// Returns a Schema that this one follows with `follow: Always`, and whose edit is not decided yet.
-pub fn followed_edit(schema: &Schema, declared: &[Declared], env: &Env) -> Option<String> {
+pub fn followed_edit(schema: &Schema, declared: &[DeclaredReference], env: &Env) -> Option<String> {
     let key = key_of(schema);
     let mut awaited = declared.iter().filter(|reference| reference.is_awaited());
     awaited.find_map(|reference| {
-        let Available::Pending { schema: name } = &reference.available else { return None };
+        let AvailableVersion::Pending { schema: name } = &reference.available else { return None };
         let is_undecided = env.with_schema(&key.sibling(name), has_undecided_edit)?;
         is_undecided.then(|| name.clone())
     })
@@ -89,24 +89,24 @@ fn is_reverted(from: &Schema, reference: &SchemaReference, env: &Env) -> bool {
 
 /// Returns the state of a reference that names a subject. `latest` waits for a Schema that is about to register a
 /// version of that subject, unless that Schema depends on `from`.
-fn state_by_subject(from: &Schema, reference: &SchemaReference, env: &Env) -> Available {
+fn state_by_subject(from: &Schema, reference: &SchemaReference, env: &Env) -> AvailableVersion {
     if let Some(version) = pinned_version(reference) {
-        return Available::Pinned(version);
+        return AvailableVersion::Pinned(version);
     }
     let key = key_of(from);
-    let Some(owner_name) = owner(from, reference, env) else { return Available::Unknown };
+    let Some(owner_name) = owner(from, reference, env) else { return AvailableVersion::Unknown };
     let owner_key = key.sibling(&owner_name);
     let owner_state = env.with_schema(&owner_key, |owner| state_from_status(owner, env));
     let pending = match owner_state {
-        Some(pending @ Available::Pending { .. }) => pending,
+        Some(pending @ AvailableVersion::Pending { .. }) => pending,
         // The registry's latest version was reverted in git.
-        Some(earlier @ Available::Current(_)) if is_reverted(from, reference, env) => return earlier,
-        _ => return Available::Unknown,
+        Some(earlier @ AvailableVersion::Current(_)) if is_reverted(from, reference, env) => return earlier,
+        _ => return AvailableVersion::Unknown,
     };
 
     // Two Schemas that depend on each other would wait forever.
     let path_back = find_schema_path(&owner_key, env, |schema| dependencies(schema, env), |name| name == key.name);
-    if path_back.is_some() { Available::Unknown } else { pending }
+    if path_back.is_some() { AvailableVersion::Unknown } else { pending }
 }
 
 /// Lists the Schemas that this one references, by name or by subject.
@@ -155,7 +155,7 @@ pub fn referent(
     reference: &str,
     name: &str,
     env: &Env,
-) -> Result<(String, Available), InputError> {
+) -> Result<(String, AvailableVersion), InputError> {
     let reference = reference.to_owned();
     let schema = name.to_owned();
     let found = env.resources.schema(&from.sibling(name));
@@ -172,19 +172,19 @@ pub fn referent(
     // Without the `:.:` prefix, the registry would look the subject up in the context of the referring subject.
     let prefix = if from_subject.context().is_some() && subject.context().is_none() { ":.:" } else { "" };
     let available = match state_from_status(target, env) {
-        Available::Current(_) if is_about_to_follow(target, env) => Available::Pending { schema },
+        AvailableVersion::Current(_) if is_about_to_follow(target, env) => AvailableVersion::Pending { schema },
         available => available,
     };
     Ok((format!("{prefix}{}", subject.without_default_context()), available))
 }
 
 /// The state of a Schema according to status. One that waits for a stuck Schema is stuck too.
-fn state_from_status(target: &Schema, env: &Env) -> Available {
+fn state_from_status(target: &Schema, env: &Env) -> AvailableVersion {
     let key = key_of(target);
     let state_of = |name: &str| env.with_schema(&key.sibling(name), |schema| own_state(schema, env));
-    let is_stuck = |name: &str| matches!(state_of(name), Some(Available::Stuck { .. }));
+    let is_stuck = |name: &str| matches!(state_of(name), Some(AvailableVersion::Stuck { .. }));
     if find_schema_path(&key, env, awaited_schemas, is_stuck).is_some() {
-        return Available::Stuck { schema: key.name, reason: Reason::DependencyNotReady.to_string() };
+        return AvailableVersion::Stuck { schema: key.name, reason: Reason::DependencyNotReady.to_string() };
     }
     own_state(target, env)
 }
@@ -198,11 +198,11 @@ fn awaited_schemas(schema: &Schema) -> Vec<String> {
 }
 
 /// Returns the state of a Schema according to its own status, ignoring the Schemas that it waits for.
-fn own_state(target: &Schema, env: &Env) -> Available {
+fn own_state(target: &Schema, env: &Env) -> AvailableVersion {
     let schema = key_of(target).name;
-    let Some(status) = &target.status else { return Available::Pending { schema } };
+    let Some(status) = &target.status else { return AvailableVersion::Pending { schema } };
     let Some(ready) = find_condition(&status.conditions, condition::READY) else {
-        return Available::Pending { schema };
+        return AvailableVersion::Pending { schema };
     };
     let version = status.config_map_version.as_deref();
     let has_new_text = version.is_some()
@@ -210,12 +210,12 @@ fn own_state(target: &Schema, env: &Env) -> Available {
     let is_outdated = has_new_text || status.observed_generation != target.metadata.generation;
     let is_reconciling = is_waiting(&status.conditions);
     if (is_outdated || is_reconciling) && ready.reason != Reason::Paused.as_str() {
-        return Available::Pending { schema };
+        return AvailableVersion::Pending { schema };
     }
 
     match status.version_in_use() {
-        Some((version, _)) if ready.status == "True" => Available::Current(version),
-        _ => Available::Stuck { schema, reason: ready.reason.clone() },
+        Some((version, _)) if ready.status == "True" => AvailableVersion::Current(version),
+        _ => AvailableVersion::Stuck { schema, reason: ready.reason.clone() },
     }
 }
 
@@ -231,7 +231,7 @@ fn is_about_to_follow(target: &Schema, env: &Env) -> bool {
 }
 
 fn is_ready(schema: &Schema, env: &Env) -> bool {
-    matches!(state_from_status(schema, env), Available::Current(_))
+    matches!(state_from_status(schema, env), AvailableVersion::Current(_))
 }
 
 /// Lists the `schemaRef` targets with `follow: Always`, if the Schema is Ready.
@@ -249,8 +249,8 @@ fn is_reference_behind(schema: &Schema, reference: &SchemaReference, env: &Env) 
     let Some(target) = &reference.schema_ref else { return false };
     let key = key_of(schema);
     let current = match env.with_schema(&key.sibling(&target.name), |target| state_from_status(target, env)) {
-        Some(Available::Current(version)) => version,
-        Some(Available::Pending { .. }) => return true,
+        Some(AvailableVersion::Current(version)) => version,
+        Some(AvailableVersion::Pending { .. }) => return true,
         _ => return false,
     };
 

@@ -1,22 +1,19 @@
 //! Resolves a Schema's references to versions in the registry. Reads only.
 //!
-//! `target` has the Schema's own subject and text, and the registry session. A *form* is a schema's canonical form, and
-//! a *fingerprint* is its hash. A *lookup* is the request that asks the registry which version has a given text. "The
-//! same apply" is one `kubectl apply` or GitOps sync, whose resources arrive in any order.
-//!
-//! A reference is *pinned* if the spec gives a version number. Any other one is updated when the schema changes or,
-//! with `follow: Always`, whenever its subject has a new version. A Schema *adopts* a latest version that already
-//! equals its spec, and keeps that version's references.
+//! A reference without a version number is updated when the schema changes or, with `follow: Always`, whenever its
+//! subject has a new version. A Schema that adopts the latest version keeps that version's references.
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use super::equality::is_same_schema;
 use crate::api::{Follow, ReferenceStatus, SchemaType};
-use crate::reconcile::history::references::Named;
-use crate::reconcile::producer::lookup::{self, Answer, Unanswered};
+use crate::reconcile::history::references::NamedReference;
+use crate::reconcile::producer::lookup::{self, Answer, NoAnswerReason};
 use crate::reconcile::producer::running_builds::is_import_path;
-use crate::reconcile::schema::references::{Available, Declared, choose, find_path, reject_mixed_versions, satisfies};
+use crate::reconcile::schema::references::{
+    AvailableVersion, DeclaredReference, choose, find_path, reject_mixed_versions, satisfies,
+};
 use crate::reconcile::schema::update::Resolution;
 use crate::reconcile::schema::{Observed, SchemaState, Target, form_in, references_of, with_references};
 use crate::reconcile::{Connection, InputError, RegistryFailure, Result};
@@ -48,7 +45,7 @@ impl From<RegistryFailure> for Unresolved {
 
 /// A provisional fingerprint, so that `Observed::is_pending` is right even if the registry is unavailable.
 pub fn estimate_fingerprint(
-    declared: &[Declared],
+    declared: &[DeclaredReference],
     subject: &Subject,
     form: &CanonicalForm,
     applied: &[ReferenceStatus],
@@ -117,15 +114,15 @@ async fn choose_versions(
         return Ok(());
     }
     if is_pending
-        && !declared.iter().all(Declared::is_pinned)
+        && !declared.iter().all(DeclaredReference::is_pinned)
         && let Some(left) = age.and_then(|age| observed.timings.reference_grace.checked_sub(age))
     {
         return Err(Unresolved::Settling(left));
     }
 
-    for reference in declared.iter_mut().filter(|reference| reference.available == Available::Unknown) {
+    for reference in declared.iter_mut().filter(|reference| reference.available == AvailableVersion::Unknown) {
         let latest = fetch(target, reference, None).await?;
-        reference.available = Available::Current(latest.version.number());
+        reference.available = AvailableVersion::Current(latest.version.number());
         reference.lookup_version = lookup_version(target, latest).await?;
     }
 
@@ -171,7 +168,7 @@ async fn choose_versions(
 /// Returns a reference as the adopted version has it. `follow: Always` applies from the next reconcile on.
 async fn adopted_reference(
     target: &Target,
-    declared: &Declared,
+    declared: &DeclaredReference,
     chosen: i64,
     registered: &[ReferenceStatus],
 ) -> Result<ReferenceStatus, Unresolved> {
@@ -184,7 +181,7 @@ async fn adopted_reference(
 /// Returns a reference to `version`. Reads its id from the registry, unless `applied` has it.
 async fn chosen_reference(
     target: &Target,
-    declared: &Declared,
+    declared: &DeclaredReference,
     version: i64,
     applied: &[ReferenceStatus],
 ) -> Result<ReferenceStatus, Unresolved> {
@@ -232,7 +229,7 @@ async fn lookup_version(target: &Target, import: Stored) -> Result<Option<i64>> 
         Ok(Answer::Found(found)) if found < version => Ok(Some(found.number())),
         // Retry after a transient failure. Returning None would update a `follow: Always` reference to a newer version
         // that has the same text.
-        Err(Unanswered::Failed(failure)) if failure.passes => Err(failure),
+        Err(NoAnswerReason::Failed(failure)) if failure.passes => Err(failure),
         _ => Ok(None),
     }
 }
@@ -263,9 +260,9 @@ async fn referenced_version(target: &Target, reference: &ReferenceStatus) -> Res
 }
 
 /// The direct and indirect references that have a version number, each with the subject that declares it.
-fn all_references<'a>(target: &'a Target, referenced: &'a [Named]) -> Vec<(&'a str, ReferenceStatus)> {
+fn all_references<'a>(target: &'a Target, referenced: &'a [NamedReference]) -> Vec<(&'a str, ReferenceStatus)> {
     let mut all = Vec::new();
-    for Named { stored, .. } in referenced {
+    for NamedReference { stored, .. } in referenced {
         for reference in references_of(stored) {
             all.push((stored.subject.as_str(), reference));
         }
@@ -280,7 +277,7 @@ fn all_references<'a>(target: &'a Target, referenced: &'a [Named]) -> Vec<(&'a s
 
 /// The references of the subject's latest version, if that version is this spec. Without this, a recreated resource
 /// would differ from its own version as soon as a referenced subject has a newer one.
-async fn adoptable(target: &Target, declared: &[Declared]) -> Result<Option<Vec<ReferenceStatus>>> {
+async fn adoptable(target: &Target, declared: &[DeclaredReference]) -> Result<Option<Vec<ReferenceStatus>>> {
     let Some(latest) = target.session.connection.latest(&target.subject).await? else { return Ok(None) };
     references_if_spec(target, declared, &latest).await
 }
@@ -289,7 +286,7 @@ async fn adoptable(target: &Target, declared: &[Declared]) -> Result<Option<Vec<
 async fn of_accepted_version(
     observed: &Observed,
     target: &Target,
-    declared: &[Declared],
+    declared: &[DeclaredReference],
 ) -> Result<Option<Vec<ReferenceStatus>>> {
     let accepted = observed.provenance.accepted_earlier.and_then(|accepted| Version::new(accepted.version));
     let Some(version) = accepted else { return Ok(None) };
@@ -299,7 +296,7 @@ async fn of_accepted_version(
 
 async fn references_if_spec(
     target: &Target,
-    declared: &[Declared],
+    declared: &[DeclaredReference],
     stored: &Stored,
 ) -> Result<Option<Vec<ReferenceStatus>>> {
     let references = references_of(stored);
@@ -320,7 +317,7 @@ async fn references_if_spec(
 
 /// The id of a version that the adopted one references. Also looks among soft-deleted versions, where a restore from a
 /// backup may have put it.
-async fn adopted_id(target: &Target, declared: &Declared, version: i64) -> Result<i64, Unresolved> {
+async fn adopted_id(target: &Target, declared: &DeclaredReference, version: i64) -> Result<i64, Unresolved> {
     let missing = match fetch(target, declared, Some(version)).await {
         Err(Unresolved::Input(missing @ InputError::VersionNotFound { .. })) => missing,
         result => return Ok(result?.id.0),
@@ -330,7 +327,7 @@ async fn adopted_id(target: &Target, declared: &Declared, version: i64) -> Resul
     Ok(deleted.ok_or(missing)?.id.0)
 }
 
-async fn fetch(target: &Target, declared: &Declared, version: Option<i64>) -> Result<Stored, Unresolved> {
+async fn fetch(target: &Target, declared: &DeclaredReference, version: Option<i64>) -> Result<Stored, Unresolved> {
     let from = (&target.subject, target.candidate.schema_type);
     fetch_referenced(&target.session.connection, from, declared, version).await?.map_err(Unresolved::Input)
 }
@@ -340,7 +337,7 @@ async fn fetch(target: &Target, declared: &Declared, version: Option<i64>) -> Re
 pub async fn fetch_referenced(
     connection: &Connection,
     (from, expected): (&Subject, SchemaType),
-    declared: &Declared,
+    declared: &DeclaredReference,
     version: Option<i64>,
 ) -> Result<Result<Stored, InputError>> {
     let reference = declared.name.clone();
@@ -378,7 +375,7 @@ async fn planned_or_stored(connection: &Connection, subject: &Subject, number: O
 }
 
 /// Fails if the references lead back to the subject. Subjects that follow each other would register versions forever.
-fn reject_cycle(target: &Target, referenced: &[Named]) -> Result<(), Unresolved> {
+fn reject_cycle(target: &Target, referenced: &[NamedReference]) -> Result<(), Unresolved> {
     let own = target.subject.without_default_context();
     let edges = |from: &str| referenced_subjects(from, target, referenced);
     match find_path(own, edges, |subject| subject == own) {
@@ -388,7 +385,7 @@ fn reject_cycle(target: &Target, referenced: &[Named]) -> Result<(), Unresolved>
 }
 
 /// Lists the subjects that the subject `from` references directly.
-fn referenced_subjects(from: &str, target: &Target, referenced: &[Named]) -> Vec<String> {
+fn referenced_subjects(from: &str, target: &Target, referenced: &[NamedReference]) -> Vec<String> {
     let Ok(subject) = Subject::parse(from) else { return Vec::new() };
     let direct = if from == target.subject.without_default_context() {
         target.stored_references()

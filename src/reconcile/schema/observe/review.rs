@@ -1,7 +1,7 @@
 //! Describes how the spec differs from a latest version that it did not register. Reads only.
 //!
 //! As in a git merge, `ours` is the schema in the spec, `theirs` is the latest version, and `base` is the version that
-//! this resource last applied. A *contract* is a version's `metadata` and `ruleSet`.
+//! this resource last applied.
 
 use super::equality::{self, Baseline};
 use crate::compat::diff::{Changes, Content};
@@ -75,11 +75,16 @@ pub async fn describe_other_version(observed: &Observed, target: &Target) -> Oth
         format!("{base}/subjects/{}/versions/{}", segment(target.subject.as_str()), latest.unwrap_or(Version::FIRST));
     OtherVersion {
         changes_to_spec,
-        // Karapace fails at the route for the bare text if that is Protobuf.
-        fetch_command: format!("curl -sS {} | jq -r .schema", shell_quote(&url)),
+        fetch_command: fetch_command(&url, resource.spec.tls.as_ref().is_some_and(|tls| tls.ca_ref.is_some())),
         restore_command: restore_from_statuses(resource),
         needs_credentials: resource.spec.auth.is_some(),
     }
+}
+
+/// Without `-f`, a denied request would print `null`. Karapace fails at the route for the bare text if that is Protobuf.
+fn fetch_command(url: &str, has_private_ca: bool) -> String {
+    let ca = if has_private_ca { "--cacert CA_FILE " } else { "" };
+    format!("curl -fsS {ca}{} | jq -r .schema", shell_quote(url))
 }
 
 async fn changes_from(version: Version, target: &Target) -> Result<Option<Changes>> {
@@ -135,4 +140,12 @@ fn diff_references(mut changes: Changes, from: &CanonicalForm, to: &CanonicalFor
     changes.added.extend(to.references().difference(from.references()).map(describe));
     changes.removed.extend(from.references().difference(to.references()).map(describe));
     changes
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn command_for_a_private_ca_asks_for_its_file() {
+        assert_eq!(super::fetch_command("https://a/b", true), "curl -fsS --cacert CA_FILE https://a/b | jq -r .schema");
+    }
 }

@@ -2,13 +2,10 @@
 //!
 //! Confluent's normalization rewrites Protobuf options, such as `0xFF` to `255`. Its lookup compares whole files, so a
 //! version that it finds has exactly the spec's schema, and so has every other version with that version's text.
-//!
-//! "The spec" is the schema that the resource declares. A *lookup* is the request that asks the registry which version
-//! has a given text. A *contract* is a version's `metadata` and `ruleSet`.
 
 use crate::api::SchemaType;
 use crate::reconcile::Result;
-use crate::reconcile::schema::contract::{Entry, accepted, completed};
+use crate::reconcile::schema::contract::{ContractEntry, accepted, completed};
 use crate::reconcile::schema::{Target, form_in};
 use crate::registry::Stored;
 use crate::schema::Version;
@@ -28,7 +25,12 @@ pub fn may_inline_types(target: &Target, latest: &Stored) -> bool {
 
 /// Sets `Target::spelling`, if some version has the spec's schema. `looked_up` is the result of a lookup without a
 /// contract, and `undeclared` has the entries that the next version would keep.
-pub async fn learn(target: &Target, latest: &Stored, looked_up: Option<Version>, undeclared: &[Entry]) -> Result<()> {
+pub async fn learn(
+    target: &Target,
+    latest: &Stored,
+    looked_up: Option<Version>,
+    undeclared: &[ContractEntry],
+) -> Result<()> {
     let version = match looked_up {
         None => look_up_with_contract(target, latest, undeclared).await?,
         found => found,
@@ -48,7 +50,11 @@ pub async fn learn(target: &Target, latest: &Stored, looked_up: Option<Version>,
 }
 
 /// The lookup compares contracts too, so this one sends the contract that the next version would get.
-async fn look_up_with_contract(target: &Target, latest: &Stored, undeclared: &[Entry]) -> Result<Option<Version>> {
+async fn look_up_with_contract(
+    target: &Target,
+    latest: &Stored,
+    undeclared: &[ContractEntry],
+) -> Result<Option<Version>> {
     let declared = accepted(&target.contract, target.session.connection.contracts());
     let mut contract = target.stored_contract(latest.version).await?;
     contract.extend(completed(&declared, &contract, undeclared));

@@ -1,8 +1,5 @@
 //! Reads one subject, and locates the spec and the last applied version in it.
 //!
-//! "The spec" is the schema that the resource declares. The *last applied* version is the one that the resource last
-//! registered or adopted. A *form* is a schema's canonical form, and a *fingerprint* is its hash. A *contract* is a
-//! version's `metadata` and `ruleSet`. A *lookup* is the request that asks the registry which version has a given text.
 //! `spec_at` is the version that equals the spec, if that is not the latest.
 
 use tokio::time::Instant;
@@ -16,7 +13,7 @@ use crate::reconcile::connection::id_check::guard;
 use crate::reconcile::producer::java_strings::has_java_strings;
 use crate::reconcile::producer::missed_lookups;
 use crate::reconcile::schema::observed::{Latest, Sameness, SubjectSnapshot};
-use crate::reconcile::schema::state::Found;
+use crate::reconcile::schema::state::MatchingVersions;
 use crate::reconcile::schema::update::SubjectRead;
 use crate::reconcile::schema::{Applied, Observed, SchemaState, Target, Update, evaluate, form_in};
 use crate::registry::{LevelInForce, LevelSource, Placement, Stored};
@@ -254,7 +251,7 @@ struct Located {
     /// Whether the registry considers the latest version equal to the spec's text, ignoring the contract.
     has_schema: bool,
     contract: ContractMatch,
-    older: Found,
+    older: MatchingVersions,
 }
 
 /// Compares the spec with the latest version. If they differ, also searches the older ones.
@@ -319,8 +316,11 @@ async fn locate(
         stored: stored_as,
     };
 
-    let older =
-        if latest.is_spec() { Found::default() } else { find_older(baseline, stored, looked_up, state).await? };
+    let older = if latest.is_spec() {
+        MatchingVersions::default()
+    } else {
+        find_older(baseline, stored, looked_up, state).await?
+    };
     Ok(Located { latest, has_schema: registry_sees_same_schema, contract, older })
 }
 
@@ -335,9 +335,12 @@ async fn find_older(
     latest: &Stored,
     looked_up: Option<Version>,
     state: &mut SchemaState,
-) -> Result<Found> {
+) -> Result<MatchingVersions> {
     state.texts.keep(latest);
-    let mut found = Found { schema: looked_up.filter(|version| *version != latest.version), ..Found::default() };
+    let mut found = MatchingVersions {
+        schema: looked_up.filter(|version| *version != latest.version),
+        ..MatchingVersions::default()
+    };
     // The lookup ignores the contract.
     if let Some(version) = found.schema {
         let contract = equality::compare_contract(baseline, version).await?;
@@ -350,8 +353,8 @@ async fn find_older(
     // After a rollback, several versions have the text. The registry returns the first, and our `lookup` the newest.
     let needs_newest = baseline.is_pending() && baseline.observed.accepts_earlier_versions();
     if is_missing || needs_newest {
-        let Found { spec, schema, content } = identify::find_in_history(baseline, latest, state).await?;
-        found = Found { spec: spec.or(found.spec), schema: schema.or(found.schema), content };
+        let MatchingVersions { spec, schema, content } = identify::find_in_history(baseline, latest, state).await?;
+        found = MatchingVersions { spec: spec.or(found.spec), schema: schema.or(found.schema), content };
     }
     Ok(found)
 }

@@ -3,11 +3,11 @@
 use crate::api::{Level, LevelVerdicts, Management};
 use crate::reconcile::common::rules::named_rules;
 use crate::reconcile::consumer::fault::Gap;
-use crate::reconcile::consumer::impact::Affected;
+use crate::reconcile::consumer::impact::AffectedConsumer;
 use crate::reconcile::schema::{
     Answer, Blocked, Change, ConfigView, EngineAnswer, Observed, Plan, Refused, Step, Wait,
 };
-use crate::reconcile::{FAILURE_TRIES, Failed, RegistryFailure};
+use crate::reconcile::{FAILURE_TRIES, FailedWrite, RegistryFailure};
 use crate::registry::Rejection;
 
 pub type ChangeRule = fn(&Observed, Change) -> Option<Plan>;
@@ -230,9 +230,9 @@ fn held_by_consumers(observed: &Observed, _: Change) -> Option<Plan> {
 /// Chooses how to report a change that consumers block. A proven break takes precedence over a possible one.
 pub fn hold(observed: &Observed) -> Plan {
     let mut blocking = observed.consumers.blocking();
-    if blocking.clone().any(Affected::is_evaluated) {
+    if blocking.clone().any(AffectedConsumer::is_evaluated) {
         Plan::Blocked(Blocked::BreaksConsumers)
-    } else if blocking.any(Affected::is_stalled) {
+    } else if blocking.any(AffectedConsumer::is_stalled) {
         Plan::Blocked(Blocked::UnevaluatedConsumers)
     } else {
         Plan::Wait(Wait::Consumers)
@@ -311,7 +311,7 @@ pub fn may_be_tightened(observed: &Observed, change: Change) -> Option<Plan> {
 }
 
 /// A registry error for this candidate is retried, then stalls. If the schema type changed, that is reported instead.
-pub fn failed(observed: &Observed, failed: &Failed) -> Plan {
+pub fn failed(observed: &Observed, failed: &FailedWrite) -> Plan {
     if let Some(refused) = rejected_type_change(observed) {
         return refused;
     }

@@ -1,7 +1,6 @@
 //! Builds `status.advice`, without the acknowledged entries. Pure.
 //!
-//! *Advice* is a warning that blocks nothing. A user hides one by listing its code in `spec.acknowledge`. "The spec" is
-//! the schema that the resource declares. The *engine* is the operator's own compatibility checker.
+//! A user hides a piece of advice by listing its code in `spec.acknowledge`.
 
 use std::collections::HashSet;
 
@@ -18,8 +17,8 @@ use crate::codes::{
 use crate::compat::advice::{Code, pinned_reference};
 use crate::reconcile::common::messages::advice_status;
 use crate::reconcile::one_line;
-use crate::reconcile::producer::obstacle::Obstacle;
-use crate::reconcile::schema::references::Declared;
+use crate::reconcile::producer::obstacle::LookupProblem;
+use crate::reconcile::schema::references::DeclaredReference;
 use crate::reconcile::schema::{Declarer, InSync, Observed, Plan};
 use crate::reconcile::settings::record::is_about_retained;
 use crate::schema::{Reading, Reference, Version, json};
@@ -121,7 +120,7 @@ fn retained_level(observed: &Observed, before: &SchemaStatus) -> Option<AdviceSt
 /// Returns why producers may not find the version. Without a new answer from the registry, the previous advice stays.
 fn lookup_advice(observed: &Observed, still_valid: Option<&SchemaStatus>) -> Vec<AdviceStatus> {
     match (&observed.settings.findability, still_valid) {
-        (Some(found), _) => found.obstacles.iter().map(Obstacle::advice).collect(),
+        (Some(found), _) => found.obstacles.iter().map(LookupProblem::advice).collect(),
         (None, Some(still_valid)) => {
             still_valid.advice.iter().filter(|advice| is_about_lookups(&advice.code)).cloned().collect()
         }
@@ -160,7 +159,7 @@ fn reference_advice(observed: &Observed) -> impl Iterator<Item = AdviceStatus> {
 }
 
 /// The advice for a reference that does not use the newest version.
-fn reference_behind(declared: &Declared, used: &ReferenceStatus) -> Option<AdviceStatus> {
+fn reference_behind(declared: &DeclaredReference, used: &ReferenceStatus) -> Option<AdviceStatus> {
     if declared.follow != Follow::OnOwnChange {
         return None;
     }

@@ -1,8 +1,6 @@
 //! Builds `status.compatibility`. Pure.
 //!
-//! The *engine* is the operator's own compatibility checker. Its result is `observed.judged`. In the status, `level` is
-//! the level in force, and `levels` has the verdict under every level. A *reading* is the subject as this reconcile
-//! read it from the registry.
+//! In the status, `level` is the level in force, and `levels` has the verdict under every level.
 
 use super::verdicts::{by_engine, engine_compared_versions, engine_violations, explained, incompatible};
 use crate::api::{CompatibilityStatus, LevelVerdict, LevelVerdicts, ViolationStatus};

@@ -1,9 +1,7 @@
 //! The consumers in a Schema's status and messages. Pure.
-//!
-//! A consumer *holds* a change if the change is not registered because it breaks that consumer, or may do so.
 
 use crate::api::{AdviceStatus, ConsumersStatus, Reason, SchemaStatus};
-use crate::reconcile::consumer::impact::Affected;
+use crate::reconcile::consumer::impact::AffectedConsumer;
 use crate::reconcile::consumer::impact_messages::CODES;
 use crate::reconcile::has_reason;
 use crate::reconcile::schema::{Observed, Plan};
@@ -30,7 +28,7 @@ pub fn summary(
         Some(verdicts) => {
             let broken = || verdicts.affected.iter().filter(|affected| affected.is_listed());
             ConsumersStatus {
-                broken: broken().take(MAX_LISTED).map(Affected::status).collect(),
+                broken: broken().take(MAX_LISTED).map(AffectedConsumer::status).collect(),
                 broken_count: i64::try_from(broken().count()).ok().filter(|count| *count > 0),
                 count,
             }
@@ -99,7 +97,7 @@ pub fn names_consumers(status: &SchemaStatus) -> bool {
 }
 
 /// The first of these consumers with the remedy, and the number of others.
-pub fn first_of<'a>(mut all: impl Iterator<Item = &'a Affected>, is_registered: bool) -> Option<String> {
+pub fn first_of<'a>(mut all: impl Iterator<Item = &'a AffectedConsumer>, is_registered: bool) -> Option<String> {
     let first = all.next()?.message(is_registered);
     Some(match all.count() {
         0 => first,

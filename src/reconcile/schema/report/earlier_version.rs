@@ -1,6 +1,6 @@
 //! The messages about `readyWhen: Registered`. Pure.
 
-use super::names::Names;
+use super::names::MessageNames;
 use crate::api::{EarlierVersion, Level, SchemaStatus};
 use crate::reconcile::schema::Observed;
 use crate::reconcile::schema::plan::earlier_version::{LevelResult, level_result};
@@ -9,8 +9,8 @@ use crate::reconcile::schema::plan::earlier_version::{LevelResult, level_result}
 pub const STAY_READY: &str = "; to stay Ready meanwhile, set spec.readyWhen: Registered";
 
 /// The message of Ready for an earlier version.
-pub fn accepted(observed: &Observed, names: &Names) -> String {
-    let Names { registry, subject, latest, engine_level, .. } = names;
+pub fn accepted(observed: &Observed, names: &MessageNames) -> String {
+    let MessageNames { registry, subject, latest, engine_level, .. } = names;
     let Some(found) = observed.earlier_match() else { return String::new() };
     let EarlierVersion { version, id } = found.version;
 
@@ -51,7 +51,7 @@ pub fn offer(observed: &Observed) -> &'static str {
 
 /// The end of the message about a change that the level rejects.
 pub fn note_on_rejection(observed: &Observed) -> String {
-    let latest = Names::of(observed).latest;
+    let latest = MessageNames::of(observed).latest;
     let is_own_latest =
         observed.last_applied.is_some() && !observed.has_only_earlier_version() && !observed.has_external_version();
     if observed.provenance.accepted_earlier.is_some() && is_own_latest {
@@ -62,7 +62,7 @@ pub fn note_on_rejection(observed: &Observed) -> String {
 
 /// The warning of a dry run, which may not know who registered the latest version.
 pub fn warning(observed: &Observed, status: &SchemaStatus) -> Option<String> {
-    let Names { subject, latest, .. } = Names::of(observed);
+    let MessageNames { subject, latest, .. } = MessageNames::of(observed);
     let (version, id) = status.version_in_use()?;
     Some(format!(
         "this schema is version {version} (id {id}) of subject {subject}; version {latest} stays the latest, and the \

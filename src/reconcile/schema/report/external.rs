@@ -1,14 +1,11 @@
 //! The messages about versions that a Schema did not register. Pure.
-//!
-//! "The spec" is the schema that the resource declares. To *adopt* a version is to manage it without writing. A
-//! *contract* is a version's `metadata` and `ruleSet`.
 
-use super::names::Names;
+use super::names::MessageNames;
 use crate::api::Adoption;
 use crate::compat::diff::listed;
 use crate::reconcile::common::conditions::{MAX_MESSAGE, one_line};
 use crate::reconcile::schema::adoption::{check_additive, rejected_by};
-use crate::reconcile::schema::contract::{Difference, Entry};
+use crate::reconcile::schema::contract::{ContractEntry, Difference};
 use crate::reconcile::schema::decision::RevertHindrance;
 use crate::reconcile::schema::{Blocked, Observed, Plan};
 use crate::schema::Version;
@@ -17,25 +14,25 @@ use crate::schema::Version;
 pub fn adoption_problem(observed: &Observed, plan: &Plan) -> Option<String> {
     match plan {
         Plan::Blocked(Blocked::NotAdopted { .. }) => {
-            let what = not_among_versions(observed, &Names::of(observed));
+            let what = not_among_versions(observed, &MessageNames::of(observed));
             match why_not_added(observed) {
                 Some(why) if observed.spec.adoption == Adoption::IfAdditive => Some(format!("{what}; {why}")),
                 _ => Some(what),
             }
         }
         Plan::Blocked(Blocked::NotLatest { spec_at, .. }) if observed.last_applied.is_none() => {
-            Some(older_version(observed, &Names::of(observed), *spec_at))
+            Some(older_version(observed, &MessageNames::of(observed), *spec_at))
         }
         _ => None,
     }
 }
 
-fn not_among_versions(observed: &Observed, Names { subject, latest, .. }: &Names) -> String {
+fn not_among_versions(observed: &Observed, MessageNames { subject, latest, .. }: &MessageNames) -> String {
     let difference = difference_from_latest(observed);
     format!("subject {subject} already has version {latest}, and this schema is not among its versions{difference}")
 }
 
-fn older_version(observed: &Observed, Names { subject, latest, .. }: &Names, spec_at: Version) -> String {
+fn older_version(observed: &Observed, MessageNames { subject, latest, .. }: &MessageNames, spec_at: Version) -> String {
     let difference = how_latest_differs(observed);
     format!("this schema is version {spec_at} of subject {subject}, and version {latest} is the latest{difference}")
 }
@@ -77,7 +74,7 @@ pub fn difference_of_latest(observed: &Observed) -> Option<String> {
 }
 
 /// The message for a subject that has versions, none of which is the spec.
-pub fn not_adopted(observed: &Observed, names: &Names) -> String {
+pub fn not_adopted(observed: &Observed, names: &MessageNames) -> String {
     let what = not_among_versions(observed, names);
     let adopt = how_to_copy(observed, &format!("version {}", names.latest));
     let step = match why_not_added(observed) {
@@ -99,7 +96,7 @@ fn why_not_added(observed: &Observed) -> Option<String> {
 }
 
 /// The message for an edit that would undo another client's changes.
-pub fn overwritten(observed: &Observed, Names { subject, latest, .. }: &Names) -> String {
+pub fn overwritten(observed: &Observed, MessageNames { subject, latest, .. }: &MessageNames) -> String {
     let own = own_edit_note(observed);
     let lost = undone_changes(observed);
     let fields = fields_to_merge(observed);
@@ -112,7 +109,7 @@ pub fn overwritten(observed: &Observed, Names { subject, latest, .. }: &Names) -
 /// The message for another client's version after the last applied one. `revert` says why it is not reverted.
 pub fn drifted(
     observed: &Observed,
-    Names { registry, subject, latest, .. }: &Names,
+    MessageNames { registry, subject, latest, .. }: &MessageNames,
     revert: RevertHindrance,
 ) -> String {
     let ours =
@@ -147,8 +144,8 @@ pub fn drifted(
 }
 
 /// The message for a spec that equals the older version `spec_at`.
-pub fn not_latest(observed: &Observed, names: &Names, spec_at: Version, can_make_latest: bool) -> String {
-    let Names { registry, latest, .. } = names;
+pub fn not_latest(observed: &Observed, names: &MessageNames, spec_at: Version, can_make_latest: bool) -> String {
+    let MessageNames { registry, latest, .. } = names;
     let what = older_version(observed, names, spec_at);
     let put_latest = how_to_copy(observed, &format!("version {latest}"));
     match observed.last_applied {
@@ -163,7 +160,7 @@ pub fn not_latest(observed: &Observed, names: &Names, spec_at: Version, can_make
 
 /// Advice for an edit that the registry did not store.
 pub fn ignored_change(observed: &Observed) -> String {
-    let Names { registry, latest, .. } = Names::of(observed);
+    let MessageNames { registry, latest, .. } = MessageNames::of(observed);
     let difference = &observed.contract.difference;
     if !difference.is_empty() {
         let entries = entries(difference);
@@ -200,7 +197,7 @@ fn place_of_text(observed: &Observed) -> &'static str {
 }
 
 fn entries(difference: &Difference) -> String {
-    listed(&difference.entries().map(Entry::describe).collect::<Vec<_>>())
+    listed(&difference.entries().map(ContractEntry::describe).collect::<Vec<_>>())
 }
 
 /// How the spec differs from the latest version.

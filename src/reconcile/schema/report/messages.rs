@@ -1,10 +1,9 @@
 //! The message of a Schema's Ready condition, and of its events. Pure.
 //!
-//! The *engine* is the operator's own compatibility checker. The fields of [`Names`] are strings that are empty if
-//! unknown: `latest` if the subject has no version, and `declarer` unless a resource requires a level that only the
-//! operator enforces.
+//! The fields of [`MessageNames`] are strings that are empty if unknown: `latest` if the subject has no version, and
+//! `declarer` unless a resource requires a level that only the operator enforces.
 
-use super::names::Names;
+use super::names::MessageNames;
 use super::verdicts::{by_engine, incompatible, is_known_to_pass};
 use super::{consumers, earlier_version, external, policies};
 use crate::api::{Level, ManagedKind, Mode, Reason, SchemaType};
@@ -24,7 +23,7 @@ pub fn message(observed: &Observed, plan: &Plan) -> String {
 }
 
 fn explanation(observed: &Observed, plan: &Plan) -> String {
-    let names = &Names::of(observed);
+    let names = &MessageNames::of(observed);
     let subject = &names.subject;
     match plan {
         Plan::Paused | Plan::Keep => paused_message(observed.paused_by.as_deref()),
@@ -54,7 +53,7 @@ fn explanation(observed: &Observed, plan: &Plan) -> String {
 
 /// The event message for a registered change.
 pub fn done(observed: &Observed, change: Change) -> String {
-    let Names { subject, version, .. } = Names::of(observed);
+    let MessageNames { subject, version, .. } = MessageNames::of(observed);
     match change {
         Change::First | Change::Next => format!("registered {version} of subject {subject}"),
         Change::Rollback(old) => format!("rolled back subject {subject}: re-registered version {old} as {version}"),
@@ -66,7 +65,7 @@ pub fn done(observed: &Observed, change: Change) -> String {
 
 /// The event for a rejected change that a looser level let in.
 pub fn loosened(observed: &Observed, before: Level) -> String {
-    let Names { version, level, .. } = Names::of(observed);
+    let MessageNames { version, level, .. } = MessageNames::of(observed);
     let who =
         observed.settings.levels.owner.as_ref().map_or("a change in the registry".to_owned(), ToString::to_string);
     format!("{version} was rejected under {before}, and is now registered because {who} set the level to {level}")
@@ -74,7 +73,7 @@ pub fn loosened(observed: &Observed, before: Level) -> String {
 
 /// The text of `status.plan`.
 pub fn planned(observed: &Observed, step: Step) -> String {
-    let Names { subject, latest, level, .. } = Names::of(observed);
+    let MessageNames { subject, latest, level, .. } = MessageNames::of(observed);
     let (Step::Judge(change) | Step::Check(change) | Step::Register(change)) = step;
     let next = format!("would register the version after {latest} of subject {subject}");
     let plan = match change {
@@ -105,8 +104,8 @@ pub fn planned(observed: &Observed, step: Step) -> String {
     }
 }
 
-fn in_sync(observed: &Observed, names: &Names, why: InSync) -> String {
-    let Names { registry, subject, version, .. } = names;
+fn in_sync(observed: &Observed, names: &MessageNames, why: InSync) -> String {
+    let MessageNames { registry, subject, version, .. } = names;
     let difference = &observed.contract.difference;
     let fields = difference.fields();
     match (why, observed.last_applied.as_ref().map(|applied| applied.version)) {
@@ -134,7 +133,7 @@ fn in_sync(observed: &Observed, names: &Names, why: InSync) -> String {
     }
 }
 
-fn waiting(observed: &Observed, Names { registry, subject, .. }: &Names, wait: &Wait) -> String {
+fn waiting(observed: &Observed, MessageNames { registry, subject, .. }: &MessageNames, wait: &Wait) -> String {
     match wait {
         Wait::RegistryNotFound => registry_not_found(observed),
         Wait::Level(failure) if matches!(failure.reason, Reason::AwaitingReadback | Reason::WaitingForConfig) => {
@@ -175,8 +174,8 @@ fn waiting(observed: &Observed, Names { registry, subject, .. }: &Names, wait: &
     }
 }
 
-fn refused(observed: &Observed, names: &Names, refused: &Refused) -> String {
-    let Names { registry, subject, latest, level, engine_level, declarer, .. } = names;
+fn refused(observed: &Observed, names: &MessageNames, refused: &Refused) -> String {
+    let MessageNames { registry, subject, latest, level, engine_level, declarer, .. } = names;
     let finding = by_engine(observed);
     let format = observed.spec.schema_type;
     match refused {
@@ -213,7 +212,7 @@ fn refused(observed: &Observed, names: &Names, refused: &Refused) -> String {
     }
 }
 
-fn type_clash(observed: &Observed, Names { registry, latest, .. }: &Names, other: SchemaType) -> String {
+fn type_clash(observed: &Observed, MessageNames { registry, latest, .. }: &MessageNames, other: SchemaType) -> String {
     let addition = match observed.spec.schema_type {
         SchemaType::Json => r#""$schema": "http://json-schema.org/draft-07/schema#""#,
         _ => r#"a "doc" attribute"#,
@@ -228,8 +227,8 @@ fn type_clash(observed: &Observed, Names { registry, latest, .. }: &Names, other
     )
 }
 
-fn blocked(observed: &Observed, names: &Names, blocked: &Blocked) -> String {
-    let Names { registry, subject, latest, level, declarer, .. } = names;
+fn blocked(observed: &Observed, names: &MessageNames, blocked: &Blocked) -> String {
+    let MessageNames { registry, subject, latest, level, declarer, .. } = names;
     match blocked {
         Blocked::Conflict { owner } => subject_conflict_message(
             ManagedKind::Schema,
@@ -281,7 +280,11 @@ fn registry_not_found(observed: &Observed) -> String {
     missing_registry::message(&observed.registry_name, &observed.inputs.other_registries, was_connected)
 }
 
-fn version_missing(observed: &Observed, Names { registry, subject, latest, .. }: &Names, applied: Version) -> String {
+fn version_missing(
+    observed: &Observed,
+    MessageNames { registry, subject, latest, .. }: &MessageNames,
+    applied: Version,
+) -> String {
     let what = if observed.is_pending() { "the earlier text of this resource" } else { "this schema" };
     const IF_ACCIDENT: &str = "if it was deleted by accident, set driftPolicy: Revert until it is registered again";
     let step = if !observed.is_applied_version_soft_deleted() {
@@ -303,7 +306,7 @@ fn version_missing(observed: &Observed, Names { registry, subject, latest, .. }:
     format!("registry {registry} no longer has {what} as version {applied} of subject {subject}{access}; {step}")
 }
 
-fn times_out(observed: &Observed, Names { registry, .. }: &Names) -> String {
+fn times_out(observed: &Observed, MessageNames { registry, .. }: &MessageNames) -> String {
     let consequence = match observed.inputs.timeout_pause {
         Some(_) => "it is sent again only every 5 minutes; check the registry's log",
         None => "it is not sent again; remove any escaped quote from its options, on which Karapace hangs",
@@ -314,7 +317,7 @@ fn times_out(observed: &Observed, Names { registry, .. }: &Names) -> String {
     )
 }
 
-fn read_only(observed: &Observed, Names { registry, subject, latest, .. }: &Names, why: &str) -> String {
+fn read_only(observed: &Observed, MessageNames { registry, subject, latest, .. }: &MessageNames, why: &str) -> String {
     let why = one_line(why, 300);
     let remedy = if observed.reading().is_some_and(|reading| reading.mode == Mode::Import) {
         "; if a restore was interrupted, run it again; only if nothing is left to restore, and no resource declares \

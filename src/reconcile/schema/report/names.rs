@@ -2,7 +2,7 @@
 
 use crate::reconcile::schema::Observed;
 
-pub struct Names {
+pub struct MessageNames {
     /// The name of the registry resource, in quotes.
     pub registry: String,
     /// The subject, in quotes.
@@ -19,9 +19,9 @@ pub struct Names {
     pub declarer: String,
 }
 
-impl Names {
-    pub fn of(observed: &Observed) -> Names {
-        Names {
+impl MessageNames {
+    pub fn of(observed: &Observed) -> MessageNames {
+        MessageNames {
             registry: format!("{:?}", observed.registry_name),
             subject: observed
                 .spec

@@ -1,10 +1,8 @@
 //! The violations of policies and the advice on a first version, as status shows them. Pure.
-//!
-//! A *policy* is a set of rules for schemas in a registry resource. A *trap* is something in a first version that makes
-//! later changes hard. `before` is the status from before this reconcile.
 
-use crate::api::{AdviceStatus, Reason, SchemaStatus, ViolatedRule};
-use crate::policy::{FIRST_VERSION_CODES, Problem, Trap, Violation};
+use crate::api::{AdviceStatus, SchemaStatus, ViolatedRule};
+use crate::compat::advice::Code;
+use crate::policy::{FIRST_VERSION_CODES, FirstVersionAdvice, Problem, Violation};
 use crate::reconcile::one_line;
 use crate::reconcile::schema::Observed;
 
@@ -15,7 +13,9 @@ const MAX_MESSAGE: usize = 900;
 
 /// Whether a code is that of a violation, or of advice on a first version.
 pub fn is_own_code(code: &str) -> bool {
-    code == crate::codes::POLICY_VIOLATION || FIRST_VERSION_CODES.contains(&code)
+    code == crate::codes::POLICY_VIOLATION
+        || FIRST_VERSION_CODES.contains(&code)
+        || code.parse().is_ok_and(Code::is_about_tables)
 }
 
 /// The message of Ready for a change that a policy blocks.
@@ -58,7 +58,7 @@ pub fn advice(
             break;
         }
     }
-    entries.extend(review.trap.as_ref().map(trap_advice).filter(is_unacknowledged));
+    entries.extend(review.first_version_advice.as_ref().map(first_version_entry).filter(is_unacknowledged));
     entries
 }
 
@@ -69,11 +69,11 @@ fn describes_same_text(status: &SchemaStatus, observed: &Observed) -> bool {
 }
 
 pub fn violation_advice(violation: &Violation) -> AdviceStatus {
-    entry(Reason::PolicyViolation.as_str(), &violation.to_string(), &violation.problem)
+    entry(violation.code(), &violation.to_string(), &violation.problem)
 }
 
 /// Builds the advice on a first version.
-pub fn trap_advice(Trap { code, problem, .. }: &Trap) -> AdviceStatus {
+pub fn first_version_entry(FirstVersionAdvice { code, problem, .. }: &FirstVersionAdvice) -> AdviceStatus {
     entry(code, &format!("{}; {}", problem.message, problem.fix), problem)
 }
 

@@ -1,9 +1,4 @@
 //! Builds the status of a `Schema` from the observation and the plan. Pure.
-//!
-//! `before` is the status from before this reconcile. The *last applied* version is the one that the resource last
-//! registered or adopted. A *fingerprint* is a hash of a schema; `candidate` is that of a spec that is not registered
-//! yet. A *dependent* is a Schema that references this one. An *override* (`spec.override`) permits one breaking
-//! change, if necessary by lowering the level to NONE for one request.
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 
@@ -17,7 +12,7 @@ use crate::reconcile::common::deadline;
 use crate::reconcile::schema::observed::{Provenance, SubjectSnapshot};
 use crate::reconcile::schema::plan::earlier_version::{LevelResult, level_result};
 use crate::reconcile::schema::{Applied, Blocked, InSync, Observed, Plan, Refused, RegistryView, Wait};
-use crate::reconcile::{Progress, Truth, Verdict, conditions, frozen, has_reason, one_line};
+use crate::reconcile::{ConditionStatus, Progress, Verdict, conditions, frozen, has_reason, one_line};
 use crate::schema::{Fingerprint, SchemaId, Version};
 
 /// The CRD's limit for `status.plan`.
@@ -158,7 +153,7 @@ fn verdict_at_current_level(observed: &Observed, plan: &Plan, compatibility: Opt
         && let Some(CompatibilityStatus { compatible: Some(false), level: Some(level), .. }) = compatibility
     {
         let message = format!("this schema is registered, but violates {level}, which applies to the next version");
-        verdict.compatible = Some((Truth::False, Reason::Incompatible, message));
+        verdict.compatible = Some((ConditionStatus::False, Reason::Incompatible, message));
     }
     verdict
 }
@@ -360,32 +355,34 @@ pub fn is_unsettled(status: &SchemaStatus) -> bool {
 /// Maps a plan to the content of the conditions.
 pub fn verdict(observed: &Observed, plan: &Plan) -> Verdict {
     let (ready, progress, reason) = match plan {
-        Plan::Keep | Plan::Paused => (Truth::Unknown, Progress::Settled, Reason::Paused),
-        Plan::InSync(InSync::Superseded | InSync::JavaVariant) => (Truth::True, Progress::Settled, Reason::Superseded),
-        Plan::InSync(InSync::Drifted(_)) => (Truth::True, Progress::Settled, Reason::Drifted),
-        Plan::InSync(InSync::EarlierVersion) => (Truth::True, Progress::Settled, Reason::EarlierVersion),
-        Plan::InSync(_) => (Truth::True, Progress::Settled, Reason::InSync),
+        Plan::Keep | Plan::Paused => (ConditionStatus::Unknown, Progress::Settled, Reason::Paused),
+        Plan::InSync(InSync::Superseded | InSync::JavaVariant) => {
+            (ConditionStatus::True, Progress::Settled, Reason::Superseded)
+        }
+        Plan::InSync(InSync::Drifted(_)) => (ConditionStatus::True, Progress::Settled, Reason::Drifted),
+        Plan::InSync(InSync::EarlierVersion) => (ConditionStatus::True, Progress::Settled, Reason::EarlierVersion),
+        Plan::InSync(_) => (ConditionStatus::True, Progress::Settled, Reason::InSync),
         Plan::RecordOverride
         | Plan::RecordConsumers
         | Plan::Override(_)
         | Plan::Act(_)
         | Plan::RecordLevel(_)
         | Plan::SetLevel(_)
-        | Plan::Normalize => (Truth::False, Progress::Reconciling, Reason::Progressing),
-        Plan::PlannedLevel(_) | Plan::Planned(_) => (Truth::False, Progress::Settled, Reason::Planned),
-        Plan::Wait(wait) => (Truth::False, Progress::Reconciling, wait_reason(wait)),
-        Plan::Refused(refused) => (Truth::False, Progress::Stalled, refused_reason(refused)),
-        Plan::Blocked(blocked) => (Truth::False, Progress::Stalled, blocked.reason()),
+        | Plan::Normalize => (ConditionStatus::False, Progress::Reconciling, Reason::Progressing),
+        Plan::PlannedLevel(_) | Plan::Planned(_) => (ConditionStatus::False, Progress::Settled, Reason::Planned),
+        Plan::Wait(wait) => (ConditionStatus::False, Progress::Reconciling, wait_reason(wait)),
+        Plan::Refused(refused) => (ConditionStatus::False, Progress::Stalled, refused_reason(refused)),
+        Plan::Blocked(blocked) => (ConditionStatus::False, Progress::Stalled, blocked.reason()),
     };
     let (compatible, compatible_reason) = match plan {
         Plan::InSync(InSync::EarlierVersion) => match level_result(observed) {
-            LevelResult::Passes => (Truth::True, reason),
-            LevelResult::Rejects(rejection) => (Truth::False, refused_reason(&rejection)),
-            LevelResult::Unknown => (Truth::Unknown, reason),
+            LevelResult::Passes => (ConditionStatus::True, reason),
+            LevelResult::Rejects(rejection) => (ConditionStatus::False, refused_reason(&rejection)),
+            LevelResult::Unknown => (ConditionStatus::Unknown, reason),
         },
-        Plan::InSync(_) => (Truth::True, reason),
-        Plan::Refused(Refused::Incompatible { .. } | Refused::ByEngine) => (Truth::False, reason),
-        _ => (Truth::Unknown, reason),
+        Plan::InSync(_) => (ConditionStatus::True, reason),
+        Plan::Refused(Refused::Incompatible { .. } | Refused::ByEngine) => (ConditionStatus::False, reason),
+        _ => (ConditionStatus::Unknown, reason),
     };
     let drifted = match plan {
         Plan::InSync(InSync::EarlierVersion) => {

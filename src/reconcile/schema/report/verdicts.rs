@@ -1,12 +1,10 @@
 //! The messages about compatibility: the Compatible condition, and the violations of the registry and the engine. Pure.
 //!
-//! The *engine* is the operator's own compatibility checker. Its violations are `ours`, and the registry's are
-//! `theirs`. An *override* (`spec.override`) permits one breaking change, if necessary by lowering the level to NONE
-//! for one request.
+//! The engine's violations are `ours`, and the registry's are `theirs`.
 
-use super::names::Names;
+use super::names::MessageNames;
 use crate::api::Level;
-use crate::reconcile::consumer::impact::Affected;
+use crate::reconcile::consumer::impact::AffectedConsumer;
 use crate::reconcile::one_line;
 use crate::reconcile::schema::plan::earlier_version::{LevelResult, level_result};
 use crate::reconcile::schema::{Blocked, EngineAnswer, Explained, InSync, Observed, Plan, Refused};
@@ -22,9 +20,9 @@ pub fn compatible(observed: &Observed, plan: &Plan) -> String {
 
 /// Like [`compatible`]. `offer` is appended to a rejection that an override can bypass.
 pub fn compatible_with_offer(observed: &Observed, plan: &Plan, offer: &str) -> String {
-    let Names { level, engine_level, .. } = Names::of(observed);
+    let MessageNames { level, engine_level, .. } = MessageNames::of(observed);
     // Mention the consumers, because the offered override would bypass them too.
-    let breaks_consumers = observed.consumers.blocking().any(Affected::is_broken);
+    let breaks_consumers = observed.consumers.blocking().any(AffectedConsumer::is_broken);
     let also = if breaks_consumers {
         ", and it breaks consumers"
     } else if observed.consumers.may_hold() {
@@ -128,7 +126,7 @@ pub fn incompatible(observed: &Observed, rejection: &Rejection, compared: &[Vers
     if let Some(reason) = rejection.logical_invalidity() {
         return format!("{LOGICALLY_INVALID}: {reason}");
     }
-    let level = Names::of(observed).level;
+    let level = MessageNames::of(observed).level;
     let against = against(compared);
     let violations = explained(observed, rejection);
     let line = match violations.as_slice() {
@@ -211,7 +209,7 @@ pub fn engine_compared_versions(observed: &Observed) -> &[Version] {
 
 /// The engine's verdict in one line.
 pub fn by_engine(observed: &Observed) -> String {
-    let level = Names::of(observed).engine_level;
+    let level = MessageNames::of(observed).engine_level;
     let against = against(engine_compared_versions(observed));
     let violation = first_violation(engine_violations(observed));
     one_line(&format!("not {level} compatible{against}{violation}"), 700)
@@ -219,7 +217,7 @@ pub fn by_engine(observed: &Observed) -> String {
 
 /// Reports that the registry decided alone, and the engine disagrees.
 pub fn disagreement(observed: &Observed, plan: &Plan) -> Option<String> {
-    let Names { registry, level, .. } = Names::of(observed);
+    let MessageNames { registry, level, .. } = MessageNames::of(observed);
     let against = against(engine_compared_versions(observed));
     match (plan, observed.judged_like_registry()?.answer) {
         (Plan::InSync(_), EngineAnswer::Incompatible) => Some(format!(

@@ -6,12 +6,12 @@ use serde_json::Value;
 
 use super::generators::{Generators, MAX_APPLICATIONS, Row, type_and_options};
 use super::path_guesses::{Guesses, guesses, remove_absent_files};
-use super::path_pattern::Names;
+use super::path_pattern::MatchedNames;
 use super::placeholders::{Syntax, with_names};
 use super::sources::sources_of;
 use super::{application, unknown};
+use crate::repository::deployers::context::{AppliedFiles, DeployerContext, items};
 use crate::repository::deployers::options::{self, is_set, unknown_options};
-use crate::repository::deployers::surroundings::{Applied, Surroundings, items};
 use crate::repository::formats::document::parse_values_leniently;
 
 pub struct Generated {
@@ -27,14 +27,14 @@ pub struct Generated {
 }
 
 /// What the Applications of a set apply from this repository.
-pub fn applied_by_set(set: &Value, surroundings: &Surroundings<'_>) -> Vec<Applied> {
+pub fn applied_by_set(set: &Value, context: &DeployerContext<'_>) -> Vec<AppliedFiles> {
     let mut all = Vec::new();
-    let expanded = expand(set, surroundings);
+    let expanded = expand(set, context);
     let mut sources = expanded.iter().flat_map(|generated| sources_of(&generated.application));
     let may_apply_more =
         sources.any(|source| unknown::is_in(&source["path"].to_string()) || source["plugin"].is_object());
     for generated in expanded {
-        for mut applied in application(&generated.application, surroundings) {
+        for mut applied in application(&generated.application, context) {
             applied.may_apply_more = may_apply_more;
             applied.generated_name = Some(generated.name.clone());
             applied.read_files.extend_from_slice(&generated.files);
@@ -47,10 +47,10 @@ pub fn applied_by_set(set: &Value, surroundings: &Surroundings<'_>) -> Vec<Appli
 }
 
 /// Empty if there are too many Applications. The set then counts as a tool that `check` does not know.
-pub fn expand(set: &Value, surroundings: &Surroundings<'_>) -> Vec<Generated> {
+pub fn expand(set: &Value, context: &DeployerContext<'_>) -> Vec<Generated> {
     let spec = &set["spec"];
     let syntax = if spec["goTemplate"] == true { Syntax::Go } else { Syntax::Plain };
-    let generators = Generators { syntax, surroundings };
+    let generators = Generators { syntax, context };
 
     let mut all = Vec::new();
     for generator in items(&spec["generators"]) {
@@ -78,12 +78,12 @@ fn generate(template: &Value, patch: &Value, row: &Row, generators: &Generators<
         unapplied.push("spec.templatePatch".to_owned());
     }
     let filled = with_names(&filled, &row.names);
-    let Guesses { all, is_complete } = guesses(&filled, generators.surroundings);
+    let Guesses { all, is_complete } = guesses(&filled, generators.context);
     if !is_complete {
         unapplied.push("most combinations of the unknown names in its paths".to_owned());
     }
 
-    let generated = |mut names: Names| {
+    let generated = |mut names: MatchedNames| {
         let mut application = with_names(&filled, &names);
         remove_absent_files(&mut application);
         names.extend(row.names.clone());
@@ -140,7 +140,7 @@ fn override_with(template: &mut Value, own: &Value) {
 }
 
 /// The known part of the Application's name, and the names that its paths have matched.
-fn name_of(application: &Value, names: &Names) -> String {
+fn name_of(application: &Value, names: &MatchedNames) -> String {
     let written = application["metadata"]["name"].as_str().unwrap_or_default();
     let mut name = unknown::replace(written, |_| String::new());
     for matched in names.values() {

@@ -5,12 +5,12 @@ use std::path::{Path, PathBuf};
 
 use serde_json::{Value, json};
 
-use super::path_pattern::{Asterisk, Names, PathPattern};
+use super::path_pattern::{Asterisk, MatchedNames, PathPattern};
 use super::placeholders::{Parameters, Syntax};
 use super::unknown;
 use crate::api::PodSelector;
 use crate::matching::has_labels;
-use crate::repository::deployers::surroundings::{Surroundings, items};
+use crate::repository::deployers::context::{DeployerContext, items};
 use crate::repository::formats::document::parse_values_leniently;
 use crate::repository::paths;
 
@@ -22,7 +22,7 @@ pub const MAX_APPLICATIONS: usize = 5000;
 pub struct Row {
     pub parameters: Parameters,
     /// What the unknown values in a git generator's path have matched.
-    pub names: Names,
+    pub names: MatchedNames,
     /// The files that the parameters come from.
     pub files: Vec<PathBuf>,
     /// The git revisions that Argo CD reads instead of the working tree.
@@ -53,7 +53,7 @@ impl Row {
 
 pub struct Generators<'a> {
     pub syntax: Syntax,
-    pub surroundings: &'a Surroundings<'a>,
+    pub context: &'a DeployerContext<'a>,
 }
 
 /// The type of a generator, and its options.
@@ -96,14 +96,14 @@ impl Generators<'_> {
     }
 
     fn git(&self, options: &Value) -> Vec<Row> {
-        if options["repoURL"].as_str().is_some_and(|url| !self.surroundings.is_this_repository(url)) {
+        if options["repoURL"].as_str().is_some_and(|url| !self.context.is_this_repository(url)) {
             return vec![Row::unknown()];
         }
         let key = match options["pathParamPrefix"].as_str() {
             None | Some("") => "path".to_owned(),
             Some(prefix) => format!("{prefix}.path"),
         };
-        let located = |mut row: Row, directory: &Path, names: &Names| {
+        let located = |mut row: Row, directory: &Path, names: &MatchedNames| {
             self.add_path(&mut row.parameters, &key, directory);
             Row { names: names.clone(), revisions: vec![options["revision"].clone()], ..row }
         };
@@ -114,7 +114,7 @@ impl Generators<'_> {
         }
         for (file, names) in self.matches(&options["files"], Asterisk::AnyText, |glob| glob.files()) {
             let name = paths::file_name(&file);
-            for mut row in rows_in(&self.surroundings.files.text(&file)) {
+            for mut row in rows_in(&self.context.files.text(&file)) {
                 row.parameters.add(&key, &json!({"filename": name, "filenameNormalized": normalized(name)}));
                 row.files.push(file.clone());
                 rows.push(located(row, paths::parent(&file), &names));
@@ -128,14 +128,19 @@ impl Generators<'_> {
         &self,
         entries: &Value,
         asterisk: Asterisk,
-        find: impl Fn(&PathPattern<'_>) -> BTreeMap<PathBuf, Names>,
-    ) -> BTreeMap<PathBuf, Names> {
+        find: impl Fn(&PathPattern<'_>) -> BTreeMap<PathBuf, MatchedNames>,
+    ) -> BTreeMap<PathBuf, MatchedNames> {
         let mut included = BTreeMap::new();
         let mut excluded = BTreeMap::new();
         for entry in items(entries) {
-            let top = &self.surroundings.repository.top;
-            let glob = entry["path"].as_str().and_then(|path| self.surroundings.path_in_repository(top, path));
-            let Some(pattern) = glob.and_then(|glob| PathPattern::new(&glob, asterisk, self.surroundings)) else {
+            let top = &self.context.repository.top;
+            let mut path = entry["path"].as_str().map(str::to_owned);
+            // Argo CD matches directories with Go's path.Match, in which `**` is only `*`.
+            while let Some(text) = path.as_mut().filter(|text| asterisk == Asterisk::OneName && text.contains("**")) {
+                *text = text.replace("**", "*");
+            }
+            let glob = path.and_then(|path| self.context.path_in_repository(top, &path));
+            let Some(pattern) = glob.and_then(|glob| PathPattern::new(&glob, asterisk, self.context)) else {
                 continue;
             };
             if entry["exclude"] == true { &mut excluded } else { &mut included }.extend(find(&pattern));
@@ -146,8 +151,7 @@ impl Generators<'_> {
     }
 
     fn add_path(&self, parameters: &mut Parameters, key: &str, directory: &Path) {
-        let relative =
-            paths::with_slashes(directory.strip_prefix(&self.surroundings.repository.top).unwrap_or(directory));
+        let relative = paths::with_slashes(directory.strip_prefix(&self.context.repository.top).unwrap_or(directory));
         let path = if relative.is_empty() { "." } else { &relative };
         let segments: Vec<_> = path.split('/').collect();
         let name = segments.last().copied().unwrap_or_default();

@@ -13,23 +13,23 @@ use super::partial_values::{
 use super::path_pattern::{Asterisk, PathPattern, is_glob};
 use super::sources::sources_of;
 use super::unknown;
-use crate::repository::deployers::surroundings::{Applied, Surroundings, items, name_in, scalar_text};
+use crate::repository::deployers::context::{AppliedFiles, DeployerContext, items, name_in, scalar_text};
 use crate::repository::renderers::definition::Environment;
 
 pub struct HelmSource<'a> {
     pub application: &'a Value,
     pub source: &'a Value,
     pub chart: &'a Path,
-    pub surroundings: &'a Surroundings<'a>,
+    pub context: &'a DeployerContext<'a>,
 }
 
 impl HelmSource<'_> {
-    pub fn applied(&self) -> Applied {
+    pub fn applied(&self) -> AppliedFiles {
         let helm = &self.source["helm"];
         let release =
             helm.get("releaseName").filter(|name| *name != "").unwrap_or(&self.application["metadata"]["name"]);
         let namespace = helm.get("namespace").unwrap_or(&self.application["spec"]["destination"]["namespace"]);
-        let mut applied = Applied::new(Environment {
+        let mut applied = AppliedFiles::new(Environment {
             chart: Some(self.chart.to_owned()),
             release: name_in(release),
             kube_version: name_in(&helm["kubeVersion"]),
@@ -54,26 +54,26 @@ impl HelmSource<'_> {
     /// Resolves a path relative to the chart, or `$NAME/PATH` in the source with that `ref`. None if it is in another
     /// repository.
     pub fn path_of(&self, name: &str) -> Option<PathBuf> {
-        let surroundings = self.surroundings;
+        let context = self.context;
         let name = self.with_build_variables(without_secrets_scheme(name));
         let known_part = unknown::replace(&name, |_| String::new());
         if !known_part.contains('$') && !name.contains("://") {
-            return surroundings.path_in_repository(self.chart, &name);
+            return context.path_in_repository(self.chart, &name);
         }
         let (reference, path) = name.strip_prefix('$')?.split_once('/')?;
         let url = sources_of(self.application).iter().find(|source| source["ref"] == reference)?["repoURL"].as_str()?;
-        if !surroundings.is_this_repository(url) {
+        if !context.is_this_repository(url) {
             return None;
         }
-        surroundings.path_in_repository(&surroundings.repository.top, path)
+        context.path_in_repository(&context.repository.top, path)
     }
 
     fn known_path_of(&self, name: &str) -> Option<PathBuf> {
         self.path_of(name).filter(|path| !unknown::is_in(&path.to_string_lossy()))
     }
 
-    fn add_values_files(&self, applied: &mut Applied) {
-        let files = self.surroundings.files;
+    fn add_values_files(&self, applied: &mut AppliedFiles) {
+        let files = self.context.files;
         let names: Vec<_> = items(&self.source["helm"]["valueFiles"]).filter_map(Value::as_str).collect();
         let listed: Vec<_> = names.iter().map(|name| self.known_path_of(name)).collect();
         let ignores_missing = self.source["helm"]["ignoreMissingValueFiles"] == true;
@@ -84,7 +84,7 @@ impl HelmSource<'_> {
                 continue;
             };
             if is_glob(without_secrets_scheme(name)) {
-                let matches = PathPattern::new(path, Asterisk::OneName, self.surroundings).map(|glob| glob.files());
+                let matches = PathPattern::new(path, Asterisk::OneName, self.context).map(|glob| glob.files());
                 // A file that is also listed keeps that position.
                 let is_listed = |file: &PathBuf| listed.iter().flatten().any(|other| other == file);
                 for file in matches.unwrap_or_default().into_keys().filter(|file| !is_listed(file)) {
@@ -102,8 +102,8 @@ impl HelmSource<'_> {
     }
 
     /// SOPS encrypts the values of a file, and leaves its keys readable.
-    fn add_values_file(&self, file: PathBuf, applied: &mut Applied) {
-        let text = self.surroundings.files.text(&file);
+    fn add_values_file(&self, file: PathBuf, applied: &mut AppliedFiles) {
+        let text = self.context.files.text(&file);
         if text.contains("ENC[")
             && let Some(Value::Object(mut values)) = parse(&text)
             && values.remove("sops").is_some()
@@ -115,7 +115,7 @@ impl HelmSource<'_> {
         }
     }
 
-    fn add_inline_values(&self, applied: &mut Applied) {
+    fn add_inline_values(&self, applied: &mut AppliedFiles) {
         let helm = &self.source["helm"];
         // `valuesObject` replaces `values`.
         let Some(inline) = [&helm["valuesObject"], &helm["values"]].into_iter().find(|values| !values.is_null()) else {
@@ -138,12 +138,12 @@ impl HelmSource<'_> {
         }
     }
 
-    fn add_values(&self, mut values: Value, applied: &mut Applied) {
+    fn add_values(&self, mut values: Value, applied: &mut AppliedFiles) {
         note_unknown(&mut values, ".Values", &self.default_values(), &mut applied.unknown_values);
         applied.environment.settings.values.push(with_words_for_marks(&values.to_string()));
     }
 
-    fn add_parameters(&self, applied: &mut Applied) {
+    fn add_parameters(&self, applied: &mut AppliedFiles) {
         let helm = &self.source["helm"];
         for parameter in items(&helm["parameters"]) {
             let key = scalar_text(&parameter["name"]);
@@ -172,7 +172,7 @@ impl HelmSource<'_> {
     }
 
     fn default_values(&self) -> Value {
-        parse(&self.surroundings.files.text(&self.chart.join("values.yaml"))).unwrap_or_default()
+        parse(&self.context.files.text(&self.chart.join("values.yaml"))).unwrap_or_default()
     }
 
     /// Fills in variables such as `$ARGOCD_APP_NAME`. One that the manifest does not determine is unknown.

@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use super::unknown;
-use crate::repository::deployers::surroundings::scalar_text;
+use crate::repository::deployers::context::scalar_text;
 use crate::repository::formats::document::parse_values_leniently;
 use crate::repository::formats::variables::UNKNOWN_WORD;
 

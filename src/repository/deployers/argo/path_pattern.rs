@@ -7,7 +7,7 @@ use globset::GlobBuilder;
 use regex::bytes::Regex;
 
 use super::unknown;
-use crate::repository::deployers::surroundings::Surroundings;
+use crate::repository::deployers::context::DeployerContext;
 use crate::repository::paths;
 use crate::repository::tree::disk::is_hidden;
 
@@ -15,7 +15,7 @@ use crate::repository::tree::disk::is_hidden;
 const SLOT: &str = "UNKNOWN0VALUE";
 
 /// The name that each mark of an unknown value has matched.
-pub type Names = BTreeMap<String, String>;
+pub type MatchedNames = BTreeMap<String, String>;
 
 /// What an asterisk matches.
 #[derive(Clone, Copy, PartialEq)]
@@ -26,7 +26,7 @@ pub enum Asterisk {
 }
 
 pub struct PathPattern<'a> {
-    surroundings: &'a Surroundings<'a>,
+    context: &'a DeployerContext<'a>,
     /// The directory that has all matches.
     start: PathBuf,
     /// It has a group for each of `marks`.
@@ -40,8 +40,8 @@ pub fn is_glob(text: &str) -> bool {
 
 impl<'a> PathPattern<'a> {
     /// None if the glob is invalid, or outside the repository.
-    pub fn new(glob: &Path, asterisk: Asterisk, surroundings: &'a Surroundings<'a>) -> Option<PathPattern<'a>> {
-        let top = &surroundings.repository.top;
+    pub fn new(glob: &Path, asterisk: Asterisk, context: &'a DeployerContext<'a>) -> Option<PathPattern<'a>> {
+        let top = &context.repository.top;
         let relative = paths::with_slashes(glob.strip_prefix(top).ok()?);
         let mut marks = Vec::new();
         let with_slots = unknown::replace(&relative, |mark| {
@@ -56,26 +56,26 @@ impl<'a> PathPattern<'a> {
         let regex = Regex::new(&pattern).ok()?;
         let mut start = top.clone();
         start.extend(relative.split('/').take_while(|name| !is_glob(name) && !name.contains('{')));
-        Some(PathPattern { surroundings, start, regex, marks })
+        Some(PathPattern { context, start, regex, marks })
     }
 
-    pub fn files(&self) -> BTreeMap<PathBuf, Names> {
-        self.surroundings.files.files_below(&self.start).iter().filter_map(|file| self.matched(file)).collect()
+    pub fn files(&self) -> BTreeMap<PathBuf, MatchedNames> {
+        self.context.files.files_below(&self.start).iter().filter_map(|file| self.matched(file)).collect()
     }
 
     /// Argo CD skips hidden directories.
-    pub fn directories(&self) -> BTreeMap<PathBuf, Names> {
-        let top = &self.surroundings.repository.top;
-        let files = self.surroundings.files.files_below(&self.start);
+    pub fn directories(&self) -> BTreeMap<PathBuf, MatchedNames> {
+        let top = &self.context.repository.top;
+        let files = self.context.files.files_below(&self.start);
         let all: BTreeSet<_> = files.iter().flat_map(|file| file.ancestors().skip(1)).collect();
         let visible = all.into_iter().filter(|directory| directory != top && !is_hidden(directory, top));
         visible.filter_map(|directory| self.matched(directory)).collect()
     }
 
-    fn matched(&self, path: &Path) -> Option<(PathBuf, Names)> {
-        let relative = paths::with_slashes(path.strip_prefix(&self.surroundings.repository.top).ok()?);
+    fn matched(&self, path: &Path) -> Option<(PathBuf, MatchedNames)> {
+        let relative = paths::with_slashes(path.strip_prefix(&self.context.repository.top).ok()?);
         let groups = self.regex.captures(relative.as_bytes())?;
-        let mut names = Names::new();
+        let mut names = MatchedNames::new();
         for (mark, group) in self.marks.iter().zip(groups.iter().skip(1)) {
             let Some(group) = group else { continue };
             let name = String::from_utf8_lossy(group.as_bytes());

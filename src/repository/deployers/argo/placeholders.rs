@@ -8,9 +8,9 @@ use std::sync::LazyLock;
 use regex::{Captures, Regex};
 use serde_json::Value;
 
-use super::path_pattern::Names;
+use super::path_pattern::MatchedNames;
 use super::unknown;
-use crate::repository::deployers::surroundings::scalar_text;
+use crate::repository::deployers::context::scalar_text;
 
 /// An action that starts, divides or ends a condition or a loop.
 static CONTROL: LazyLock<Option<Regex>> =
@@ -163,7 +163,7 @@ fn unquoted(word: &str) -> Option<&str> {
 }
 
 /// Replaces unknown values with the names that they have matched.
-pub fn with_names(value: &Value, names: &Names) -> Value {
+pub fn with_names(value: &Value, names: &MatchedNames) -> Value {
     map_strings(value, &|text| unknown::replace(text, |mark| names.get(mark).map_or(mark, String::as_str).to_owned()))
 }
 

@@ -1,7 +1,7 @@
 //! The commands with an account that may only read, or may write subjects but not their settings.
 
 use rstest::rstest;
-use test_support::fake::{Answer, Fault};
+use test_support::fake::{Answer, Deployment, Fault};
 
 use super::*;
 use crate::fixture::registries::{READER, secured_registry};
@@ -127,7 +127,7 @@ async fn registry_that_looks_empty_names_access_as_a_cause() {
 async fn command_waits_out_a_long_retry_after() {
     let setting = Setting::with_history(&[A]).await;
     let limited = Answer::error(429, 429, "slow down").header("Retry-After", "6");
-    setting.fake.fail("GET /subjects/{}/versions/{}", 1, Fault::Reply(limited));
+    setting.fake.fail("GET /subjects/{}/versions/latest", 1, Fault::Reply(limited));
     setting.workspace.expect(&format!("plan {}", flags(&setting.fake.url())), 0, "1 unchanged").await;
 }
 
@@ -155,8 +155,9 @@ async fn level_that_a_commit_declares_and_the_account_may_not_set_is_a_visible_w
 }
 
 #[tokio::test]
-async fn commands_name_access_when_karapace_hides_a_subject() {
+async fn commands_name_access_when_an_unknown_release_of_karapace_hides_a_subject() {
     let setting = Setting::on(Flavour::Karapace).await;
+    setting.fake.deploy(Deployment::of_release([7, 0, 0]));
     setting.commit_orders(A);
     setting.workspace.write("schemas/visible-value.avsc", record("Visible", A));
     setting.workspace.commit();

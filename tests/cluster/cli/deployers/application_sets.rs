@@ -44,6 +44,11 @@ fn application_set(generator: &str, source: &str) -> String {
     "{{path}}",
     Skipped("is not checked")
 )]
+#[case::two_asterisks_are_one_directory(
+    "git: {directories: [{path: 'envs/**/prod', exclude: true}, {path: 'envs/*'}]}",
+    "{{path}}",
+    Rejected
+)]
 #[tokio::test]
 async fn generator_selects_the_values(#[case] generator: &str, #[case] folder: &str, #[case] expected: Expected) {
     let workspace = repository();

@@ -11,7 +11,7 @@ use crate::repository::paths;
 use crate::repository::renderers::cached_tree::CachedTree;
 use crate::repository::renderers::definition::Environment;
 
-pub struct Surroundings<'a> {
+pub struct DeployerContext<'a> {
     pub files: &'a CachedTree<'a>,
     pub repository: &'a Repository,
     /// Finds an object by its kind and name, among those that are deployed with the deployer.
@@ -20,7 +20,7 @@ pub struct Surroundings<'a> {
 
 /// What one deployer applies from this repository.
 #[derive(Default)]
-pub struct Applied {
+pub struct AppliedFiles {
     pub environment: Environment,
     /// The name of the Application, if an ApplicationSet generates it.
     pub generated_name: Option<String>,
@@ -39,9 +39,9 @@ pub struct Applied {
     pub may_be_elsewhere: bool,
 }
 
-impl Applied {
-    pub fn new(environment: Environment) -> Applied {
-        Applied { environment, ..Applied::default() }
+impl AppliedFiles {
+    pub fn new(environment: Environment) -> AppliedFiles {
+        AppliedFiles { environment, ..AppliedFiles::default() }
     }
 }
 
@@ -82,7 +82,7 @@ fn name_in_url(url: &str) -> String {
     url.trim_end_matches('/').trim_end_matches(".git").rsplit(['/', ':']).next().unwrap_or_default().to_lowercase()
 }
 
-impl Surroundings<'_> {
+impl DeployerContext<'_> {
     /// The directory that a deployer names, if it is in this repository. In doubt it is, as long as it exists.
     pub fn directory(&self, url: Option<&str>, path: &str) -> Option<PathBuf> {
         let directory = self.path_in_repository(&self.repository.top, path)?;
