@@ -7,7 +7,7 @@ DENY_ROOT := $(CACHE)/cargo-deny-$(DENY_VERSION)
 DENY := $(DENY_ROOT)/bin/cargo-deny
 TARGET := $(or $(CARGO_TARGET_DIR),target)
 
-.PHONY: demo sandbox test servers check lint fmt clippy deny unit docs address image dist release-binary bench bench-scale fuzz
+.PHONY: demo sandbox test servers check lint fmt clippy deny advisories unit docs address image dist release-binary bench bench-scale fuzz
 .PHONY: test-all test-rest test-extra extra-binary test-stress test-fakes test-harness test-operations test-oauth test-release test-pod test-generated
 .PHONY: test-registry test-restore test-long test-soak test-random
 
@@ -179,6 +179,10 @@ clippy:
 deny: $(DENY)
 	$(DENY) --locked check bans licenses sources
 
+## advisories: known vulnerabilities of the dependencies; downloads the RustSec database
+advisories: $(DENY)
+	$(DENY) --locked check advisories
+
 unit:
 	cargo test --locked --lib -- --quiet
 	cargo test --locked --test offline -- --quiet pure::
@@ -204,12 +208,12 @@ endif
 	cargo bench --locked --bench converge
 endif
 
-## bench-scale: memory, CPU, restart and handover with up to 10,000 Schemas or consumers, and the cost of the known ids; ONLY=consumers, ONLY=pods, ONLY=levels or ONLY=ids selects a part
+## bench-scale: memory, CPU, restart and handover with up to 10,000 Schemas or consumers, and the cost of the known ids; ONLY=consumers, ONLY=pods, ONLY=levels, ONLY=drift or ONLY=ids selects a part
 bench-scale:
 ifneq ($(ONLY),ids)
 	cargo bench --locked --bench scale -- $(ONLY)
 endif
-ifeq ($(filter consumers pods levels,$(ONLY)),)
+ifeq ($(filter consumers pods levels drift,$(ONLY)),)
 	cargo bench --locked --bench ids
 endif
 

@@ -57,7 +57,7 @@ jobs:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: azure/setup-helm@v4
+      - uses: azure/setup-helm@v5
         with:
           version: v4.2.0
       # In the Dockerfile's builder, so that the image has the same glibc as one that is built from it.
@@ -73,8 +73,14 @@ jobs:
       - uses: actions/upload-artifact@v7
         with:
           name: dist-${{ matrix.arch }}
+          path: target/dist/*-image.tar
+          if-no-files-found: error
+      # Both builds write these under the same names. Downloading two of each into one directory can corrupt them.
+      - if: matrix.arch == 'amd64'
+        uses: actions/upload-artifact@v7
+        with:
+          name: dist-shared
           path: |
-            target/dist/*-image.tar
             target/dist/*.tgz
             target/dist/*.yaml
             target/dist/*.cdx.json

@@ -27,7 +27,7 @@ jobs:
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: "21"}
       # `make docs` gets its tools from conda-forge.
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --no-self-update --component clippy,rustfmt
       - uses: Swatinem/rust-cache@v2
         with:
