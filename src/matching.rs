@@ -46,10 +46,10 @@ fn selects(selector: &NamespaceSelector, labels: &Labels) -> bool {
 /// Whether labels meet both parts of a label selector.
 pub fn has_labels(labels: &Labels, wanted: Option<&Labels>, requirements: Option<&[LabelRequirement]>) -> bool {
     wanted.into_iter().flatten().all(|(key, value)| labels.get(key) == Some(value))
-        && requirements.into_iter().flatten().all(|it| {
-            let value = labels.get(&it.key);
-            let is_listed = it.values.iter().flatten().any(|listed| Some(listed) == value);
-            match it.operator {
+        && requirements.into_iter().flatten().all(|requirement| {
+            let value = labels.get(&requirement.key);
+            let is_listed = requirement.values.iter().flatten().any(|listed| Some(listed) == value);
+            match requirement.operator {
                 LabelOperator::In => is_listed,
                 LabelOperator::NotIn => !is_listed,
                 LabelOperator::Exists => value.is_some(),
@@ -62,7 +62,7 @@ pub fn has_labels(labels: &Labels, wanted: Option<&Labels>, requirements: Option
 pub fn relative_to<'a>(context: Option<&str>, subject: &'a str) -> Option<&'a str> {
     match context {
         Some(context) => subject.strip_prefix(":.")?.strip_prefix(context)?.strip_prefix(':'),
-        None => Some(subject).filter(|it| !it.starts_with(":.")),
+        None => Some(subject).filter(|subject| !subject.starts_with(":.")),
     }
 }
 

@@ -52,7 +52,8 @@ pub(super) fn crd() -> CustomResourceDefinition {
     let names = &mut crd.spec.names;
     (names.kind, names.plural, names.singular) = (KIND.into(), PLURAL.into(), Some(KIND.to_lowercase()));
     names.short_names = Some(vec!["rcregistry".into()]);
-    for root in crd.spec.versions.iter_mut().filter_map(|it| it.schema.as_mut()?.open_api_v3_schema.as_mut()) {
+    for root in crd.spec.versions.iter_mut().filter_map(|version| version.schema.as_mut()?.open_api_v3_schema.as_mut())
+    {
         let description = "A connection to one Kafka schema registry, shared by the namespaces in spec.access. \
                            Its Secrets are in the operator's namespace.";
         (root.title, root.description) = (Some(KIND.into()), Some(description.into()));

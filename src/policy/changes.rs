@@ -72,7 +72,8 @@ impl<'a> VersionComparison<'a> {
     /// All advice on the change. `level` adds the advice about its forward direction.
     pub fn advice(&self, level: Option<Level>, scope: &PolicyScope) -> Result<Vec<(Code, Problem)>, String> {
         let codes: HashSet<_> = scope.fail_on_codes().collect();
-        let adviser = Adviser { level, is_key: scope.is_key, with_standing: codes.iter().any(|it| it.is_standing()) };
+        let adviser =
+            Adviser { level, is_key: scope.is_key, with_standing: codes.iter().any(|code| code.is_standing()) };
         let mut all = match (self.past.previous.as_ref().zip(self.previous.as_ref()), &self.past.gap) {
             (Some((version, old)), _) => adviser.on(&self.new, old, version)?,
             (None, Some(gap)) => return Err(gap.clone()),
@@ -84,8 +85,10 @@ impl<'a> VersionComparison<'a> {
         let has_numbers = self.candidate.schema_type == SchemaType::Protobuf;
         for older in self.past.older.iter().filter(|_| has_numbers && codes.contains(&Code::NumberReused)) {
             let is_known = |one: &Advice| all.iter().any(|known| known.path == one.path && gives_a_new_name(known));
-            let found =
-                self.advice_since(older, adviser)?.into_iter().filter(|it| gives_a_new_name(it) && !is_known(it));
+            let found = self
+                .advice_since(older, adviser)?
+                .into_iter()
+                .filter(|advice| gives_a_new_name(advice) && !is_known(advice));
             all.extend(Vec::from_iter(found.map(as_reuse)));
         }
         Ok(all.into_iter().map(|advice| (advice.code, self.problem_of(advice))).collect())
@@ -113,7 +116,8 @@ impl<'a> VersionComparison<'a> {
 
     fn explain(&self, level: Level, old: &Version, found: &[(Direction, Finding)]) -> Vec<Problem> {
         let Version { schema_type, text, .. } = self.candidate;
-        let places = locate_all(*schema_type, &old.text, text, &Vec::from_iter(found.iter().map(|it| (it.0, &it.1))));
+        let places =
+            locate_all(*schema_type, &old.text, text, &Vec::from_iter(found.iter().map(|pair| (pair.0, &pair.1))));
         // Confluent 7.9 has no LENIENT policy, so no hint suggests that setting.
         let profile = if *schema_type == SchemaType::Json { &CONFLUENT_7_9 } else { &CONFLUENT_8_3 };
         let hinted = assess(&Request {
@@ -137,9 +141,9 @@ impl<'a> VersionComparison<'a> {
                 offset: place.filter(|place| place.side == Side::New).map(|place| place.span.start),
                 message: format!(
                     "the change is not {level} compatible: {}",
-                    same.map_or(&difference, |it| &it.message)
+                    same.map_or(&difference, |violation| &violation.message)
                 ),
-                fix: same.and_then(|it| it.hint.clone()).unwrap_or_else(|| UNDO.to_owned()),
+                fix: same.and_then(|violation| violation.hint.clone()).unwrap_or_else(|| UNDO.to_owned()),
                 ..Problem::default()
             }
         };

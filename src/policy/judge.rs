@@ -166,7 +166,9 @@ impl<'a> Judge<'a> {
                 self.advice(binding.level()).as_ref()
             };
             let problems = match advice {
-                Ok(advice) => advice.iter().filter(|(own, _)| *own == code).map(|(_, it)| it.clone()).collect(),
+                Ok(advice) => {
+                    advice.iter().filter(|(own, _)| *own == code).map(|(_, problem)| problem.clone()).collect()
+                }
                 Err(why) => vec![Problem::unchecked(why)],
             };
             all.extend(problems.into_iter().map(|problem| (Rule::FailOn(code), problem)));
@@ -196,7 +198,8 @@ impl<'a> Judge<'a> {
             let unread = self.candidate.imports.iter().filter(|import| import.text.is_none());
             let unread = unread.filter(|import| scope.checks_import(binding, rule, &import.subject));
             all.extend(unread.map(|import| (rule, Problem::unchecked(import.why_unread()))));
-            let problems = self.text_problems(text_rule).iter().filter(|it| it.import.as_ref().is_none_or(counts));
+            let problems =
+                self.text_problems(text_rule).iter().filter(|problem| problem.import.as_ref().is_none_or(counts));
             all.extend(problems.take(limit).map(|problem| (rule, problem.clone())));
         }
         all
@@ -242,7 +245,9 @@ impl<'a> Judge<'a> {
 
     fn text_problems(&mut self, rule: TextRule<'a>) -> &[Problem] {
         if !self.of_text.contains_key(&rule) {
-            let found = self.new_offenders(rule).map(|all| all.into_iter().map(|it| self.problem(rule, it)).collect());
+            let found = self
+                .new_offenders(rule)
+                .map(|all| all.into_iter().map(|offender| self.problem(rule, offender)).collect());
             self.of_text.insert(rule, found.unwrap_or_else(|why| vec![Problem::unchecked(why)]));
         }
         &self.of_text[&rule]

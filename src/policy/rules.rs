@@ -155,7 +155,8 @@ pub fn how_to_close(object: &Item) -> &'static str {
 }
 
 fn has_style(name: &str, style: NameStyle) -> bool {
-    let is_lower_word = |word: &str| !word.is_empty() && word.bytes().all(|it| matches!(it, b'a'..=b'z' | b'0'..=b'9'));
+    let is_lower_word =
+        |word: &str| !word.is_empty() && word.bytes().all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9'));
     name.starts_with(|first: char| first.is_ascii_lowercase())
         && match style {
             NameStyle::SnakeCase => name.split('_').all(is_lower_word),
@@ -184,7 +185,7 @@ fn untagged<'o>(version: &Version, outline: &'o Outline, required: &RequiredTag)
     let names: Vec<_> = required.fields.iter().map(|pattern| WildMatch::new_case_insensitive(pattern)).collect();
     let needs_tag = |item: &&Item| item.is_field() && names.iter().any(|name| name.matches(&item.name));
     let mut all: Vec<_> =
-        outline.items.iter().filter(needs_tag).filter(|it| !it.tags.contains(&required.tag)).collect();
+        outline.items.iter().filter(needs_tag).filter(|item| !item.tags.contains(&required.tag)).collect();
     let in_metadata = if all.is_empty() { Vec::new() } else { patterns_with(&version.tags, &required.tag) };
     all.retain(|item| {
         // A property with several places in the data needs a pattern that holds for any place.

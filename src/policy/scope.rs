@@ -120,7 +120,8 @@ impl PolicyScope {
             let namespace = self.former_namespace.as_ref().filter(|_| is_former).unwrap_or(&self.namespace);
             self.subjects.iter().flat_map(move |subject| {
                 set.policies.iter().filter(move |policy| set.covers(policy, subject)).filter_map(move |policy| {
-                    let selection = policy.namespace_selector.as_ref().map_or(Some(true), |it| namespace.meets(it));
+                    let selection =
+                        policy.namespace_selector.as_ref().map_or(Some(true), |selector| namespace.meets(selector));
                     let binding = Binding { policy, set, subject, is_former, is_assumed: selection.is_none() };
                     selection.unwrap_or(true).then_some(binding)
                 })
@@ -165,8 +166,11 @@ impl Binding<'_> {
     }
 
     fn has_exception(self, rule: Rule, subject: &str) -> bool {
-        let mut exceptions =
-            self.policy.exceptions.iter().filter(|it| it.rule == rule.name() || it.rule == rule.field());
+        let mut exceptions = self
+            .policy
+            .exceptions
+            .iter()
+            .filter(|exception| exception.rule == rule.name() || exception.rule == rule.field());
         exceptions.any(|exception| self.set.matches(&exception.subjects, subject))
     }
 

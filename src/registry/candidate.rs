@@ -24,8 +24,10 @@ impl Client {
         submission: Submission<'_>,
         placement: Placement,
     ) -> Result<Reply, RegistryError> {
-        let spell =
-            |it: &ReferenceStatus| ReferenceStatus { subject: self.spelling(subject, &it.subject), ..it.clone() };
+        let spell = |reference: &ReferenceStatus| ReferenceStatus {
+            subject: self.spelling(subject, &reference.subject),
+            ..reference.clone()
+        };
         let references: Vec<_> = submission.references.iter().map(spell).collect();
         let submission = Submission { references: &references, ..submission };
         let names_type = self.capabilities().knows_types || submission.candidate.schema_type != SchemaType::Avro;

@@ -23,7 +23,9 @@ impl Client {
             self.get_of(subject, Route::Version, &versions_path(subject, Some(&version.to_string())), "").await?;
         let mut contract: Contract = if reply.is_not_found() { Contract::new() } else { successful(&reply)? };
         contract.retain(|key, value| value.is_object() && (key == "metadata" || key == "ruleSet"));
-        if let Some(Value::Object(properties)) = contract.get_mut("metadata").and_then(|it| it.get_mut("properties")) {
+        if let Some(Value::Object(properties)) =
+            contract.get_mut("metadata").and_then(|metadata| metadata.get_mut("properties"))
+        {
             properties.remove(STAMP);
         }
         Ok(contract)

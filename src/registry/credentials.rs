@@ -92,13 +92,14 @@ impl std::fmt::Display for Location {
 
 /// The Secrets and ConfigMaps that a spec names.
 pub fn required_objects(spec: &SchemaRegistrySpec) -> BTreeSet<(DataKind, String)> {
-    let mut secrets: Vec<&String> = spec.headers.iter().flat_map(|it| &it.secret_key_ref).map(|it| &it.name).collect();
+    let mut secrets: Vec<&String> =
+        spec.headers.iter().flat_map(|source| &source.secret_key_ref).map(|source| &source.name).collect();
     if let Some(auth) = &spec.auth {
         secrets.extend(auth.basic.iter().map(|basic| &basic.secret_ref.name));
         secrets.extend(auth.bearer.iter().map(|bearer| &bearer.secret_ref.name));
-        secrets.extend(auth.oauth2.iter().flat_map(|it| [&it.client_id_ref.name, &it.client_secret_ref.name]));
+        secrets.extend(auth.oauth2.iter().flat_map(|oauth| [&oauth.client_id_ref.name, &oauth.client_secret_ref.name]));
     }
-    secrets.extend(spec.tls.iter().flat_map(|tls| &tls.client_certificate_ref).map(|it| &it.name));
+    secrets.extend(spec.tls.iter().flat_map(|tls| &tls.client_certificate_ref).map(|secret| &secret.name));
     let ca = spec.tls.iter().flat_map(|tls| &tls.ca_ref).map(|ca| (ca.kind, ca.name.clone()));
     secrets.into_iter().map(|name| (DataKind::Secret, name.clone())).chain(ca).collect()
 }

@@ -110,7 +110,9 @@ fn of_tls(error: &rustls::Error) -> Option<Diagnosis> {
 /// Whether a reply is the error page of a TLS server (nginx, Go, Tomcat, Apache) that received plain HTTP.
 pub(super) fn demands_tls(status: u16, body: &[u8]) -> bool {
     const PHRASES: [&str; 4] = ["sent to HTTPS port", "to an HTTPS server", "port requires TLS", "SSL-enabled server"];
-    status == 400 && !body.starts_with(b"{") && PHRASES.iter().any(|it| String::from_utf8_lossy(body).contains(it))
+    status == 400
+        && !body.starts_with(b"{")
+        && PHRASES.iter().any(|phrase| String::from_utf8_lossy(body).contains(phrase))
 }
 
 fn find<T: Error + 'static>(error: &reqwest::Error) -> Option<&T> {

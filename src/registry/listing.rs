@@ -55,9 +55,9 @@ impl Client {
                 break;
             }
             let body: Value = successful(&reply)?;
-            let Some(page) = body["artifacts"].as_array().filter(|it| !it.is_empty()) else { return Ok(true) };
+            let Some(page) = body["artifacts"].as_array().filter(|page| !page.is_empty()) else { return Ok(true) };
             offset += page.len();
-            all.extend(page.iter().filter_map(|it| it["artifactId"].as_str().map(str::to_owned)));
+            all.extend(page.iter().filter_map(|artifact| artifact["artifactId"].as_str().map(str::to_owned)));
         }
         Ok(false)
     }

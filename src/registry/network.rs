@@ -19,7 +19,8 @@ const EC2_METADATA: Ipv6Addr = Ipv6Addr::new(0xfd00, 0xec2, 0, 0, 0, 0, 0, 0x254
 
 /// The proxy settings of this process.
 pub static PROXY: LazyLock<ProxySettings> = LazyLock::new(|| {
-    let first = |names: [&str; 2]| names.iter().filter_map(|name| std::env::var(name).ok()).find(|it| !it.is_empty());
+    let first =
+        |names: [&str; 2]| names.iter().filter_map(|name| std::env::var(name).ok()).find(|value| !value.is_empty());
     ProxySettings::new(first(["HTTPS_PROXY", "https_proxy"]), &first(["NO_PROXY", "no_proxy"]).unwrap_or_default())
 });
 

@@ -213,7 +213,7 @@ impl Client {
     }
 
     async fn karapace(&self, detection: Detection) -> Result<Option<Identity>, RegistryError> {
-        let is_karapace = |it: &KarapaceHealth| it.karapace_version.is_some() || it.is_ready().is_some();
+        let is_karapace = |health: &KarapaceHealth| health.karapace_version.is_some() || health.is_ready().is_some();
         let health = match self.get_detection(Route::KarapaceHealth).await {
             // While it starts, it sends the same body with status 503.
             Ok(reply) if reply.object().is_ok_and(|health| is_karapace(&health)) => reply.object().ok(),

@@ -73,17 +73,19 @@ impl Client {
 
     /// The live versions with this id, outside `subject`. None if no version has it, not even a soft-deleted one.
     async fn live_uses(&self, subject: &Subject, id: i64) -> Result<Option<Vec<(String, Version)>>, RegistryError> {
-        let context =
-            subject.context().map(|it| format!("&subject={}", segment(&format!(":.{it}:")))).unwrap_or_default();
+        let context = subject
+            .context()
+            .map(|context| format!("&subject={}", segment(&format!(":.{context}:"))))
+            .unwrap_or_default();
         let (path, query) = (format!("/schemas/ids/{id}/versions"), format!("deleted=true{context}"));
         let uses = self.list::<Use>("/schemas/ids/{id}/versions", &path, &query).await?;
         let mut live = Vec::new();
-        for it in uses.iter().filter(|it| it.subject != subject.without_default_context()) {
-            let (Ok(user), Some(version)) = (Subject::parse(&it.subject), Version::new(it.version)) else {
+        for usage in uses.iter().filter(|usage| usage.subject != subject.without_default_context()) {
+            let (Ok(user), Some(version)) = (Subject::parse(&usage.subject), Version::new(usage.version)) else {
                 return Ok(None);
             };
             if self.version(&user, version).await?.is_some_and(|stored| !stored.references.is_empty()) {
-                live.push((it.subject.clone(), version));
+                live.push((usage.subject.clone(), version));
             }
         }
         Ok((!uses.is_empty() || self.dialect().quirks.lists_purged_referrers).then_some(live))

@@ -73,7 +73,8 @@ impl Client {
         offset: usize,
         limit: usize,
     ) -> Result<Vec<Stored>, RegistryError> {
-        let prefix = context.map(|it| format!("&subjectPrefix={}", segment(&format!(":.{it}:")))).unwrap_or_default();
+        let prefix =
+            context.map(|context| format!("&subjectPrefix={}", segment(&format!(":.{context}:")))).unwrap_or_default();
         let listing = self.dialect().listing;
         if listing.method == ListMethod::Whole && offset > 0 {
             return Ok(Vec::new());
@@ -136,7 +137,8 @@ impl Client {
         // A registry without contexts does not resolve a reference relative to the subject's prefix, so mark it as
         // absolute.
         if self.lacks_contexts() && asked.context().is_some() {
-            let unqualified = body.references.iter_mut().flatten().filter(|it| !it.subject.starts_with(":."));
+            let unqualified =
+                body.references.iter_mut().flatten().filter(|reference| !reference.subject.starts_with(":."));
             unqualified.for_each(|reference| reference.subject.insert_str(0, ":.:"));
         }
         Ok(body)

@@ -27,10 +27,10 @@ impl<'a> CandidateBody<'a> {
     /// Lookups and checks always use `Placement::Append`.
     pub fn new(submission: impl Into<Submission<'a>>, placement: Placement, names_type: bool) -> Self {
         let Submission { candidate, references, contract } = submission.into();
-        let references = references.iter().cloned().map(|it| ReferenceBody {
-            name: it.name,
-            subject: it.subject,
-            version: it.version,
+        let references = references.iter().cloned().map(|reference| ReferenceBody {
+            name: reference.name,
+            subject: reference.subject,
+            version: reference.version,
         });
         CandidateBody {
             references: references.collect(),

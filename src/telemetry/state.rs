@@ -42,7 +42,7 @@ impl fmt::Debug for StateCollector {
 
 impl prometheus_client::collector::Collector for StateCollector {
     fn encode(&self, mut encoder: DescriptorEncoder) -> fmt::Result {
-        let figures = self.0.get().map(|it| it()).unwrap_or_default();
+        let figures = self.0.get().map(|collect| collect()).unwrap_or_default();
         encoder
             .encode_descriptor("leader", "Whether this replica reconciles", None, MetricType::Gauge)?
             .encode_gauge(&i64::from(figures.is_leader))?;
@@ -76,8 +76,8 @@ impl prometheus_client::collector::Collector for StateCollector {
             None,
             MetricType::Histogram,
         )?;
-        figures.latencies.iter().try_for_each(|(namespace, name, it)| {
-            it.encode(seconds.encode_family(&[("namespace", &**namespace), ("name", name)])?)
+        figures.latencies.iter().try_for_each(|(namespace, name, latency)| {
+            latency.encode(seconds.encode_family(&[("namespace", &**namespace), ("name", name)])?)
         })
     }
 }

@@ -51,7 +51,7 @@ pub fn outline(version: &Version) -> Result<Outline, String> {
         let definition = uses(branch, "", None).into_iter().find_map(resolve).filter(|_| !is_container);
         let fields = definition.iter().flat_map(Definition::fields).filter_map(|field| field.get_text("name"));
         let field_names = fields.map(str::to_owned).collect();
-        let item = definition.map(|it| it.item(std::ptr::eq(branch, root))).unwrap_or_default();
+        let item = definition.map(|definition| definition.item(std::ptr::eq(branch, root))).unwrap_or_default();
         outline.roots.push(Root { item, field_names });
     }
     Ok(outline)

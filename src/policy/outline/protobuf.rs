@@ -31,7 +31,7 @@ pub fn outline(version: &Version) -> Result<Outline, String> {
     outline.items.extend(extensions.iter().map(|extension| sources[0].field_item(&package, &extension.field)));
     // Serializers and connectors take the first message by default.
     let mut top_level = schema.main().types.iter().map(|id| schema.get(*id));
-    if let Some((first, message)) = top_level.find_map(|it| Some((it, message_of(it)?))) {
+    if let Some((first, message)) = top_level.find_map(|definition| Some((definition, message_of(definition)?))) {
         let field_names = message.all_fields().map(|field| field.name.to_string()).collect();
         outline.roots.push(Root { item: sources[0].type_item(first), field_names });
     }

@@ -65,7 +65,7 @@ pub async fn drive(
         }
         let subject = subject.clone().map_err(Fault::InvalidSubject)?;
         let text = reader::text(consumer, env).await?;
-        fingerprint = text.as_ref().map(|it| it.fingerprint.clone());
+        fingerprint = text.as_ref().map(|text| text.fingerprint.clone());
         if before.fingerprint.is_some()
             && before.fingerprint.as_deref() != fingerprint.as_ref().map(Fingerprint::as_str)
         {
@@ -125,11 +125,12 @@ async fn check(
     let (connection, state) = (env.connect(registry)?, &mut state.own);
     let is_same = owner::has_verdict(consumer, before)
         && before.subject.as_deref() == Some(subject.as_str())
-        && before.fingerprint.as_deref() == text.as_ref().map(|it| it.fingerprint.as_str());
+        && before.fingerprint.as_deref() == text.as_ref().map(|text| text.fingerprint.as_str());
     // Ownership depends on the registry's identity, which the first probe reveals.
     let is_confirmed = async || {
         state.connection.ptr_eq(&Arc::downgrade(&connection))
-            || (connection.server().await.is_ok() && owner::find(consumer, before, env).is_some_and(|it| it.confirms))
+            || (connection.server().await.is_ok()
+                && owner::find(consumer, before, env).is_some_and(|owner| owner.confirms))
     };
     if is_same && state.outdated_since.is_none() && is_confirmed().await {
         state.connection = Arc::downgrade(&connection);
@@ -209,7 +210,7 @@ async fn read(
         (None, Some(stored)) => reader::of_version(&stored, &session.connection).await?,
         (None, None) => return Err(Fault::InvalidText("spec.version must be at least 1".to_owned())),
     };
-    let versions = writers.iter().map(|it| it.version).collect();
+    let versions = writers.iter().map(|writer| writer.version).collect();
     let inputs = Arc::new((source, writers));
     let check = async |earlier: Vec<Writer>| {
         let inputs = inputs.clone();

@@ -65,8 +65,8 @@ pub fn find(consumer: &SchemaConsumer, status: &SchemaConsumerStatus, env: &Env)
         .with_producer(&key, |producer| env.enforcement(consumer.spec.enforcement, &claim.object.namespace, producer));
     env.with_schema(&key, |schema| {
         let own = schema.status.as_ref();
-        let conditions = own.map_or(&[][..], |it| &it.conditions);
-        let is_unobserved = own.is_none_or(|it| it.observed_generation != schema.metadata.generation);
+        let conditions = own.map_or(&[][..], |status| &status.conditions);
+        let is_unobserved = own.is_none_or(|status| status.observed_generation != schema.metadata.generation);
         let is_held = own.is_some_and(is_held) && schema.metadata.deletion_timestamp.is_none();
         OwningSchema {
             key: key.clone(),
@@ -75,7 +75,7 @@ pub fn find(consumer: &SchemaConsumer, status: &SchemaConsumerStatus, env: &Env)
             is_changing: (is_unobserved && !has_reason(conditions, Reason::Paused))
                 || find_condition(conditions, condition::RECONCILING).is_some(),
             confirms: is_converged(schema) && own.is_some_and(|own| has_seen_the_same(consumer, status, own)),
-            latest_version: own.and_then(|it| it.latest_version),
+            latest_version: own.and_then(|status| status.latest_version),
             reported: own.filter(|_| is_converged(schema)).and_then(LatestInStatus::of),
             waiting_change: waiting_change(&key, is_held, &key_of(consumer), status, env).filter(|_| is_written_here),
         }
@@ -98,7 +98,7 @@ fn waiting_change(
 
 /// Whether a consumer's result is for the latest version and the level that a Schema reports.
 pub fn has_seen_the_same(consumer: &SchemaConsumer, status: &SchemaConsumerStatus, schema: &SchemaStatus) -> bool {
-    let level = schema.compatibility.as_ref().and_then(|it| it.level);
+    let level = schema.compatibility.as_ref().and_then(|compatibility| compatibility.level);
     (status.latest_version, status.id) == (schema.latest_version, schema.id)
         && (consumer.spec.oldest_version.is_some() || status.level == level)
 }
@@ -111,12 +111,16 @@ pub fn has_checked(consumer: &SchemaConsumer, status: &SchemaConsumerStatus, liv
 /// Whether status has a verdict for the current spec.
 pub fn has_verdict(consumer: &SchemaConsumer, status: &SchemaConsumerStatus) -> bool {
     (status.observed_generation, &status.observed_uid) == (consumer.metadata.generation, &consumer.metadata.uid)
-        && [Reason::Readable, Reason::Unreadable].into_iter().any(|it| has_reason(&status.conditions, it))
+        && [Reason::Readable, Reason::Unreadable].into_iter().any(|reason| has_reason(&status.conditions, reason))
 }
 
 /// Whether the registry has to be polled for a consumer, because no watch would show that its status is outdated.
 pub fn needs_polling(consumer: &SchemaConsumer, env: &Env) -> bool {
-    let follows_subject = consumer.spec.references.iter().any(|it| it.follow == Follow::Always && it.subject.is_some());
-    let Some(status) = consumer.status.as_ref().filter(|it| has_verdict(consumer, it)) else { return true };
+    let follows_subject = consumer
+        .spec
+        .references
+        .iter()
+        .any(|reference| reference.follow == Follow::Always && reference.subject.is_some());
+    let Some(status) = consumer.status.as_ref().filter(|status| has_verdict(consumer, status)) else { return true };
     follows_subject || status.alias_of.is_some() || !find(consumer, status, env).is_some_and(|owner| owner.confirms)
 }

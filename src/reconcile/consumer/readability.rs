@@ -49,13 +49,13 @@ pub fn versions_in_data<'a>(
 ) -> Result<&'a [Version], Fault> {
     let Some(last) = live.len().checked_sub(1) else { return Err(Fault::SubjectMissing(subject.to_owned())) };
     let position = |field, version: i32| {
-        live.iter().position(|it| it.number() == i64::from(version)).ok_or_else(|| Fault::VersionMissing {
+        live.iter().position(|listed| listed.number() == i64::from(version)).ok_or_else(|| Fault::VersionMissing {
             field,
             version,
             live: describe_versions(live),
         })
     };
-    spec.version.map(|it| position("version", it)).transpose()?;
+    spec.version.map(|version| position("version", version)).transpose()?;
     let first = match spec.oldest_version {
         Some(oldest) => position("oldestVersion", oldest)?,
         None if level.is_some_and(Level::is_transitive) => 0,
@@ -80,7 +80,7 @@ pub fn parse_reader(reader: &ConsumerSchema, latest: Option<&ConsumerSchema>) ->
             (None, error) => error.to_string(),
         })
     })?;
-    match latest.map(|it| it.schema_type).filter(|it| *it != reader.schema_type) {
+    match latest.map(|latest| latest.schema_type).filter(|format| *format != reader.schema_type) {
         Some(writer) => Err(Fault::OtherType { reader: reader.schema_type, writer }),
         None => Ok(parsed),
     }
@@ -89,14 +89,17 @@ pub fn parse_reader(reader: &ConsumerSchema, latest: Option<&ConsumerSchema>) ->
 /// Checks a consumer against its versions, which are listed oldest first. `earlier` are the versions before
 /// the latest, newest first, as far as they are known.
 pub fn check(reader: &ConsumerSchema, writers: &[Writer], earlier: &[Writer]) -> Result<Readability, Fault> {
-    let reader = parse_reader(reader, writers.last().and_then(|it| it.source.as_ref().ok()))?;
+    let reader = parse_reader(reader, writers.last().and_then(|writer| writer.source.as_ref().ok()))?;
     let (mut found, mut seen) = (Readability::default(), Vec::<Problem>::new());
     for (age, writer) in writers.iter().rev().enumerate() {
         if seen.len() >= MAX_FINDINGS && !found.problems.is_empty() {
             break;
         }
-        let parsed =
-            writer.source.as_ref().map_err(Clone::clone).and_then(|it| it.parse().map_err(|why| why.to_string()));
+        let parsed = writer
+            .source
+            .as_ref()
+            .map_err(Clone::clone)
+            .and_then(|source| source.parse().map_err(|why| why.to_string()));
         let parsed = match parsed {
             Ok(parsed) => parsed,
             Err(why) => {
@@ -183,7 +186,7 @@ impl Readability {
 
 /// A field's path for status. None for the schema as a whole.
 pub fn field_name(field: &str) -> Option<String> {
-    Some(one_line(field, 200)).filter(|it| !it.is_empty())
+    Some(one_line(field, 200)).filter(|field| !field.is_empty())
 }
 
 pub fn advice(code: &str, message: &str, field: &str) -> AdviceStatus {

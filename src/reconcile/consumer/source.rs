@@ -71,6 +71,6 @@ impl ConsumerSchema {
     }
 
     pub fn bytes(&self) -> usize {
-        self.text.len() + self.references.iter().map(|it| it.stored.text.len()).sum::<usize>()
+        self.text.len() + self.references.iter().map(|reference| reference.stored.text.len()).sum::<usize>()
     }
 }

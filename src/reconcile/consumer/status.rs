@@ -36,7 +36,7 @@ pub fn status(observed: &Observed, before: &SchemaConsumerStatus) -> Option<Sche
         let is_assessed = matches!(observed.rollout, ObservedRollout::Assessed(_));
         return (is_same_spec && is_assessed).then(|| with_rollout(before.clone(), observed, before));
     };
-    let fingerprint = observed.fingerprint.as_ref().map(|it| it.as_str().to_owned());
+    let fingerprint = observed.fingerprint.as_ref().map(|fingerprint| fingerprint.as_str().to_owned());
     let mut next = match &observed.result {
         ConsumerCheck::Paused(_) => {
             let conditions = frozen(&verdict, &before.conditions, before.observed_generation, &observed.now);
@@ -76,8 +76,8 @@ pub fn status(observed: &Observed, before: &SchemaConsumerStatus) -> Option<Sche
         observed_uid: observed.uid.clone(),
         subject: observed.subject.clone(),
         alias_of: observed.alias_of.clone(),
-        enforcement: Some(observed.owner.as_ref().map_or(observed.enforcement, |it| it.enforcement)),
-        waiting_change: observed.owner.as_ref().and_then(|it| it.waiting_change.clone()),
+        enforcement: Some(observed.owner.as_ref().map_or(observed.enforcement, |owner| owner.enforcement)),
+        waiting_change: observed.owner.as_ref().and_then(|owner| owner.waiting_change.clone()),
         conditions: deadline(observed, before).record(conditions(
             &verdict,
             &before.conditions,
@@ -221,20 +221,25 @@ pub fn verdict(observed: &Observed, before: &SchemaConsumerStatus) -> Option<Ver
     };
     let is_same_spec = before.observed_generation == Some(observed.generation) && before.observed_uid == observed.uid;
     let is_same = is_same_spec
-        && observed.fingerprint.as_ref().is_none_or(|it| before.fingerprint.as_deref() == Some(it.as_str()));
+        && observed
+            .fingerprint
+            .as_ref()
+            .is_none_or(|fingerprint| before.fingerprint.as_deref() == Some(fingerprint.as_str()));
     // A restart or a new wait must not turn a reported problem back into work in progress.
     let was_stalled = |reason: Reason| {
         is_same_spec
-            && find_condition(&before.conditions, condition::STALLED).is_some_and(|it| it.reason == reason.as_str())
+            && find_condition(&before.conditions, condition::STALLED)
+                .is_some_and(|stalled| stalled.reason == reason.as_str())
     };
     let unreadable = |message| {
-        let may_recover = grace_left(observed).is_some() || observed.owner.as_ref().is_some_and(|it| it.is_changing);
+        let may_recover =
+            grace_left(observed).is_some() || observed.owner.as_ref().is_some_and(|owner| owner.is_changing);
         not_ready((is_same && was_stalled(Reason::Unreadable)) || !may_recover, Reason::Unreadable, message)
     };
     let after_deadline = |verdict| deadline(observed, before).apply(verdict, Duration::ZERO, &observed.now);
     let readable = |message| Verdict::new(ConditionStatus::True, Progress::Settled, Reason::Readable, message);
     let has_verdict =
-        is_same && [Reason::Readable, Reason::Unreadable].iter().any(|it| has_reason(&before.conditions, *it));
+        is_same && [Reason::Readable, Reason::Unreadable].iter().any(|reason| has_reason(&before.conditions, *reason));
     Some(match &observed.result {
         ConsumerCheck::Paused(by) => {
             Verdict::new(ConditionStatus::Unknown, Progress::Settled, Reason::Paused, paused_message(Some(by)))
@@ -290,7 +295,7 @@ fn transient_advice(observed: &Observed) -> Option<AdviceStatus> {
 
 fn readable_message(reading: &SubjectReading, subject: &str) -> String {
     let (all, advice) = (describe_versions(&reading.versions), &reading.readability.advice);
-    match advice.iter().any(|it| it.code == MAY_BE_UNREADABLE) {
+    match advice.iter().any(|advice| advice.code == MAY_BE_UNREADABLE) {
         true => format!(
             "no known problem with {all} of subject {subject:?}, but the check is incomplete; see status.advice"
         ),

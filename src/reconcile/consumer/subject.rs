@@ -100,8 +100,13 @@ async fn with_view<T>(
 async fn start(subject: &Subject, connection: &Connection) -> Result<SubjectView> {
     let (started, planned) = (Instant::now(), connection.versions.planned(subject));
     let mut live = connection.versions(subject).await?;
-    live.extend(planned.as_ref().map(|it| it.version));
-    Ok(SubjectView { started, live, level: None, versions: planned.into_iter().map(|it| (it.version, it)).collect() })
+    live.extend(planned.as_ref().map(|planned| planned.version));
+    Ok(SubjectView {
+        started,
+        live,
+        level: None,
+        versions: planned.into_iter().map(|planned| (planned.version, planned)).collect(),
+    })
 }
 
 async fn complete(
@@ -129,7 +134,7 @@ async fn complete(
         writers.push(writer(version, source));
     }
     writers.reverse();
-    let reader = match spec.version.and_then(|it| Version::new(it.into())) {
+    let reader = match spec.version.and_then(|number| Version::new(number.into())) {
         Some(version) => Some(stored(view, subject, version, session).await?),
         None => None,
     };
@@ -151,7 +156,7 @@ fn writer(version: Version, source: Result<ConsumerSchema, String>) -> Writer {
 async fn level(subject: &Subject, session: &Session) -> Result<Option<Level>> {
     match session.connection.level(subject, &session.server.global).await {
         Err(failure) if failure.reason == Reason::RegistryUnauthorized && failure.is_of_subject => Ok(None),
-        result => Ok(result?.map(|it| it.level)),
+        result => Ok(result?.map(|in_force| in_force.level)),
     }
 }
 

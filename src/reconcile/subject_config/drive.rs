@@ -58,7 +58,7 @@ pub async fn drive(config: &SubjectConfig, env: &Arc<Env>, state: &mut ObjectSta
     let priority = if unread.was_in_sync { Priority::Drift } else { Priority::Change };
     let opened = match (&unread.paused_by, &unread.claim, &unread.subject) {
         (None, Claim::Owner, Ok(subject)) => {
-            session::begin(env, config, subject, priority, state).await.map(|it| (it, subject))
+            session::begin(env, config, subject, priority, state).await.map(|session| (session, subject))
         }
         _ => Err(NoSession::Outdated),
     };
@@ -103,11 +103,13 @@ pub async fn drive(config: &SubjectConfig, env: &Arc<Env>, state: &mut ObjectSta
             break (observed, Plan::Keep);
         }
         writes += 1;
-        let inheritance = observed.snapshot().and_then(|it| it.settings.changes.inheritance.as_ref());
-        copies = inheritance.and_then(|it| it.copies.clone()).or(copies);
+        let inheritance = observed.snapshot().and_then(|snapshot| snapshot.settings.changes.inheritance.as_ref());
+        copies = inheritance.and_then(|inheritance| inheritance.copies.clone()).or(copies);
         // Status gets the earlier level, or the copy, first. The next reconcile writes.
         let needs_record = observed.snapshot().is_some_and(|snapshot| snapshot.settings.needs_record);
-        if needs_record || inheritance.is_some_and(|it| it.has_unrecorded_level(&before.inherited_settings)) {
+        if needs_record
+            || inheritance.is_some_and(|inheritance| inheritance.has_unrecorded_level(&before.inherited_settings))
+        {
             break (observed, plan);
         }
         if let Err(failure) = apply(&task, step, &observed, &mut writer, state).await {
@@ -142,7 +144,7 @@ async fn apply(
         (step, observed.wanted(), observed.replaced_level())
     {
         let is_put_back = observed.is_put_back();
-        state.level_set = Some(LevelSet { level, replaced: replaced.and_then(|it| it.own), is_put_back });
+        state.level_set = Some(LevelSet { level, replaced: replaced.and_then(|replaced| replaced.own), is_put_back });
         state.put_backs.extend((is_put_back && is_accepted).then(|| observed.now.clone()));
     }
     Ok(())

@@ -104,7 +104,7 @@ impl Observed {
 
     /// Whether writing the level would undo another client's change. A config deleted with its subject does not count.
     pub fn is_put_back(&self) -> bool {
-        let was_deleted = self.snapshot().is_some_and(|it| it.has_versions == Some(false));
+        let was_deleted = self.snapshot().is_some_and(|snapshot| snapshot.has_versions == Some(false));
         (self.was_in_sync || self.was_held || !self.put_backs.is_empty()) && !was_deleted
     }
 
@@ -176,7 +176,8 @@ fn undeclared_alias(observed: &Observed) -> Option<Plan> {
 
 /// An alias takes precedence over a subject's own versions, and would hide them from every client.
 fn alias_hides_versions(observed: &Observed) -> Option<Plan> {
-    let target = observed.alias().filter(|_| observed.snapshot().is_some_and(|it| it.has_versions == Some(true)))?;
+    let target =
+        observed.alias().filter(|_| observed.snapshot().is_some_and(|snapshot| snapshot.has_versions == Some(true)))?;
     let message = format!(
         "subject {} has versions, which an alias of {target:?} would hide; delete the subject first, or remove spec.alias",
         observed.name()
@@ -223,7 +224,7 @@ fn settings(observed: &Observed) -> Option<Plan> {
 /// The registry checks a version that is sent to an alias at the level of its target.
 fn level_of_alias(observed: &Observed) -> Option<Plan> {
     let (target, declared) = (observed.alias()?, level_of(&observed.declared)?);
-    let enforced = observed.snapshot()?.level.filter(|it| it.level != declared)?.level;
+    let enforced = observed.snapshot()?.level.filter(|in_force| in_force.level != declared)?.level;
     let message = format!(
         "subject {} is an alias, so the level of {target:?} applies, which is {enforced}; move spec.compatibility to a SubjectConfig for {target:?}",
         observed.name()

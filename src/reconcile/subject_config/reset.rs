@@ -23,9 +23,11 @@ pub async fn drive(
 ) -> Result<String, DeletionError> {
     let status = config.status.clone().unwrap_or_default();
     let was_applied = status.compatibility.is_some()
-        || find_condition(&status.conditions, condition::READY).is_some_and(|it| it.status == "True");
-    let Some(subject) =
-        status.subject.filter(|_| was_applied || state.own.resetting.is_some()).and_then(|it| Subject::parse(&it).ok())
+        || find_condition(&status.conditions, condition::READY).is_some_and(|ready| ready.status == "True");
+    let Some(subject) = status
+        .subject
+        .filter(|_| was_applied || state.own.resetting.is_some())
+        .and_then(|name| Subject::parse(&name).ok())
     else {
         return Err(DeletionError::Keep("this resource was never applied".into()));
     };

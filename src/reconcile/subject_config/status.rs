@@ -34,7 +34,7 @@ pub fn status(outcome: &ConfigOutcome) -> Option<SubjectConfigStatus> {
         Plan::Report(failure) if failure.reason == Reason::Planned => Some(one_line(&failure.message, MAX_PLAN)),
         _ => None,
     };
-    let inheritance = observed.snapshot().and_then(|it| it.settings.changes.inheritance.as_ref());
+    let inheritance = observed.snapshot().and_then(|snapshot| snapshot.settings.changes.inheritance.as_ref());
     let mut advice = inheritance.map(Inheritance::advice).unwrap_or_default();
     match observed.snapshot() {
         Some(snapshot) => {
@@ -58,7 +58,9 @@ pub fn status(outcome: &ConfigOutcome) -> Option<SubjectConfigStatus> {
     Some(SubjectConfigStatus {
         observed_generation: Some(observed.generation),
         subject: observed.subject.as_ref().ok().map(ToString::to_string),
-        compatibility: observed.snapshot().map_or(before.compatibility.clone(), |it| it.level.map(level_status)),
+        compatibility: observed
+            .snapshot()
+            .map_or(before.compatibility.clone(), |snapshot| snapshot.level.map(level_status)),
         history: match audit {
             Audit::Done(history) => Some(history.clone()),
             Audit::NoVersions => None,
@@ -137,7 +139,7 @@ pub fn verdict(outcome: &ConfigOutcome) -> Verdict {
 
 fn in_sync(observed: &Observed, audit: &Audit) -> String {
     let name = observed.name();
-    match (observed.wanted(), observed.snapshot().and_then(|it| it.level)) {
+    match (observed.wanted(), observed.snapshot().and_then(|snapshot| snapshot.level)) {
         (Some(level), _) => format!("the level of subject {name} is {level}{}", findings(audit)),
         (None, Some(LevelInForce { level, source, .. })) if observed.declared.is_empty() => format!(
             "the level of subject {name} is not managed (spec.compatibility is unset); the effective level is {level} (source: {source})"

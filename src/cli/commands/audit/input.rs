@@ -57,9 +57,9 @@ impl<'a> Input<'a> {
     pub fn declarations(&self) -> Vec<Declaration> {
         let projects = self.projects.iter().chain(self.revision.inventory.projects.all());
         let of_projects = projects.map(|project| (&project.policies[..], paths::display(&project.file)));
-        let of_registries = self
-            .registries()
-            .filter_map(|it| Some((&it.registry()?.spec.policies[..], it.document.file_name().to_owned())));
+        let of_registries = self.registries().filter_map(|resource| {
+            Some((&resource.registry()?.spec.policies[..], resource.document.file_name().to_owned()))
+        });
         let mut all: Vec<Declaration> = Vec::new();
         for (policies, file) in of_projects.chain(of_registries) {
             for SchemaPolicy { name, enforcement, .. } in policies {

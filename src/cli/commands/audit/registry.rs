@@ -82,7 +82,9 @@ async fn audit_subject(
     let mut violations = policy::audit(scope, &version, &past);
     let found = violations.len();
     if stored.schema_type == SchemaType::Protobuf {
-        violations.retain(|it| it.rule != Rule::Require(Requirement::Documentation) || it.problem.is_unchecked);
+        violations.retain(|violation| {
+            violation.rule != Rule::Require(Requirement::Documentation) || violation.problem.is_unchecked
+        });
     }
     Ok(SubjectAudit::Judged { skips_comments: violations.len() < found, violations })
 }

@@ -104,12 +104,17 @@ impl Audit {
     ) {
         self.found += 1;
         self.covered += usize::from(scope.policies().next().is_some());
-        let (unchecked, violations): (Vec<_>, Vec<_>) = violations.into_iter().partition(|it| it.problem.is_unchecked);
+        let (unchecked, violations): (Vec<_>, Vec<_>) =
+            violations.into_iter().partition(|violation| violation.problem.is_unchecked);
         unchecked.iter().for_each(|violation| self.add_gap(subject, &violation.message()));
         let declared = scope.policies().flat_map(|policy| rules_of(policy).map(move |rule| (policy, rule.name())));
-        let declared: BTreeMap<_, _> = declared.map(|(it, rule)| ((it.name.clone(), rule), it.enforcement)).collect();
+        let declared: BTreeMap<_, _> =
+            declared.map(|(policy, rule)| ((policy.name.clone(), rule), policy.enforcement)).collect();
         for ((policy, rule), enforcement) in declared {
-            let count = violations.iter().filter(|it| it.policy == policy && it.rule.name() == rule).count();
+            let count = violations
+                .iter()
+                .filter(|violation| violation.policy == policy && violation.rule.name() == rule)
+                .count();
             let empty = RuleCount { policy: policy.clone(), rule, enforcement, violations: 0, subjects: 0 };
             let total = self.rules.entry((policy, rule)).or_insert(empty);
             total.violations += count;

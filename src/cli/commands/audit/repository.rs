@@ -22,7 +22,8 @@ pub fn audit(input: &Input<'_>, patterns: &[String]) -> Result<Audit, CommandErr
             && matches_any(patterns, &placed.subject)
     };
     let schemas: Vec<_> = input.revision.schemas.iter().zip(&scopes).filter(is_audited).collect();
-    let compared: Vec<_> = schemas.iter().filter(|(_, scope)| scope.compares_versions()).map(|it| it.0).collect();
+    let compared: Vec<_> =
+        schemas.iter().filter(|(_, scope)| scope.compares_versions()).map(|(schema, _)| *schema).collect();
     let mut histories = match histories(input, &compared)? {
         Ok(histories) => histories,
         Err(why) => {

@@ -16,16 +16,23 @@ pub fn render(report: &Report, is_verbose: bool) -> String {
         "Subjects: {subject_count} found, {covered_count} under a policy, {} with violations. Violations: {violation_count}.",
         subjects.len()
     );
-    let rules = report.rules.iter().map(|it| {
-        let enforcement = format!("{:?}", it.enforcement);
-        vec![it.policy.clone(), it.rule.to_owned(), enforcement, it.violations.to_string(), it.subjects.to_string()]
+    let rules = report.rules.iter().map(|rule| {
+        let enforcement = format!("{:?}", rule.enforcement);
+        vec![
+            rule.policy.clone(),
+            rule.rule.to_owned(),
+            enforcement,
+            rule.violations.to_string(),
+            rule.subjects.to_string(),
+        ]
     });
     let mut by_subject = table(&["SUBJECT", "VIOLATIONS", "RULES"], subjects.iter().take(limit).map(subject_row));
     by_subject.extend((subjects.len() > limit).then(|| format!("and {} more subjects", subjects.len() - limit)));
     let details = match *violation_count <= limit {
-        true => {
-            subjects.iter().flat_map(|it| it.violations.iter().map(|one| violation_line(&it.subject, one))).collect()
-        }
+        true => subjects
+            .iter()
+            .flat_map(|audited| audited.violations.iter().map(|one| violation_line(&audited.subject, one)))
+            .collect(),
         false => vec!["To list the violations, add --verbose, --subject NAME or --html FILE.".to_owned()],
     };
     let gap = |Gap { name, reason }: &Gap| message_line(&format!("not checked: {name}: {reason}"));

@@ -56,8 +56,9 @@ impl Adoption {
                 registered.subjects.len()
             )));
         }
-        let sources =
-            placements.iter().filter_map(|it| if let RegistryMatch::Source(own) = it { Some(own) } else { None });
+        let sources = placements
+            .iter()
+            .filter_map(|placement| if let RegistryMatch::Source(own) = placement { Some(own) } else { None });
         let placed_subjects = sources.flatten().map(|found| registered.subjects[found.subject].name.clone()).collect();
         Ok(Adoption { files, placements, registered, placed_subjects })
     }

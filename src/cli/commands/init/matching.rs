@@ -133,8 +133,9 @@ pub fn place(files: &[SchemaFile], subjects: &[RegisteredSubject], matches: &[Ma
     }
     let placed: HashSet<_> = sources.iter().flatten().map(|found| found.subject).collect();
     let placement = |(position, own): (usize, Vec<Match>)| {
-        let differing =
-            || (0..subjects.len()).find(|it| !placed.contains(it) && subjects[*it].resembles(&files[position]));
+        let differing = || {
+            (0..subjects.len()).find(|index| !placed.contains(index) && subjects[*index].resembles(&files[position]))
+        };
         if !own.is_empty() {
             RegistryMatch::Source(own)
         } else if let Some(found) = matches.iter().find(|found| found.file == position) {

@@ -56,8 +56,9 @@ impl<'a> Node<'a> {
 
     /// The subschemas of keywords that map names to them, each with its name.
     pub fn by_name(&self, keywords: &[&str]) -> Vec<(&'a str, Node<'a>)> {
-        let all =
-            keywords.iter().flat_map(|keyword| members(self.json.get(keyword)).iter().map(move |it| (keyword, it)));
+        let all = keywords
+            .iter()
+            .flat_map(|keyword| members(self.json.get(keyword)).iter().map(move |member| (keyword, member)));
         all.map(|(keyword, member)| (&*member.key, self.child(&format!("{keyword}/{}", member.key), &member.json)))
             .collect()
     }

@@ -38,7 +38,8 @@ impl<'a> PropertySearch<'_, 'a> {
             names.extend(self.names(&part, depth)?);
         }
         for keyword in ["anyOf", "oneOf"] {
-            let branches = node.listed(&[keyword]).into_iter().filter(|it| it.json.get_text("type") != Some("null"));
+            let branches =
+                node.listed(&[keyword]).into_iter().filter(|branch| branch.json.get_text("type") != Some("null"));
             let of_each: Vec<_> = branches.map(|branch| self.names(&branch, depth)).collect::<Result<_, _>>()?;
             names.extend(of_each.into_iter().reduce(|common, own| &common & &own).unwrap_or_default());
         }
