@@ -156,7 +156,9 @@ impl RegistryFlags {
                 Err(error) => error,
             };
             let may_pass = match &error {
-                CommandError::Registry(failure) => failure.passes && failure.reason != Reason::RegistryUnauthorized,
+                CommandError::Registry(failure) => {
+                    failure.is_transient() && failure.reason != Reason::RegistryUnauthorized
+                }
                 error => matches!(error, CommandError::Timeout(_)),
             };
             if !may_pass || Instant::now() >= deadline {

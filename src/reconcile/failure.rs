@@ -33,6 +33,11 @@ impl RegistryFailure {
         RegistryFailure { reason, message, passes: is_transient, is_of_subject: false }
     }
 
+    /// Whether a retry may succeed. The field keeps its released name.
+    pub(crate) fn is_transient(&self) -> bool {
+        self.passes
+    }
+
     /// Whether the account has logged in, but lacks the right for a request.
     pub(crate) fn is_denial(&self) -> bool {
         self.reason == Reason::RegistryUnauthorized && self.is_of_subject

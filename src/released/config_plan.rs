@@ -247,7 +247,7 @@ fn registry_unavailable(observed: &Observed) -> Option<Plan> {
 
 fn unavailable(failure: &RegistryFailure) -> Plan {
     let failure = failure.clone();
-    if failure.passes {
+    if failure.is_transient() {
         Plan::Wait(Wait::RegistryAway(failure))
     } else {
         Plan::Blocked(Blocked::RegistryTrouble(failure))

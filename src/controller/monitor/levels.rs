@@ -68,7 +68,7 @@ async fn sweep(connection: &Arc<Connection>, context: &Context) -> bool {
     report_written(sweep.take_written(), was_applied, connection, context).await;
     let needs_retry = match &result {
         Ok(summary) => summary.needs_retry,
-        Err(failure) => failure.passes || connection.failure().is_some(),
+        Err(failure) => failure.is_transient() || connection.failure().is_some(),
     };
     *lock(&connection.levels.last_sweep) = Some(result);
     needs_retry
@@ -86,7 +86,7 @@ async fn reset_removed_entries(connection: &Arc<Connection>, context: &Context) 
         Err(failure) if matches!(failure.reason, Reason::AccessDenied | Reason::SubjectConflict) => {
             RemovedEntries::default()
         }
-        Err(failure) if failure.passes => return true,
+        Err(failure) if failure.is_transient() => return true,
         Err(failure) => {
             let message =
                 format!("the subjects of a removed entry of spec.levels may keep its level: {}", failure.message);
@@ -103,7 +103,7 @@ async fn reset_removed_entries(connection: &Arc<Connection>, context: &Context) 
         let note = format!("an entry was removed from spec.levels; reset the level of {subjects}");
         context.events.publish(&Transition::normal("LevelReset", note), &event_target(&connection.resource)).await;
     }
-    let needs_retry = result.failure.as_ref().is_some_and(|failure| failure.passes);
+    let needs_retry = result.failure.as_ref().is_some_and(|failure| failure.is_transient());
     *lock(&connection.levels.removed_entries) = Some(result);
     needs_retry
 }
@@ -147,7 +147,9 @@ async fn settle_deletion(
         until_active(connection, context).await;
         tries += 1;
         match removed::reset(connection, &context.env, Some(subject), record.clone()).await {
-            Err(failure) if failure.passes && tries < FAILURE_TRIES => sleep(backoff(tries, fastrand::f64())).await,
+            Err(failure) if failure.is_transient() && tries < FAILURE_TRIES => {
+                sleep(backoff(tries, fastrand::f64())).await
+            }
             result => break result,
         }
     };

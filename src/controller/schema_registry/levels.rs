@@ -42,7 +42,9 @@ pub fn add(
                 None => (ConditionStatus::True, Reason::InSync, summary.describe()),
             }
         }
-        (Some(Err(failure)), _) if failure.passes => (ConditionStatus::Unknown, failure.reason, failure.message),
+        (Some(Err(failure)), _) if failure.is_transient() => {
+            (ConditionStatus::Unknown, failure.reason, failure.message)
+        }
         (Some(Err(failure)), _) => (ConditionStatus::False, failure.reason, failure.message),
         // After a restart, the earlier result stands until the first sweep has ended.
         (None, Some(previous)) if previous.observed_generation == generation => {

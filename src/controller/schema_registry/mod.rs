@@ -72,7 +72,7 @@ async fn apply_global(
     // Resources wait for `spec.global` until it is applied, or has failed for good. `passes` means transient. A
     // loosening that has to wait holds up nothing.
     let is_retried = failure.as_ref().is_some_and(|failure| {
-        failure.passes && failure.reason != Reason::WaitingForConfig && !connection.is_replica()
+        failure.is_transient() && failure.reason != Reason::WaitingForConfig && !connection.is_replica()
     });
     let ends_wait = !is_retried && connection.global_pending.swap(false, Ordering::Relaxed);
     if ends_wait || is_changed {

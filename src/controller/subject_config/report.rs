@@ -85,7 +85,7 @@ fn next_action(ConfigOutcome { before, observed, plan, .. }: &ConfigOutcome, wai
                 // `rest` is the remaining backoff of a failed write.
                 Some(Decision::Failing(failed)) => outcome::after(failed.rest, waits),
                 // A transient error.
-                _ if failure.passes => outcome::with_backoff(waits),
+                _ if failure.is_transient() => outcome::with_backoff(waits),
                 _ => outcome::after(None, waits),
             }
         }

@@ -175,7 +175,7 @@ impl<'a> VersionMatcher<'a> {
         if !difference.is_empty() {
             // The subject's settings may explain the difference, but the account need not be able to read them.
             let settings = match self.connection.effective_settings(subject).await {
-                Err(failure) if !failure.passes => Settings::new(),
+                Err(failure) if !failure.is_transient() => Settings::new(),
                 result => result?,
             };
             difference = Difference::of(declared, &registered, &settings);

@@ -101,7 +101,7 @@ async fn poll(connection: &Connection, lookups: &mut [Lookup<'_>]) -> Result<(),
 }
 
 fn classify(failure: RegistryFailure, schema: &LocalSchema, connection: &Connection) -> PollError {
-    if failure.passes {
+    if failure.is_transient() {
         return PollError::Outage(failure);
     }
     let subject = schema.subject.as_str();

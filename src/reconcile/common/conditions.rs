@@ -64,7 +64,7 @@ impl Verdict {
             }
             Reason::SubjectMissing => not_ready(Progress::Reconciling, message.clone()),
             // A transient error.
-            _ if failure.passes => not_ready(Progress::Reconciling, format!("{message}; retrying")),
+            _ if failure.is_transient() => not_ready(Progress::Reconciling, format!("{message}; retrying")),
             _ => not_ready(Progress::Stalled, message.clone()),
         }
     }

@@ -316,7 +316,7 @@ impl Connection {
                 state.breaker.on_success();
                 // Any success clears a transient error (`passes`). A permanent one stays until the global settings are
                 // read.
-                if state.global_error.take_if(|failure| failure.passes).is_some() {
+                if state.global_error.take_if(|failure| failure.is_transient()).is_some() {
                     self.status_changed.notify_one();
                 }
             }
@@ -552,7 +552,7 @@ mod tests {
 
         connection.close();
         let failure = waiting.now_or_never().unwrap().unwrap_err();
-        assert!(failure.passes, "looked at again: {}", failure.message);
+        assert!(failure.is_transient(), "looked at again: {}", failure.message);
     }
 
     #[rstest::rstest]

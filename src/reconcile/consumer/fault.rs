@@ -65,7 +65,7 @@ impl Fault {
     /// Whether the consumer may be valid, and only cannot be read at the moment.
     pub fn is_transient(&self) -> bool {
         match self {
-            Fault::Registry(failure) => failure.passes,
+            Fault::Registry(failure) => failure.is_transient(),
             other => matches!(other, Fault::Input(InputError::ConfigMapUnreadable { .. })),
         }
     }
@@ -75,7 +75,7 @@ impl Fault {
         match self {
             Fault::Input(error) => error.is_stalled(timed_out),
             Fault::SubjectMissing(_) | Fault::VersionMissing { .. } => timed_out,
-            Fault::Registry(failure) => !failure.passes,
+            Fault::Registry(failure) => !failure.is_transient(),
             Fault::InvalidSubject(_) | Fault::InvalidText(_) | Fault::OtherType { .. } => true,
         }
     }

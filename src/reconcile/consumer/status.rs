@@ -157,7 +157,7 @@ fn kept_rollout_condition<'a>(observed: &Observed, before: &'a SchemaConsumerSta
 fn is_subject_out_of_reach(result: &ConsumerCheck) -> bool {
     match result {
         ConsumerCheck::Failed(Fault::SubjectMissing(_), _) => true,
-        ConsumerCheck::Failed(Fault::Registry(failure), _) => failure.is_of_subject && !failure.passes,
+        ConsumerCheck::Failed(Fault::Registry(failure), _) => failure.is_of_subject && !failure.is_transient(),
         _ => false,
     }
 }

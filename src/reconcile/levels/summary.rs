@@ -66,7 +66,7 @@ impl Summary {
             }
             SubjectOutcome::LeftAlone(cause) => cause,
             SubjectOutcome::Failed(failure) => {
-                self.needs_retry |= failure.passes;
+                self.needs_retry |= failure.is_transient();
                 counts.failure.get_or_insert(failure);
                 Cause::Failed
             }

@@ -252,7 +252,7 @@ async fn evaluate_in_sync(
     match deleted_version::advice(&live, observed, target).await {
         Ok(advice) => updates.extend(advice.map(Update::BreaksDeletedVersion)),
         // Without verdicts in status, the next reconcile tries again.
-        Err(failure) if failure.passes => return None,
+        Err(failure) if failure.is_transient() => return None,
         // The account may not read deleted versions.
         Err(_) => {}
     }

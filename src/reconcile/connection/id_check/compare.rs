@@ -251,7 +251,7 @@ async fn observe<'a>(
             _ if failed_peers.contains(&&via.registry) => continue,
             _ => match read::served_via(via, connection, &known).await {
                 Ok(IdAnswer::Unreadable) if is_from_peer => continue,
-                Err(failure) if is_from_peer && !failure.passes => {
+                Err(failure) if is_from_peer && !failure.is_transient() => {
                     failed_peers.push(&via.registry);
                     continue;
                 }
@@ -368,7 +368,7 @@ impl Counters {
                 // A witness that is gone, or that this account may not read, proves nothing.
                 Ok(None) => {}
                 // `passes` means transient.
-                Err(failure) if failure.is_of_subject && !failure.passes => {}
+                Err(failure) if failure.is_of_subject && !failure.is_transient() => {}
                 Err(failure) => return Err(failure),
             }
         }

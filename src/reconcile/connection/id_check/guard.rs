@@ -213,7 +213,7 @@ async fn confirm_findings(connection: &Connection, env: &Env, context: &str) -> 
     let mut highest_lacking = None;
     while let Some(IdToCheck { known, via, .. }) = take_highest(&mut records) {
         let served = match read::served_via(via, connection, &known).await {
-            Err(failure) if failure.passes => return Err(failure),
+            Err(failure) if failure.is_transient() => return Err(failure),
             // Another account's error must neither block this connection nor replace its check.
             Ok(IdAnswer::Unreadable) | Err(_) if matches!(known.source, RecordSource::OtherStatus) => {
                 records.retain(|record| record.via.registry != via.registry);

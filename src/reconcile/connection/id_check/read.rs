@@ -24,7 +24,7 @@ pub async fn served(connection: &Connection, known: &IdRecord<'_>) -> Result<IdA
 /// Like [`served`], through the connection `via` that knows the id. If that is an unavailable peer, `own` reads the id.
 pub async fn served_via(via: &Connection, own: &Connection, known: &IdRecord<'_>) -> Result<IdAnswer> {
     match served_or_error(via, known).await {
-        Err(failure) if failure.passes && via.registry != own.registry => served(own, known).await,
+        Err(failure) if failure.is_transient() && via.registry != own.registry => served(own, known).await,
         Err(failure) if failure.is_of_subject => Ok(IdAnswer::Unreadable),
         result => result,
     }
@@ -107,7 +107,7 @@ async fn by_version_or_id(connection: &Connection, wanted: ArchivedVersion) -> R
         match connection.content_by_id(wanted).await {
             Ok(Some(found)) => return Ok(Some(found)),
             // A transient error.
-            Err(failure) if failure.passes => return Err(failure),
+            Err(failure) if failure.is_transient() => return Err(failure),
             // A gateway may hide that API, so a permanent error counts as not found.
             Ok(None) | Err(_) => {}
         }

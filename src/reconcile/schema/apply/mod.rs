@@ -134,7 +134,7 @@ impl Application<'_> {
             Err(failure) => {
                 let mut failure = RegistryFailure { is_of_subject: true, ..failure };
                 // Each retry would lower the level again, so pause after an error that a retry will not fix.
-                let is_permanent = !failure.passes;
+                let is_permanent = !failure.is_transient();
                 if is_lowered && is_permanent {
                     let pause = OverridePause::after(failure, self.observed.generation);
                     failure = pause.failure();

@@ -35,7 +35,7 @@ pub async fn observe(schema: &Schema, observed: &Observed, target: &Target) -> R
 
     let Prediction { changed: planned, is_level_guessed } = match predict(session, &target.subject).await {
         // A permanent error for this subject, such as a denied read. The SubjectConfig or registry resource reports it.
-        Err(failure) if failure.is_of_subject && !failure.passes => Default::default(),
+        Err(failure) if failure.is_of_subject && !failure.is_transient() => Default::default(),
         result => result?,
     };
     // The schema is registered, so only the level may still be written. Only the mode affects that write.

@@ -262,7 +262,7 @@ mod tests {
         let key = key_of(&registry);
 
         let failure = sets_of(&key, &env).unwrap_err();
-        assert!(failure.passes && failure.message.contains(r#"SchemaRegistry "main""#), "{failure:?}");
+        assert!(failure.is_transient() && failure.message.contains(r#"SchemaRegistry "main""#), "{failure:?}");
 
         store(&objects.registries, registry);
         assert_eq!(sets_of(&key, &env).unwrap().len(), 1);

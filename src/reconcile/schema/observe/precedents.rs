@@ -58,7 +58,7 @@ async fn in_other_subjects(
             Ok(Some(version)) => {
                 found.push(Precedent { tags: tags(&subject, version, scope, target).await?, elsewhere: Some(other) })
             }
-            Err(failure) if failure.passes => return Err(failure),
+            Err(failure) if failure.is_transient() => return Err(failure),
             // A subject that this account may not read proves nothing.
             Ok(None) | Err(_) => {}
         }

@@ -229,7 +229,7 @@ async fn lookup_version(target: &Target, import: Stored) -> Result<Option<i64>> 
         Ok(Answer::Found(found)) if found < version => Ok(Some(found.number())),
         // Retry after a transient failure. Returning None would update a `follow: Always` reference to a newer version
         // that has the same text.
-        Err(NoAnswerReason::Failed(failure)) if failure.passes => Err(failure),
+        Err(NoAnswerReason::Failed(failure)) if failure.is_transient() => Err(failure),
         _ => Ok(None),
     }
 }

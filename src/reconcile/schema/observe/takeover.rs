@@ -19,7 +19,7 @@ pub async fn observe(observed: &Observed, target: &Target, state: &mut SchemaSta
     match read(latest.version, observed, target, state).await {
         Ok(takeover) => Ok(Some(Update::Takeover(takeover))),
         // Under IfLatest only the message depends on the answer, so a permanent error must not replace it.
-        Err(failure) if !failure.passes && observed.spec.adoption == Adoption::IfLatest => Ok(None),
+        Err(failure) if !failure.is_transient() && observed.spec.adoption == Adoption::IfLatest => Ok(None),
         Err(failure) => Err(failure),
     }
 }

@@ -78,7 +78,7 @@ fn overridden(observed: &Observed, change: Change) -> Option<Plan> {
 
 /// Waits if the failure is transient (`passes`), and stalls otherwise.
 pub fn unavailable(failure: RegistryFailure) -> Plan {
-    if failure.passes {
+    if failure.is_transient() {
         Plan::Wait(Wait::RegistryAway(failure))
     } else {
         Plan::Blocked(Blocked::RegistryTrouble(failure))
@@ -91,7 +91,7 @@ pub fn set_level(observed: &Observed) -> Option<Plan> {
     let reading = observed.reading()?;
     match &observed.settings.levels.error {
         // The error is transient.
-        Some(error) if error.passes => return Some(Plan::Wait(Wait::Level(error.clone()))),
+        Some(error) if error.is_transient() => return Some(Plan::Wait(Wait::Level(error.clone()))),
         Some(error) => return Some(Plan::Blocked(Blocked::RegistryTrouble(error.clone()))),
         None => {}
     }
