@@ -269,11 +269,11 @@ impl<'a> EnvironmentSearch<'a> {
                 }
                 Rendering::Failed(error) => {
                     let is_judged = purpose == RenderPurpose::Judged;
-                    if is_judged && has_listed_stand_in(environment, &environments) {
+                    if is_judged && is_replaced_by_listed_environment(environment, &environments) {
                         result.notes.push(format!("{error}; the listed environment with that chart stands in"));
                         result.conditional_warnings.extend(unrendered::unapplied_level(environment, &error));
                     } else if is_judged && self.is_touched(environment, &environments, fork.or(tip)) {
-                        if !self.add_stand_in(environment, &error, fork.or(tip), result) {
+                        if !self.add_without_deployer(environment, &error, fork.or(tip), result) {
                             errors.push(error);
                         }
                     } else {
@@ -374,7 +374,7 @@ impl<'a> EnvironmentSearch<'a> {
 }
 
 /// Whether a deployer may need values that are not in the repository, and registrar.yaml lists the same chart.
-fn has_listed_stand_in(environment: &Environment, all: &[&Environment]) -> bool {
+fn is_replaced_by_listed_environment(environment: &Environment, all: &[&Environment]) -> bool {
     environment.deployer.as_ref().is_some_and(|deployer| {
         deployer.is_generated || !deployer.missing_values.is_empty() || !deployer.unknown_values.is_empty()
     }) && all.iter().any(|other| other.project_file.is_some() && other.root() == environment.root())

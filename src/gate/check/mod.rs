@@ -13,10 +13,10 @@ mod possible;
 pub mod review;
 mod revisions;
 mod selection;
-mod stand_in;
 pub mod units;
 pub mod unread;
 mod unrendered;
+mod without_deployer;
 
 use std::collections::HashSet;
 

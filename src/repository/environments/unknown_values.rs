@@ -10,7 +10,7 @@ use crate::repository::renderers::cached_tree::CachedTree;
 use crate::repository::renderers::definition::Environment;
 use crate::repository::renderers::inputs::RenderInputs;
 
-/// The fields of our resources that have no effect on a verdict. A name has the same stand-in in both revisions.
+/// The fields of our resources that have no effect on a verdict. A name has the same placeholder in both revisions.
 pub const IRRELEVANT_TO_VERDICTS: &[&str] = &["metadata:", "urls:", "auth:", "tls:", "backup:", "pods:"];
 
 /// The fields that have no effect on what `apply` writes.

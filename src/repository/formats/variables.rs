@@ -121,14 +121,14 @@ fn replace_in_field(key: &str, value: &mut Value) -> Vec<String> {
             items.iter_mut().enumerate().flat_map(|(index, item)| below(&index, replace_in_field(key, item))).collect()
         }
         Value::String(text) if text.contains("${") || text.contains(UNKNOWN_WORD) => {
-            *value = stand_in(key, &text.replace(UNKNOWN_WORD, "${ARGOCD}"));
+            *value = placeholder_value(key, &text.replace(UNKNOWN_WORD, "${ARGOCD}"));
             vec![String::new()]
         }
         _ => Vec::new(),
     }
 }
 
-fn stand_in(key: &str, text: &str) -> Value {
+fn placeholder_value(key: &str, text: &str) -> Value {
     let filled = with_placeholders(text);
     let is_only_variables = replace_variables(text, |_| String::new()).is_empty();
     match key {

@@ -10,8 +10,8 @@ use crate::repository::error::CommandError;
 use crate::repository::renderers::definition::Environment;
 
 impl EnvironmentSearch<'_> {
-    /// Adds the stand-in and a warning to `result`. Returns false if `error` has to be reported instead.
-    pub(super) fn add_stand_in(
+    /// Adds the plain chart or overlay, and a warning. Returns false if `error` has to be reported instead.
+    pub(super) fn add_without_deployer(
         &self,
         failed: &Environment,
         error: &CommandError,
