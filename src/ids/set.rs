@@ -75,7 +75,6 @@ impl IdSet {
         IdSet::merged([&self.0[..], &other.0[..]].concat())
     }
 
-    /// The highest id of each context.
     pub fn highest_of_each_context(&self) -> IdSet {
         // The ranges are sorted, so the last one of a context overwrites the others.
         let highest: BTreeMap<_, _> = self.0.iter().map(|range| (range.context.as_str(), range.last)).collect();

@@ -67,7 +67,6 @@ pub fn display(path: &Path) -> String {
     if relative.as_os_str().is_empty() { ".".to_owned() } else { relative.display().to_string() }
 }
 
-/// The items with the highest score.
 pub fn highest_scoring<T, S: Ord>(mut items: Vec<T>, score: impl Fn(&T) -> S) -> Vec<T> {
     if items.len() > 1 {
         let highest = items.iter().map(&score).max();

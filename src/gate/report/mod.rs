@@ -264,7 +264,6 @@ impl Diagnostic {
         if self.environments == known { String::new() } else { environments_suffix(&self.environments) }
     }
 
-    /// The message with its hint.
     pub fn message_with_hint(&self) -> String {
         match &self.hint {
             Some(hint) => format!("{}; {hint}", self.message),

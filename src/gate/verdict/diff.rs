@@ -12,7 +12,6 @@ use crate::schema::{CanonicalForm, Version};
 
 const MAX_LINES: usize = 50;
 
-/// One side of a diff.
 pub struct DiffSide<'a> {
     pub form: &'a CanonicalForm,
     pub references: &'a [NamedReference],

@@ -22,7 +22,6 @@ pub struct Verdict {
     pub drifted: bool,
 }
 
-/// The status of a condition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ConditionStatus {
     True,

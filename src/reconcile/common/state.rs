@@ -16,7 +16,6 @@ use crate::sync::lock;
 /// The state of all objects of one kind. `M` is the kind-specific part.
 pub struct StateStore<M>(Mutex<HashMap<ObjectKey, Box<ObjectState<M>>>>);
 
-/// The state of one object.
 #[derive(Debug, Default)]
 pub struct ObjectState<M> {
     uid: String,

@@ -23,7 +23,6 @@ pub fn declared(spec: &SchemaSpec) -> Contract {
     all.into_iter().filter(|(_, value)| !value.is_null()).map(|(key, value)| (key.to_owned(), value)).collect()
 }
 
-/// One entry of a contract.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ContractEntry {
     /// The top-level field: `metadata` or `ruleSet`.

@@ -65,7 +65,6 @@ struct Candidate {
     inputs: RenderInputs,
 }
 
-/// The search in one revision.
 struct RevisionSearch<'a> {
     search: &'a DiscoveryOptions,
     files: &'a CachedTree<'a>,

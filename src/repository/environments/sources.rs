@@ -40,7 +40,6 @@ pub struct SourceTracer<'a> {
     texts: OnceCell<Vec<InputFile<'a>>>,
 }
 
-/// An input file.
 struct InputFile<'a> {
     path: &'a Path,
     content: Rc<str>,

@@ -113,7 +113,6 @@ impl FromStr for NamedFile {
 }
 
 impl LoadedSchema {
-    /// A schema that is the whole of its file.
     pub fn from_whole_file(name: String, schema_type: SchemaType, text: String) -> LoadedSchema {
         LoadedSchema {
             name,

@@ -28,7 +28,6 @@ const MAX_HINTS: usize = 50;
 /// The limit on text searched for source locations. Further findings have only a path.
 const MAX_SEARCHED_BYTES: usize = 256 << 20;
 
-/// The options of a comparison.
 #[derive(Clone, Copy, Debug)]
 pub struct ComparisonOptions<'a> {
     pub level: Level,
@@ -40,7 +39,6 @@ pub struct ComparisonOptions<'a> {
     pub also: &'a [&'static Profile],
 }
 
-/// The result of `compare`.
 #[derive(Debug)]
 pub struct CompareResult {
     /// The verdict under the requested level.
@@ -253,12 +251,12 @@ impl SchemaPair<'_> {
     fn advice_for_other_registries(&self, verdict: &Verdict) -> Vec<Advice> {
         let ComparisonOptions { level, profile, also, .. } = *self.terms;
         let ours = Reply::from(verdict.clone());
-        let reported = |there: &&Profile| {
-            let theirs = match self.assess(there, 0) {
+        let reported = |other: &&Profile| {
+            let theirs = match self.assess(other, 0) {
                 Ok(assessment) => assessment.verdict.into(),
                 Err(ParseFailure { error, .. }) => error.into(),
             };
-            advice::divergence(level, (profile.name, &ours), (there.name, &theirs))
+            advice::divergence(level, (profile.name, &ours), (other.name, &theirs))
         };
         also.iter().filter_map(reported).collect()
     }

@@ -51,7 +51,6 @@ struct ReferenceInput<'a> {
     _version: IgnoredAny,
 }
 
-/// One output line.
 #[derive(Serialize)]
 pub struct OutputLine<'a> {
     /// Echoed verbatim.
@@ -159,7 +158,6 @@ fn parse_failure_output<'a>(id: Option<&'a RawValue>, which: &str, error: Unread
     OutputLine { id, backward: word, forward: word, differences: Vec::new(), reason: Some(format!("{which}: {error}")) }
 }
 
-/// The output for a malformed line.
 pub fn malformed_line_output(id: Option<&RawValue>, reason: String) -> OutputLine<'_> {
     let word = VerdictName::Unsupported;
     OutputLine { id, backward: word, forward: word, differences: Vec::new(), reason: Some(reason) }

@@ -19,7 +19,6 @@ pub enum VerdictName {
 }
 
 impl VerdictName {
-    /// The verdict for one direction.
     pub fn for_direction(compared: &Result<&[Finding], &Failure>) -> VerdictName {
         match compared {
             Ok(all) if all.iter().any(|difference| difference.breaks) => VerdictName::Incompatible,

@@ -22,10 +22,8 @@ pub fn render(difference: &Finding, sides: Sides<'_>) -> String {
 struct Message<'a> {
     sides: Sides<'a>,
     subject: &'a Element,
-    /// The reader's value.
-    here: &'a Operand,
-    /// The writer's value.
-    there: &'a Operand,
+    reader_value: &'a Operand,
+    writer_value: &'a Operand,
     reader: &'a str,
     writer: &'a str,
     unlisted: Option<Unlisted>,
@@ -52,8 +50,8 @@ impl<'a> Message<'a> {
         Message {
             sides,
             subject: &operands.subject,
-            here: &operands.reader,
-            there: &operands.writer,
+            reader_value: &operands.reader,
+            writer_value: &operands.writer,
             reader,
             writer,
             unlisted: difference.unlisted,
@@ -65,7 +63,7 @@ impl<'a> Message<'a> {
     }
 
     fn render(&self, rule: Rule) -> String {
-        let Message { subject, here, there, writer, at_reader, at_writer, so, .. } = self;
+        let Message { subject, reader_value, writer_value, writer, at_reader, at_writer, so, .. } = self;
         let (is, has, s) = if subject.is_plural() { ("are", "have", "") } else { ("is", "has", "s") };
         match rule {
             Rule::IdChanged => format!("{subject} {has} a different $id in {at_reader} than in {at_writer}"),
@@ -74,19 +72,19 @@ impl<'a> Message<'a> {
                 format!("{subject} {has} a different description in {at_reader} than in {at_writer}")
             }
             Rule::DefaultChanged => format!("{subject} {has} a different default in {at_reader} than in {at_writer}"),
-            Rule::SchemaAdded => free(subject, here, there, (at_reader, at_writer)) + ", " + so,
-            Rule::SchemaRemoved => free(subject, there, here, (at_writer, at_reader)),
+            Rule::SchemaAdded => free(subject, reader_value, writer_value, (at_reader, at_writer)) + ", " + so,
+            Rule::SchemaRemoved => free(subject, writer_value, reader_value, (at_writer, at_reader)),
             Rule::Bound(bound, change) => self.limit(bound, change),
             Rule::MultipleOfChanged => self.limit(Bound::MultipleOf, Change::Tightened),
             Rule::PatternAdded => {
-                format!("{subject} {has} no pattern in {at_writer} but must match {here} in {at_reader}, {so}")
+                format!("{subject} {has} no pattern in {at_writer} but must match {reader_value} in {at_reader}, {so}")
             }
             Rule::PatternRemoved => {
-                format!("{subject} must match {there} in {at_writer} but {has} no pattern in {at_reader}")
+                format!("{subject} must match {writer_value} in {at_writer} but {has} no pattern in {at_reader}")
             }
             Rule::PatternChanged => format!(
-                "{subject} must match {there} in {at_writer} but {here} in {at_reader}; the registry rejects any \
-                 pattern change, even a wider one"
+                "{subject} must match {writer_value} in {at_writer} but {reader_value} in {at_reader}; the registry \
+                 rejects any pattern change, even a wider one"
             ),
             Rule::RequiredAdded if self.impact != Impact::Certain => {
                 format!("{subject} is optional in {at_writer} but required in {at_reader}, {so}")
@@ -100,10 +98,10 @@ impl<'a> Message<'a> {
             }
             Rule::RequiredRemoved => format!("{subject} is required in {at_writer} but optional in {at_reader}"),
             Rule::NeededAdded | Rule::NeededExtended | Rule::NeededChanged => {
-                format!("{subject} requires {here} in {at_reader} but not in {at_writer}, {so}")
+                format!("{subject} requires {reader_value} in {at_reader} but not in {at_writer}, {so}")
             }
             Rule::NeededRemoved | Rule::NeededNarrowed => {
-                format!("{subject} requires {there} in {at_writer} but not in {at_reader}")
+                format!("{subject} requires {writer_value} in {at_writer} but not in {at_reader}")
             }
             Rule::DependencyAdded => {
                 format!("when {subject} is set, {at_reader} has more constraints than {at_writer}, {so}")
@@ -139,26 +137,26 @@ impl<'a> Message<'a> {
             Rule::UniqueItemsRemoved => {
                 format!("{subject} allow{s} duplicate items in {at_reader} but not in {at_writer}")
             }
-            Rule::EnumExtended => format!("{subject} allow{s} {here} in {at_reader} but not in {at_writer}"),
+            Rule::EnumExtended => format!("{subject} allow{s} {reader_value} in {at_reader} but not in {at_writer}"),
             // Only the notation of a number changed, such as 1.0 to 1.
             Rule::EnumNarrowed | Rule::EnumChanged if self.impact == Impact::None => {
-                format!("{subject} spell{s} the number {there} of {at_writer} differently in {at_reader}, {so}")
+                format!("{subject} spell{s} the number {writer_value} of {at_writer} differently in {at_reader}, {so}")
             }
             Rule::EnumNarrowed | Rule::EnumChanged => {
-                format!("{subject} allow{s} {there} in {at_writer} but not in {at_reader}, {so}")
+                format!("{subject} allow{s} {writer_value} in {at_writer} but not in {at_reader}, {so}")
             }
-            Rule::SumExtended => branches(subject, &format!("list{s}"), here, (at_reader, at_writer)),
+            Rule::SumExtended => branches(subject, &format!("list{s}"), reader_value, (at_reader, at_writer)),
             Rule::SumNarrowed => {
                 // Use weaker wording if another branch may still accept the removed branch's data.
                 let verb = if self.impact == Impact::Certain { "may be".to_owned() } else { format!("list{s}") };
-                branches(subject, &verb, there, (at_writer, at_reader)) + ", " + so
+                branches(subject, &verb, writer_value, (at_writer, at_reader)) + ", " + so
             }
-            Rule::ProductExtended => branches(subject, "must match", here, (at_reader, at_writer)) + ", " + so,
-            Rule::ProductNarrowed => branches(subject, "must match", there, (at_writer, at_reader)),
-            Rule::BranchesChanged if here == there => {
+            Rule::ProductExtended => branches(subject, "must match", reader_value, (at_reader, at_writer)) + ", " + so,
+            Rule::ProductNarrowed => branches(subject, "must match", writer_value, (at_writer, at_reader)),
+            Rule::BranchesChanged if reader_value == writer_value => {
                 format!("{subject} {has} different branches in {at_reader} than in {at_writer}, {so}")
             }
-            Rule::NotExtended if here == there => {
+            Rule::NotExtended if reader_value == writer_value => {
                 format!("\"not\" of {subject} differs between {at_writer} and {at_reader}, {so}")
             }
             Rule::TypeNarrowed
@@ -172,7 +170,7 @@ impl<'a> Message<'a> {
 
     /// Describes the value on both sides. One of them may be the rule for undeclared members.
     fn both(&self, is: &str) -> String {
-        let Message { subject, here, there, reader, writer, .. } = self;
+        let Message { subject, reader_value, writer_value, reader, writer, .. } = self;
         let of_others = |side: &str, what: &Operand, others: Others| {
             let only = if matches!(
                 what,
@@ -195,24 +193,24 @@ impl<'a> Message<'a> {
         };
         match self.unlisted {
             Some(Unlisted { by: Whose::Writer, others }) => {
-                format!("{subject} {is} {here} in {reader}, but {}", of_others(writer, there, others))
+                format!("{subject} {is} {reader_value} in {reader}, but {}", of_others(writer, writer_value, others))
             }
             Some(Unlisted { by: Whose::Reader, others }) => {
-                format!("{subject} {is} {there} in {writer}, but {}", of_others(reader, here, others))
+                format!("{subject} {is} {writer_value} in {writer}, but {}", of_others(reader, reader_value, others))
             }
-            None => format!("{subject} changed {}", self.sides.change(here, there)),
+            None => format!("{subject} changed {}", self.sides.change(reader_value, writer_value)),
         }
     }
 
     /// Describes a tuple item of the reader against the writer's schema for all items.
     fn one_of_all(&self) -> String {
-        let Message { subject, here, there, reader, writer, .. } = self;
+        let Message { subject, reader_value, writer_value, reader, writer, .. } = self;
         let is = if subject.is_plural() { "are" } else { "is" };
-        format!("{subject} {is} {here} in {reader}, but every item is {there} in {writer}")
+        format!("{subject} {is} {reader_value} in {reader}, but every item is {writer_value} in {writer}")
     }
 
     fn limit(&self, bound: Bound, change: Change) -> String {
-        let Message { subject, here, there, at_reader, at_writer, so, .. } = self;
+        let Message { subject, reader_value, writer_value, at_reader, at_writer, so, .. } = self;
         let (has, keyword) = (if subject.is_plural() { "have" } else { "has" }, bound.keyword());
         match change {
             // `contains` implies `minContains: 1`.
@@ -225,12 +223,20 @@ impl<'a> Message<'a> {
             Change::Removed if bound == Bound::MinContains => {
                 format!("{subject} must have an item that matches \"contains\" in {at_writer} but not in {at_reader}")
             }
-            Change::Added => format!("{subject} {has} {keyword} {here} in {at_reader} but none in {at_writer}, {so}"),
-            Change::Removed => format!("{subject} {has} {keyword} {there} in {at_writer} but none in {at_reader}"),
-            Change::Tightened => {
-                format!("{keyword} of {subject} is {there} in {at_writer} but {here} in {at_reader}, {so}")
+            Change::Added => {
+                format!("{subject} {has} {keyword} {reader_value} in {at_reader} but none in {at_writer}, {so}")
             }
-            Change::Loosened => format!("{keyword} of {subject} is {there} in {at_writer} but {here} in {at_reader}"),
+            Change::Removed => {
+                format!("{subject} {has} {keyword} {writer_value} in {at_writer} but none in {at_reader}")
+            }
+            Change::Tightened => {
+                format!(
+                    "{keyword} of {subject} is {writer_value} in {at_writer} but {reader_value} in {at_reader}, {so}"
+                )
+            }
+            Change::Loosened => {
+                format!("{keyword} of {subject} is {writer_value} in {at_writer} but {reader_value} in {at_reader}")
+            }
         }
     }
 
@@ -249,7 +255,9 @@ impl<'a> Message<'a> {
         };
         let is_harmless = self.impact == Impact::None;
         match listing {
-            Listing::AddedToOpen if part == Part::Item && constrains(self.there) => self.one_of_all() + ", " + so,
+            Listing::AddedToOpen if part == Part::Item && constrains(self.writer_value) => {
+                self.one_of_all() + ", " + so
+            }
             // Do not claim that any value was allowed: another keyword may have constrained it.
             Listing::AddedToOpen if self.impact != Impact::Certain => format!("{is_new}, {so}"),
             Listing::AddedNotCovered if is_harmless => format!("{is_new}, {so}"),
@@ -271,12 +279,13 @@ impl<'a> Message<'a> {
 
     /// Describes a change to the rule for undeclared properties or items.
     fn rest(&self, rest: Rest, opening: Opening) -> String {
-        let Message { subject, here, there, reader, writer, at_reader, at_writer, so, .. } = self;
-        let is_newly_limited = opening == Opening::Removed || opening == Opening::Narrowed && !here.is_anything();
+        let Message { subject, reader_value, writer_value, reader, writer, at_reader, at_writer, so, .. } = self;
+        let is_newly_limited =
+            opening == Opening::Removed || opening == Opening::Narrowed && !reader_value.is_anything();
         match opening {
-            Opening::Narrowed if constrains(there) => self.one_of_all() + ", " + so,
-            Opening::Extended if constrains(here) => {
-                format!("{subject} are {there} in {writer}, and every item is {here} in {reader}")
+            Opening::Narrowed if constrains(writer_value) => self.one_of_all() + ", " + so,
+            Opening::Extended if constrains(reader_value) => {
+                format!("{subject} are {writer_value} in {writer}, and every item is {reader_value} in {reader}")
             }
             // Do not claim that undeclared members were allowed: another keyword may have forbidden them.
             _ if is_newly_limited && self.impact != Impact::Certain => {
@@ -284,8 +293,8 @@ impl<'a> Message<'a> {
             }
             Opening::Added => format!("{subject} are forbidden in {at_writer} but allowed in {at_reader}"),
             Opening::Removed => format!("{subject} are allowed in {at_writer} but forbidden in {at_reader}, {so}"),
-            Opening::Extended => free(subject, there, &Operand::None, (at_writer, at_reader)),
-            Opening::Narrowed => free(subject, here, &Operand::None, (at_reader, at_writer)) + ", " + so,
+            Opening::Extended => free(subject, writer_value, &Operand::None, (at_writer, at_reader)),
+            Opening::Narrowed => free(subject, reader_value, &Operand::None, (at_reader, at_writer)) + ", " + so,
         }
     }
 }

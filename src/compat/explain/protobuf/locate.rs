@@ -14,8 +14,11 @@ use crate::schema::protobuf::{Body, Definition, Field, Oneof, Schema};
 
 /// The spans of a finding in both texts.
 pub(crate) fn spans(reader: &Schema, writer: &Schema, difference: &Finding) -> Spans {
-    let Operands { reader: here, writer: there, .. } = &difference.facts;
-    Spans { reader: part(reader, difference, here.literal()), writer: part(writer, difference, there.literal()) }
+    let Operands { reader: reader_value, writer: writer_value, .. } = &difference.facts;
+    Spans {
+        reader: part(reader, difference, reader_value.literal()),
+        writer: part(writer, difference, writer_value.literal()),
+    }
 }
 
 /// The span on one side, given the finding's operand for that side.

@@ -56,7 +56,6 @@ pub struct Generators<'a> {
     pub context: &'a DeployerContext<'a>,
 }
 
-/// The type of a generator, and its options.
 pub fn type_and_options(generator: &Value) -> Option<(&str, &Value)> {
     generator.as_object()?.iter().map(|(key, options)| (key.as_str(), options)).find(|(key, _)| *key != "selector")
 }
