@@ -32,7 +32,7 @@ pub fn write_page(path: &Path, template: &str, data: &impl serde::Serialize) -> 
         return Err(CommandError::for_file(path, "exists and is not a page of this program; name another file"));
     }
     // The template's `.html` extension turns on escaping.
-    let page = minijinja::Environment::new().render_named_str("page.html", template, data);
+    let page = minijinja::Environment::new().render_named_str("page.html", template, minijinja::value::Serde(data));
     write_atomically(path, &page.map_err(|error| CommandError::for_file(path, error))?)
 }
 
