@@ -102,7 +102,7 @@ pub fn about_imports(
     let (repointed, others): (Vec<_>, Vec<_>) = with_guid.partition(is_repointed);
     notices.extend(repointed.iter().map(|version| Notice::GuidChanges(version.key())));
     notices.extend((!others.is_empty()).then_some(Notice::GuidsMayChange(others.len())));
-    if target.dialect.import.finds_one_id_a_schema {
+    if target.dialect.import.finds_one_id_per_schema {
         notices.extend(hidden_from_lookups(target, imports, spares));
     }
     if target.dialect.import.has_stricter_lookups {

@@ -25,7 +25,7 @@ use crate::registry::settings::Settings;
 use crate::schema::Subject;
 use crate::sync::lock;
 
-/// On the command line, what the input declares for a subject. The sweep's own resources do not have that.
+/// On the command line, what the input files declare for a subject. Those resources are not in [`Env`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Declaration {
     /// A SubjectConfig sets its level, or may do so.
@@ -40,6 +40,7 @@ pub struct Sweep {
     pub declared: HashMap<String, Declaration>,
     /// The levels that were written, and have not been reported.
     written: Mutex<Vec<(String, LevelChange)>>,
+    /// A subject's own config hides its parent's settings, so they are copied into it and kept current.
     copies: CopiedSettings,
     /// The global level that a dry run would write first.
     planned_global: Option<Level>,
@@ -208,7 +209,7 @@ impl Sweep {
         if is_given || config.is_some_and(|key| owner::sets_level(&key, subject, env)) {
             return Some(Cause::SubjectConfig);
         }
-        // An override's NONE hides the real level, which would not be restored over ours.
+        // An override has temporarily set NONE. If we wrote now, it would not restore the original level.
         let is_overriding = |schema: &Schema| schema.status.as_ref().and_then(overrides::in_progress).is_some();
         let schemas = env.claimants(ManagedKind::Schema, subject.as_str(), &env.registry_id(registry));
         schemas.iter().any(|key| env.with_schema(key, is_overriding) == Some(true)).then_some(Cause::Override)

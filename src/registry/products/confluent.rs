@@ -50,7 +50,7 @@ pub(super) fn dialect(release: Option<Release>) -> Dialect {
         },
         import: Import {
             method: Ok(ImportMethod::ImportMode),
-            doubt: release.is_none().then_some(MAY_BE_OLD),
+            unsafe_reason: release.is_none().then_some(MAY_BE_OLD),
             checks_imports: release.is_some_and(checks_imports),
             advice_if_mode_is_refused: Some(
                 "Confluent Platform needs mode.mutability=true, and a gateway must pass /mode on",
@@ -62,7 +62,7 @@ pub(super) fn dialect(release: Option<Release>) -> Dialect {
             purges_deleted_twins: true,
             has_stricter_lookups: !is_at_least(Release(8, 0, 0)),
             forgets_live_twins: may_have_older_lookup,
-            finds_one_id_a_schema: may_have_older_lookup,
+            finds_one_id_per_schema: may_have_older_lookup,
             ..assumed.import
         },
         ..assumed

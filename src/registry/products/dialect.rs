@@ -120,7 +120,7 @@ pub(crate) struct Quirks {
     /// It detects a schema's format itself, and ignores `schemaType`.
     pub guesses_schema_type: bool,
     /// It keeps one format for each text, in all subjects.
-    pub one_type_a_text: bool,
+    pub one_type_per_text: bool,
     /// Some Protobuf texts block the whole server.
     pub may_freeze_on_protobuf: bool,
     /// It normalizes and looks up schemas exactly as Confluent's serializers expect.
@@ -185,7 +185,7 @@ pub(crate) struct ListingRules {
     pub subjects_report_global_mode: bool,
     /// Its lists leave out what the account may not read, without an error.
     pub may_be_filtered: bool,
-    /// What else no backup of it holds.
+    /// Data that the API never lists, which backups therefore omit.
     pub never_listed: Option<&'static str>,
 }
 
@@ -217,8 +217,8 @@ pub(crate) enum IdWithoutVersion {
 pub(crate) struct Import {
     /// The error says why it cannot keep ids, and what to do.
     pub method: Result<ImportMethod, &'static str>,
-    /// Why it may be a release that an import would harm, unless the user has declared the product.
-    pub doubt: Option<&'static str>,
+    /// Set if detection cannot rule out a release that an import would damage. Declaring the product overrides it.
+    pub unsafe_reason: Option<&'static str>,
     pub advice_if_mode_is_refused: Option<&'static str>,
     /// It checks the compatibility of imports too.
     pub checks_imports: bool,
@@ -226,9 +226,9 @@ pub(crate) struct Import {
     pub accepts_topic_records: bool,
     /// The modes that a restore can give a scope. None if it has all.
     pub modes: Option<&'static [&'static str]>,
-    /// A config holds more than a level.
+    /// A restore can write other config keys besides the level.
     pub keeps_settings: bool,
-    /// The settings of newer releases.
+    /// The config keys that this release does not support.
     pub unknown_settings: &'static [&'static str],
     /// It has the scope above all contexts, and the global scope can give up its mode to inherit from there.
     pub has_scope_above_contexts: bool,
@@ -244,10 +244,10 @@ pub(crate) struct Import {
     pub allows_deleted_references: bool,
     /// An import permanently deletes the soft-deleted versions of its subject that have the same id.
     pub purges_deleted_twins: bool,
-    /// After a spare is written, a lookup no longer finds the subject's live version with the same schema.
+    /// After a restore imports and soft-deletes a version, a lookup misses the live version with the same schema.
     pub forgets_live_twins: bool,
     /// Of several ids with one schema, a lookup finds only the versions of the one that was written last.
-    pub finds_one_id_a_schema: bool,
+    pub finds_one_id_per_schema: bool,
     /// Unlike a newer release, a lookup may need a version's metadata, and may miss a text that is not normalized.
     pub has_stricter_lookups: bool,
 }
@@ -258,7 +258,7 @@ impl Default for Import {
             method: Err(
                 "this registry's product is unknown, so it might ignore the ids; if a gateway hides the product, name it with --implementation",
             ),
-            doubt: None,
+            unsafe_reason: None,
             advice_if_mode_is_refused: None,
             checks_imports: false,
             accepts_topic_records: false,
@@ -274,7 +274,7 @@ impl Default for Import {
             allows_deleted_references: false,
             purges_deleted_twins: false,
             forgets_live_twins: false,
-            finds_one_id_a_schema: false,
+            finds_one_id_per_schema: false,
             has_stricter_lookups: false,
         }
     }

@@ -35,7 +35,7 @@ pub(super) fn dialect(release: Option<Release>) -> Dialect {
             serves_while_loading: true,
             // If a later release changed that order, every new subject would look hidden.
             invalid_version_shows_access: matches!(release, Some(Release(6, 2, _))),
-            one_type_a_text: true,
+            one_type_per_text: true,
             may_freeze_on_protobuf: true,
             missed_lookups: &[
                 MissedLookup::ProtobufWithComment,

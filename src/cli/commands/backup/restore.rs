@@ -132,8 +132,11 @@ pub async fn run(arguments: &RestoreArguments) -> Result<u8, CommandError> {
     };
     let unreadable = |error| read_error(connection, error);
     let mut target = read_listed(connection, scan, method).await.map_err(unreadable)?;
-    let doubt =
-        target.dialect.import.doubt.filter(|_| !connection.is_product_certain() && target.has_deleted_versions());
+    let doubt = target
+        .dialect
+        .import
+        .unsafe_reason
+        .filter(|_| !connection.is_product_certain() && target.has_deleted_versions());
     if let Some(doubt) = doubt.filter(|_| arguments.apply) {
         return Err(CommandError::Usage(doubt.to_owned()));
     }

@@ -19,10 +19,10 @@ pub(crate) fn of_merging(reader: &Field, writer: &Field) -> Impact {
     if is_repeated(writer) && !is_repeated(reader) { Impact::Possible } else { Impact::None }
 }
 
-/// The data impact for a field that moved out of its oneof, or alone into another.
-pub(crate) fn of_leaving(was: &Field, is: &Field) -> Impact {
-    let is_single = matches!(is.label, None | Some(Label::Optional));
-    let is_the_same = is_single && type_name(&is.field_type) == type_name(&was.field_type);
+/// The data impact for a field that moved out of its oneof, or into another oneof that has no other old field.
+pub(crate) fn of_leaving(old: &Field, new: &Field) -> Impact {
+    let is_single = matches!(new.label, None | Some(Label::Optional));
+    let is_the_same = is_single && type_name(&new.field_type) == type_name(&old.field_type);
     if is_the_same { Impact::None } else { Impact::Possible }
 }
 
@@ -55,7 +55,6 @@ fn may_be_alike(one: &FieldType, other: &FieldType) -> bool {
     match (one, other) {
         (FieldType::Map(one), FieldType::Map(other)) => may_be_alike(&one.1, &other.1),
         (FieldType::Scalar(scalar), _) | (_, FieldType::Scalar(scalar)) if *scalar != Scalar::Bytes => false,
-        (_, FieldType::Scalar(scalar)) => *scalar == Scalar::Bytes,
         _ => true,
     }
 }

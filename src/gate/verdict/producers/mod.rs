@@ -34,7 +34,7 @@ pub struct ProducerAdvice {
     profile: &'static Profile,
     /// The warnings of the first Schema that has each cause.
     warnings: HashMap<ResourceId, Vec<Diagnostic>>,
-    /// The subjects that share each message, by whether its cause is older than the change.
+    /// The subjects that share each message. The flag is true if the cause is older than the change.
     subjects: HashMap<(String, bool), Vec<String>>,
     /// The obstacles that each SubjectConfig causes, as far as the files show.
     obstacles_by_config: HashMap<ResourceId, Vec<LookupProblem>>,
@@ -68,6 +68,7 @@ impl ProducerAdvice {
         if !is_for_a_registry {
             entry.findings.retain(|finding| finding.code != Code::SharedTypeChanged.as_str());
         }
+        // A union keeps its references, so the usual advice to inline does not apply.
         if remedies::keeps_references_despite_inlining(placed) {
             for finding in entry.findings.iter_mut().filter(|finding| finding.code == Code::SharedTypeChanged.as_str())
             {
@@ -76,7 +77,7 @@ impl ProducerAdvice {
         }
         let change = past.and_then(|past| SchemaChange::since(past, placed, &snapshot));
         if entry.action == Action::Unchanged && change.as_ref().is_some_and(SchemaChange::is_empty) {
-            // Advice that the registry differs from the files (a gap) is not caused by this change.
+            // This change did not make the registry differ from the files. A level that cannot be set still matters.
             entry.findings.retain(|finding| !is_about_a_gap(&finding.code) || finding.code == LEVEL_NOT_SET);
             return;
         }

@@ -116,7 +116,7 @@ pub async fn linked(target: &Target, form: CanonicalForm, stored: &Stored) -> Re
 
 /// Compares a version's contract with the declared one. Makes no request if the Schema declares none.
 ///
-/// An entry that the spec lacks counts if an edit removed it, or another client added it after the applied version.
+/// An undeclared entry is a difference if an edit removed it, or another client added it after the applied version.
 pub async fn compare_contract(baseline: &Baseline<'_>, version: Version) -> Result<ContractMatch> {
     let target = baseline.target;
     let declared = &target.contract;
@@ -128,24 +128,24 @@ pub async fn compare_contract(baseline: &Baseline<'_>, version: Version) -> Resu
 
     let stored = target.stored_contract(version).await?;
     let settings = connection.effective_settings(&target.subject).await?;
-    let is_manifest = baseline.applied.is_none() && target.is_assumed_owner;
-    let is_new = baseline.applied.is_none() && !is_manifest;
+    let is_owner_without_status = baseline.applied.is_none() && target.is_assumed_owner;
+    let is_new = baseline.applied.is_none() && !is_owner_without_status;
     let undeclared = contract::undeclared(declared, &stored, &settings);
-    let undeclared = match &baseline.applied {
+    let kept = match &baseline.applied {
         Some(applied) if !undeclared.is_empty() => inherited(baseline, applied, undeclared).await?,
-        // A manifest has no status, so it may just have been edited to remove these entries.
-        None if is_manifest && baseline.observed.spec.drift_policy != DriftPolicy::Ignore => Vec::new(),
+        // Without a status, the file may just have been edited to remove these entries.
+        None if is_owner_without_status && baseline.observed.spec.drift_policy != DriftPolicy::Ignore => Vec::new(),
         _ => undeclared,
     };
 
     let mut difference = Difference::of(declared, &stored, &settings);
-    difference.extra.retain(|entry| !undeclared.contains(entry));
+    difference.extra.retain(|entry| !kept.contains(entry));
     ignore_accepted_extras(&mut difference, baseline, version, &settings).await?;
 
     let is_dropped = !difference.is_empty() && difference.is_unavoidable(connection.contracts());
-    let mut found = ContractMatch { difference, is_dropped, undeclared };
+    let mut found = ContractMatch { difference, is_dropped, undeclared: kept };
     // Only a write would show whether the registry drops rules, and adopting must not write.
-    let must_not_write = is_manifest || (is_new && baseline.observed.spec.adoption != Adoption::Update);
+    let must_not_write = is_owner_without_status || (is_new && baseline.observed.spec.adoption != Adoption::Update);
     if must_not_write && !is_dropped && found.lacks_only_rules() && !stored.contains_key("ruleSet") {
         let rule_type = found.difference.missing.iter().find_map(ContractEntry::rule_type).unwrap_or_default();
         found.is_dropped = !connection.is_known_to_store_rules(rule_type).await?;
@@ -153,7 +153,7 @@ pub async fn compare_contract(baseline: &Baseline<'_>, version: Version) -> Resu
     Ok(found)
 }
 
-/// Drops the extra entries of `version` that are no reason for a new version. After an edit, all of them count.
+/// Drops the extra entries of `version` that are no reason for a new version. After an edit, it drops none.
 async fn ignore_accepted_extras(
     difference: &mut Difference,
     baseline: &Baseline<'_>,

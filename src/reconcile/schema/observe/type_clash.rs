@@ -14,7 +14,7 @@ const SHARED_TYPES: [&str; 4] = ["array", "boolean", "null", "string"];
 
 /// The other format, if the subject's latest version or any listed version has the spec's text in it.
 pub async fn find(target: &Target, latest: Option<&Stored>) -> Option<SchemaType> {
-    if !target.session.quirks().one_type_a_text {
+    if !target.session.quirks().one_type_per_text {
         return None;
     }
     let ours: Value = serde_json::from_str(&target.candidate.text).ok()?;
