@@ -5,6 +5,7 @@ use std::process::ExitCode;
 use clap::Parser;
 use schema_registrar::cli::{self, Arguments};
 
+#[expect(deprecated, reason = "ring has no post-quantum key exchange, but is the one provider that we build")]
 fn main() -> ExitCode {
     let arguments = Arguments::parse();
     if rustls::crypto::ring::default_provider().install_default().is_err() {

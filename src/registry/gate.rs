@@ -29,7 +29,7 @@ mod tests {
 
     #[tokio::test]
     async fn an_expired_gate_stops_a_write_before_it_is_sent() {
-        let _ = rustls::crypto::ring::default_provider().install_default();
+        let _ = crate::registry::tls::crypto_provider().install_default();
         let server = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
         let base = BaseUrl::parse(&format!("http://{}", server.local_addr().unwrap())).unwrap();
         let client = Client::new(ClientConfig {

@@ -35,7 +35,7 @@ impl ProxySettings {
         let url = url.map(|url| if url.contains("://") { url } else { format!("http://{url}") });
         // The matcher applies `*` to host names only.
         let no_proxy = if no_proxy.trim() == "*" { "*,0.0.0.0/0,::/0" } else { no_proxy };
-        let matcher = Matcher::builder().https(url.clone().unwrap_or_default()).no(no_proxy).build();
+        let matcher = Matcher::builder().https(url.clone().unwrap_or_default()).no(no_proxy).build_lossy();
         ProxySettings { url, matcher }
     }
 

@@ -57,6 +57,11 @@ pub fn identity(chain: Vec<CertificateDer<'static>>, key_pem: &str) -> Result<Ar
     }
 }
 
+#[expect(deprecated, reason = "ring has no post-quantum key exchange, but is the one provider that we build")]
+pub(crate) fn crypto_provider() -> rustls::crypto::CryptoProvider {
+    ring::default_provider()
+}
+
 impl TlsSettings {
     pub(super) fn for_registry(&self) -> Result<ClientConfig, Error> {
         self.clone().into_config(self.ca.is_empty())
@@ -68,7 +73,7 @@ impl TlsSettings {
     }
 
     fn into_config(mut self, trust_system: bool) -> Result<ClientConfig, Error> {
-        let provider = Arc::new(ring::default_provider());
+        let provider = Arc::new(crypto_provider());
         let mut roots = RootCertStore::empty();
         roots.add_parsable_certificates(self.ca.iter().cloned());
         let (identity, algorithms) = (self.identity.take(), provider.signature_verification_algorithms);
@@ -176,7 +181,7 @@ mod tests {
         roots.add_parsable_certificates(ca.clone());
         let server_name = server_name.map(|name| name.try_into().unwrap());
         let settings = TlsSettings { ca, server_name, ..TlsSettings::default() };
-        let algorithms = ring::default_provider().signature_verification_algorithms;
+        let algorithms = crypto_provider().signature_verification_algorithms;
         let verifier = Verifier { settings, roots, trust_system: false, algorithms };
         let result = verifier.verify_server_cert(&leaf[0], &[], &host.try_into().unwrap(), &[], UnixTime::now());
         assert_eq!(result.is_ok(), accepted, "{result:?}");

@@ -56,7 +56,9 @@ pub fn tls_config(directory: &Path) -> io::Result<rustls::ServerConfig> {
     let read = |name| std::fs::read_to_string(directory.join(name));
     let chain = tls::certificates(&read("tls.crt")?).map_err(io::Error::other)?;
     let identity = tls::identity(chain, &read("tls.key")?).map_err(io::Error::other)?;
-    Ok(rustls::ServerConfig::builder()
+    Ok(rustls::ServerConfig::builder_with_provider(tls::crypto_provider().into())
+        .with_safe_default_protocol_versions()
+        .map_err(io::Error::other)?
         .with_no_client_auth()
         .with_cert_resolver(Arc::new(rustls::sign::SingleCertAndKey::from(identity))))
 }

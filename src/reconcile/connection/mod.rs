@@ -495,7 +495,7 @@ mod tests {
 
     fn connection() -> Connection {
         // Another test may have installed it.
-        let _ = rustls::crypto::ring::default_provider().install_default();
+        let _ = crate::registry::tls::crypto_provider().install_default();
         let spec = serde_json::from_value(serde_json::json!({ "urls": ["http://registry:8081"] })).unwrap();
         Connection::new(&SchemaRegistry::new("default", spec), false).unwrap()
     }

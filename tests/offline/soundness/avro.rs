@@ -358,7 +358,7 @@ impl Values<'_> {
             }
             // apache-avro rejects a decimal with fewer bytes than its precision needs. Four bytes cover every precision
             // used here.
-            Schema::Decimal(_) => Value::Decimal(Decimal::from(vec![0, 0, 1, 2])),
+            Schema::Decimal(_) => Value::Decimal(Decimal::new([0, 0, 1, 2]).expect("a short decimal")),
             Schema::BigDecimal => Value::BigDecimal(1.into()),
             Schema::Uuid(_) => Value::Uuid(Uuid::nil()),
             Schema::Date => Value::Date(rng.i32(..)),

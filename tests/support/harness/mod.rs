@@ -50,6 +50,7 @@ pub use tools::{Output, helm, helm_offline, kstatus, kubectl};
 pub use wait::{TIMEOUT, until, until_next_second};
 
 /// Installs the rustls crypto provider. Idempotent.
+#[expect(deprecated, reason = "ring has no post-quantum key exchange, but is the one provider that we build")]
 pub fn install_crypto() {
     // The error says that a provider is installed already.
     let _ = rustls::crypto::ring::default_provider().install_default();
