@@ -116,7 +116,10 @@ impl<'a> Judge<'a> {
             all.extend(self.problems(binding).into_iter().map(|(rule, problem)| violation(binding, rule, problem)));
         }
         // The sort is stable, so a current policy's violation stays before the same one of its former version.
-        all.sort_by_key(|violation| (!violation.blocks(), violation.problem.offset.unwrap_or(usize::MAX)));
+        // Those that decide the exit code come first, because only the first ones are listed.
+        all.sort_by_key(|violation| {
+            (!violation.blocks(), !violation.is_advice, violation.problem.offset.unwrap_or(usize::MAX))
+        });
         let mut seen = HashSet::new();
         all.retain(|Violation { policy, rule, problem, .. }| {
             // One reason usually keeps several rules from being checked.

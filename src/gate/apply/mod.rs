@@ -50,6 +50,7 @@ use crate::gate::verdict::precedents::content_of;
 use crate::gate::verdict::preflight::{CheckedResources, check_resources};
 use crate::gate::verdict::resets::Resets;
 use crate::gate::verdict::{live, moved_files};
+use crate::policy::PolicySet;
 use crate::reconcile::apply::{ApplyResult, Run};
 use crate::reconcile::dry_run::manifests::Manifests;
 use crate::reconcile::dry_run::one_shot::Planned;
@@ -245,8 +246,9 @@ impl Apply<'_> {
     async fn plan(&self, manifests: &mut Manifests) -> Result<(Planned, Ownership), CommandError> {
         let schemas = self.selection.schemas(&self.unit.head);
         let policies = Policies::new(DeclaredPolicies::new(&self.unit.head, Some(self.review.disk)), None);
+        let of_flag = PolicySet::of_flag(&self.review.options.fail_on);
         for placed in &schemas {
-            let scope = policies.scope_of(placed, None)?;
+            let scope = policies.scope_with(placed, None, of_flag.clone())?;
             let given = GivenPolicies { content: content_of(placed, &scope), scope, previous_version_in_git: None };
             manifests.policies.insert(placed.resource.key.clone(), given);
         }

@@ -44,11 +44,7 @@ impl<'a> Policies<'a> {
     }
 
     /// The policies that may apply to a Schema. A plain file beside its resource is not deployed, and has none.
-    pub fn scope_of(&self, placed: &PlacedSchema, past: Option<&SchemaPast>) -> Result<PolicyScope, CommandError> {
-        self.scope_with(placed, past, None)
-    }
-
-    /// Like [`scope_of`](Self::scope_of), with an extra set that no file declares.
+    /// `extra_set` has policies that no file declares.
     pub fn scope_with(
         &self,
         placed: &PlacedSchema,

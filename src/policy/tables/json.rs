@@ -36,9 +36,20 @@ fn words<'a>(json: Option<&'a Json<'a>>) -> impl Iterator<Item = &'a str> {
 
 impl<'a> Flattener<'_, 'a> {
     fn column(&mut self, name: &str, role: Role, node: Node<'a>) -> Result<Column, String> {
+        self.refined_column(name, role, node, Vec::new())
+    }
+
+    /// `refinements` are further declarations of the same property, from `allOf`.
+    fn refined_column(
+        &mut self,
+        name: &str,
+        role: Role,
+        node: Node<'a>,
+        refinements: Vec<Node<'a>>,
+    ) -> Result<Column, String> {
         let place = Place { import: self.documents.all[node.document].import, offset: node.json.span().start };
         let column = self.budget.column(name, role, place, self.enclosing.len())?;
-        let parts = self.parts(vec![node], &["allOf"])?;
+        let parts = self.parts([vec![node], refinements].concat(), &["allOf"])?;
 
         // Two columns may extend the same base, so only a type that leads back to its own nested columns is recursive.
         let nests = |part: &&Node<'a>| NESTING.iter().any(|key| part.json.get(key).is_some());
@@ -142,11 +153,19 @@ impl<'a> Flattener<'_, 'a> {
                 properties.entry(name).or_insert(property);
             }
         }
+        let mut refinements: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        for (name, property) in parts.iter().flat_map(|part| part.by_name(&["properties"])) {
+            if properties.get(name).is_some_and(|first| first.id() != property.id()) {
+                refinements.entry(name).or_default().push(property);
+            }
+        }
         let mut columns = Vec::new();
         for (name, property) in properties {
             let has_default = self.documents.chain(&property).iter().any(|json| json.get("default").is_some());
             let may_be_absent = !required.contains(name) && !has_default;
-            columns.push(Column { may_be_absent, ..self.column(name, Role::Field, property)? });
+            let column =
+                self.refined_column(name, Role::Field, property, refinements.remove(name).unwrap_or_default())?;
+            columns.push(Column { may_be_absent, ..column });
         }
         Ok(columns)
     }

@@ -12,7 +12,7 @@ mod rules;
 mod tests;
 
 use self::columns::{Budget, Column};
-use self::rules::Rules;
+use self::rules::{Age, Rules};
 use super::outline::outline;
 use super::version::{PriorVersions, Version};
 use super::violation::Problem;
@@ -44,20 +44,26 @@ fn apply(rules: &mut Rules, candidate: &Version, past: &PriorVersions) -> Result
     }
     let mut budget = Budget::default();
     let in_version = |version: &Version, why| format!("in {}, {why}", version.name);
-    let previous = match &past.previous {
-        Some(version) => flatten(version, &[], false, &mut budget).map_err(|why| in_version(version, why))?,
-        None => Vec::new(),
+    let flatten_previous = |other: &[Column], budget: &mut Budget| match &past.previous {
+        Some(version) => flatten(version, other, false, budget).map_err(|why| in_version(version, why)),
+        None => Ok(Vec::new()),
     };
+    let mut previous = flatten_previous(&[], &mut budget)?;
     let new = flatten(candidate, &previous, true, &mut budget)?;
+    // A Protobuf message that is no longer used has become a root, but its columns are not new.
+    if !new.iter().map(|root| &root.name).eq(previous.iter().map(|root| &root.name)) {
+        previous = flatten_previous(&new, &mut budget)?;
+    }
 
     rules.check_shapes(&new, &previous);
     if let Some(version) = &past.previous {
-        rules.compare(&new, &previous, &version.name, &[]);
+        rules.compare(&new, &previous, &version.name, &[], Age::Previous);
     }
     let mut unknown = None;
-    for version in past.rivals.iter().chain(&past.older) {
+    let later = past.rivals.iter().map(|version| (version, Age::Later));
+    for (version, age) in later.chain(past.older.iter().map(|version| (version, Age::Older))) {
         match flatten(version, &new, false, &mut budget) {
-            Ok(old) => rules.compare(&new, &old, &version.name, &previous),
+            Ok(old) => rules.compare(&new, &old, &version.name, &previous, age),
             Err(why) => _ = unknown.get_or_insert_with(|| in_version(version, why)),
         }
     }

@@ -66,6 +66,15 @@ pub struct Finding {
     pub is_undo: bool,
 }
 
+/// When a version was registered, relative to the previous one.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Age {
+    Older,
+    Previous,
+    /// Such as a version that was soft-deleted since.
+    Later,
+}
+
 pub struct Rules {
     counts_old: bool,
     findings: Vec<Finding>,
@@ -82,11 +91,15 @@ fn by_name(parent: Option<&Column>) -> ByName<'_> {
     parent.iter().flat_map(|parent| &parent.children).map(|child| (&*child.name, child)).collect()
 }
 
-/// The root of another version that stands for the same table. A renamed first message keeps its table.
-fn same_root<'a>(root: &Column, own: &[Column], others: &'a [Column]) -> Option<&'a Column> {
-    let is_first = std::ptr::eq(root, &own[0]);
-    let renamed = || others.first().filter(|first| is_first && own.iter().all(|root| root.name != first.name));
-    others.iter().find(|other| other.name == root.name).or_else(renamed)
+/// The roots of another version, by the names that their tables have in `own`. A renamed first message keeps its table.
+fn same_roots<'a>(own: &'a [Column], others: &'a [Column]) -> ByName<'a> {
+    let mut roots: ByName<'a> = others.iter().map(|root| (&*root.name, root)).collect();
+    if let ([first, ..], [other_first, ..]) = (own, others)
+        && own.iter().all(|root| root.name != other_first.name)
+    {
+        roots.entry(&first.name).or_insert(other_first);
+    }
+    roots
 }
 
 impl Rules {
@@ -100,9 +113,9 @@ impl Rules {
 
     /// Applies the rules that need no earlier version.
     pub fn check_shapes(&mut self, new: &[Column], previous: &[Column]) {
-        let previous = if self.counts_old { &[] } else { previous };
+        let previous = same_roots(new, if self.counts_old { &[] } else { previous });
         for root in new {
-            let previous = same_root(root, new, previous);
+            let previous = previous.get(&*root.name).copied();
             // A new root without columns feeds no table. It is a marker, or a file of definitions for other schemas.
             if previous.is_some() || !root.children.is_empty() {
                 self.start_at(root, new);
@@ -112,12 +125,14 @@ impl Rules {
     }
 
     /// Compares with one earlier version. `previous` is empty if that is the previous version itself.
-    pub fn compare(&mut self, new: &[Column], old: &[Column], version: &str, previous: &[Column]) {
+    pub fn compare(&mut self, new: &[Column], old: &[Column], version: &str, previous: &[Column], age: Age) {
         self.version = version.to_owned();
+        let old = same_roots(new, old);
+        let previous = same_roots(new, previous);
         for root in new {
-            if let Some(old) = same_root(root, new, old) {
+            if let Some(old) = old.get(&*root.name) {
                 self.start_at(root, new);
-                self.compare_column(root, old, same_root(root, new, previous), !previous.is_empty());
+                self.compare_column(root, old, previous.get(&*root.name).copied(), age);
             }
         }
     }
@@ -164,9 +179,8 @@ impl Rules {
         }
     }
 
-    /// `is_older` is false if `old` belongs to the previous version.
-    fn compare_column(&mut self, new: &Column, old: &Column, previous: Option<&Column>, is_older: bool) {
-        if previous.is_some_and(|previous| previous.data_type != new.data_type) {
+    fn compare_column(&mut self, new: &Column, old: &Column, previous: Option<&Column>, age: Age) {
+        if age == Age::Older && previous.is_some_and(|previous| previous.data_type != new.data_type) {
             // The oldest version is compared last, and so decides.
             let column = self.path.join(".");
             for finding in self.findings.iter_mut().filter(|finding| finding.column == column) {
@@ -176,7 +190,7 @@ impl Rules {
         if new.data_type != old.data_type {
             let has_both = new.data_type.is_storable() && old.data_type.is_storable();
             if has_both && (previous.is_none() || self.counts_old) {
-                self.report(None, new.place, type_change(new, old, is_older && previous.is_none()));
+                self.report(None, new.place, type_change(new, old, age != Age::Previous && previous.is_none()));
             }
             return;
         }
@@ -194,7 +208,7 @@ impl Rules {
             let previous = in_previous.get(&*child.name).copied();
             if let Some(old) = in_old.get(&*child.name) {
                 self.path.push(child.name.clone());
-                self.compare_column(child, old, previous, is_older);
+                self.compare_column(child, old, previous, age);
                 self.path.pop();
             } else if let Some(other) = spellings.get(&child.name.to_lowercase())
                 && (previous.is_none() || self.counts_old)

@@ -130,8 +130,19 @@ const DECIMAL: &str = r#"confluent.type.Decimal a = 2 [(confluent.field_meta) = 
     proto("message A { int32 a = 1; } message B { double b = 1; } message Batch { repeated B all = 1; }"),
     &[r#""B.b" is int"#],
 )]
+#[case::recursive_message_stops_being_used(
+    proto("message A { int32 a = 1; B b = 2; } message B { B next = 1; }"),
+    proto("message A { int32 a = 1; } message B { B next = 1; }"),
+    &[],
+)]
+#[case::json_refined_property(envelope("integer"), envelope("number"), &[r#""data.total" is long"#])]
 fn change_is_judged_by_its_columns(#[case] old: Version, #[case] new: Version, #[case] expected: &[&str]) {
     assert_messages(vec![old, new], expected);
+}
+
+fn envelope(kind: &str) -> Version {
+    let refinement = json!({"properties": {"data": {"properties": {"total": {"type": kind}}}}});
+    schema(json!({"allOf": [{"properties": {"data": {"type": "object"}}}, refinement]}))
 }
 
 fn same_short_names() -> Version {
@@ -146,6 +157,14 @@ fn same_short_names() -> Version {
 fn only_the_return_to_the_first_type_is_an_undo(#[case] types: &[&str], #[case] is_undo: bool) {
     let found = problems_of(types.iter().map(|kind| nullable(&[("a", kind)])).collect(), false);
     assert_eq!(Vec::from_iter(found.iter().map(|(_, problem)| problem.is_undo)), [is_undo]);
+}
+
+#[test]
+fn type_of_a_deleted_later_version_is_not_the_first_type() {
+    let double = || nullable(&[("a", "double")]);
+    let past =
+        PriorVersions { previous: Some(nullable(&[("a", "int")])), rivals: vec![double()], ..PriorVersions::default() };
+    assert_eq!(Vec::from_iter(problems(&double(), &past, false).iter().map(|(_, problem)| problem.is_undo)), [false]);
 }
 
 fn avro_importer(kind: &str) -> Version {

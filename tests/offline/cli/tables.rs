@@ -85,6 +85,25 @@ async fn version_that_only_the_registry_has_counts_too() {
 }
 
 #[tokio::test]
+async fn apply_with_the_flag_writes_nothing() {
+    let workspace = with_history("include: [.]", &["total:int", "total:double"]);
+    let fake = Fake::start(Flavour::Confluent).await;
+    fake.behind("POST", "/subjects/orders-value/versions", json!({"schema": record("Order", "total:int")}));
+
+    let line = format!("apply . --registry {} --timeout 120 --fail-on BreaksTable", fake.url());
+    workspace.expect(&line, 1, "warning[BreaksTable]").await;
+
+    assert!(!fake.log().iter().any(|logged| logged.request.is_write()));
+}
+
+#[tokio::test]
+async fn many_warnings_of_a_policy_do_not_displace_the_finding_of_the_flag() {
+    let workspace = with_history("policies: [{name: names, fieldNames: snake_case}]", &["total:int"]);
+    edit(&workspace, &(String::from_iter((0..60).map(|number| format!("newField{number}:int=0 "))) + "total:double"));
+    workspace.expect(&format!("{CHECK} --fail-on BreaksTable"), 1, "warning[BreaksTable]").await;
+}
+
+#[tokio::test]
 async fn key_is_not_judged() {
     let workspace = committed(&[("registrar.yaml", POLICY), ("orders-key.avsc", r#""int""#)]);
     workspace.write("orders-key.avsc", r#""double""#);
