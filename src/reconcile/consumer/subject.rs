@@ -100,6 +100,9 @@ async fn with_view<T>(
 async fn start(subject: &Subject, connection: &Connection) -> Result<SubjectView> {
     let (started, planned) = (Instant::now(), connection.versions.planned(subject));
     let mut live = connection.versions(subject).await?;
+    if live.is_empty() {
+        connection.confirm_absence(subject).await?;
+    }
     live.extend(planned.as_ref().map(|planned| planned.version));
     Ok(SubjectView {
         started,

@@ -90,3 +90,19 @@ async fn deletion_of_a_subject_that_karapace_hides_waits_for_the_right() {
     assert_eq!(stage.registry.versions(&stage.subject("orders")).await, [0; 0]);
     stage.end_without_vetting().await;
 }
+
+#[tokio::test]
+async fn consumer_of_a_subject_that_karapace_hides_names_the_right() {
+    let (stage, fake) = secured_karapace("rights-hidden-consumer", [6, 2, 0]).await;
+    let subject = stage.subject("payments");
+    let schema = record("Payment", "id:string");
+    stage.registry.post(&subject, json!({"schema": schema})).await.ok();
+    fake.hide(&[&subject]);
+
+    stage.apply(&stage.consumer("billing", json!({"subject": subject, "schema": schema}))).await;
+    stage.until_message("SchemaConsumer", "billing", "needs the right to read subject").await;
+
+    fake.hide(&[]);
+    stage.until_consumer_is("billing", "True", "Readable").await;
+    stage.end_without_vetting().await;
+}
