@@ -46,16 +46,19 @@ async fn format_version_1_is_restored(#[case] file: Vec<u8>) {
     assert_same(&dump(&target).await, &dump(&expected).await, "restored");
 }
 
-/// That release's operator wrote the prefix on Confluent 8.3.1, before and after it registered five versions.
+/// That release's operator wrote the prefix on Confluent 8.3.1, before and after it registered its versions.
+#[rstest::rstest]
+#[case("0.4.0", 5)]
+#[case("0.5.0", 6)]
 #[tokio::test]
-async fn prefix_of_release_0_4_0_is_restored() {
-    let prefix = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/cluster/backup/prefix-0.4.0");
+async fn prefix_of_an_earlier_release_is_restored(#[case] release: &str, #[case] versions: usize) {
+    let prefix = format!("{}/tests/cluster/backup/prefix-{release}", env!("CARGO_MANIFEST_DIR"));
     let ((_fake, target), workspace) = (started(Flavour::Confluent).await, Workspace::new());
     let arguments = format!("{prefix} {}", flags(target.url()));
 
-    workspace.expect(&format!("restore {arguments} --apply"), 0, "Restored 5 versions").await;
+    workspace.expect(&format!("restore {arguments} --apply"), 0, &format!("Restored {versions} versions")).await;
 
-    assert_eq!(target.version("orders", 2).await.unwrap()["id"], 5);
+    assert_eq!(target.version("orders", 2).await.unwrap()["id"], versions);
     workspace.expect(&format!("verify {arguments}"), 0, "").await;
 }
 

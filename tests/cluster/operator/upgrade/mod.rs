@@ -20,6 +20,7 @@ use crate::fixture::world::World;
 #[case::from_c4f5e0a_on_karapace("c4f5e0a-karapace", Flavour::Karapace, include_str!("c4f5e0a-karapace.json"))]
 #[case::from_35b9275b_on_confluent("35b9275b-confluent", Flavour::Confluent, include_str!("35b9275b-confluent.json"))]
 #[case::from_6ca64dc3_on_confluent("6ca64dc3-confluent", Flavour::Confluent, include_str!("6ca64dc3-confluent.json"))]
+#[case::from_9d4dd571_on_confluent("9d4dd571-confluent", Flavour::Confluent, include_str!("9d4dd571-confluent.json"))]
 #[tokio::test]
 async fn an_upgrade_writes_nothing(#[case] name: &str, #[case] flavour: Flavour, #[case] fixture: &str) {
     let (world, fake) = (World::lease("upgrade").await, Fake::start(flavour).await);
