@@ -43,14 +43,13 @@ pub async fn report(
     // Concurrent reconciles can share this data-loss check until the status is written.
     let data_loss_check = outcome.check.take();
     let SchemaOutcome { before, observed, plan, .. } = &*outcome;
+    // The level may follow the first version in a later reconcile, because status must record the old level first.
+    let is_new_subject = state.own.is_subject_new || outcome.registered == Some(Change::First);
+    state.own.is_subject_new = is_new_subject && !matches!(plan, Plan::InSync(_));
     // Undoing another client's change of the level leaves the status as it was.
     if let Some(write) = state.own.settings.take_level_write()
         && let Ok(subject) = &observed.spec.subject
-        && let Some(event) = level_events::of_write(
-            write,
-            &SettingsScope::Subject(subject).to_string(),
-            outcome.registered == Some(Change::First),
-        )
+        && let Some(event) = level_events::of_write(write, &SettingsScope::Subject(subject).to_string(), is_new_subject)
     {
         context.events.publish(&event, &schema.object_ref(&())).await;
     }

@@ -30,6 +30,8 @@ pub type ReadForm = Result<(Arc<CanonicalForm>, Fingerprint), TextError>;
 /// The in-memory state of one Schema between reconciles.
 #[derive(Debug, Default)]
 pub struct SchemaState {
+    /// Whether this resource has created its subject, and has not been in sync since.
+    pub(crate) is_subject_new: bool,
     /// The status as last written by this process.
     pub written: Option<WrittenStatus<SchemaStatus>>,
     /// The form of the spec at a generation.

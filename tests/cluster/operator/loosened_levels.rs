@@ -148,3 +148,19 @@ async fn writes_wait_while_the_access_rules_cannot_be_listed() {
     world.excuse_forbidden();
     levels.stage.end_without_vetting().await;
 }
+
+#[tokio::test]
+async fn new_subject_takes_another_direction_without_a_warning() {
+    let levels = started("level-forward").await;
+    let stage = &levels.stage;
+
+    stage.apply_schema("payments", V1, json!({"compatibility": "FORWARD"})).await;
+    stage.until_schema_is("payments", "True", "InSync").await;
+    stage.apply_schema("payments", V1, json!({"compatibility": "NONE"})).await;
+    stage.until_schema_is("payments", "True", "InSync").await;
+
+    stage.until_event("Schema", "payments", "Warning LevelLoosened").await;
+    let events = stage.events("Schema", "payments").await;
+    assert!(!events.iter().any(|event| event.contains("from BACKWARD to FORWARD")), "{events:?}");
+    levels.stage.end().await;
+}
