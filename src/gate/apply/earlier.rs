@@ -106,7 +106,10 @@ impl<'a> AppliedHistory<'a> {
             },
         };
         match reason {
-            Reason::NotAdopted => format!("{cause}, or else add --adopt to register this schema after it"),
+            Reason::NotAdopted => format!(
+                "{cause}; if another client registered it, copy its changes into this schema, and then set adoption: \
+                 IfAdditive; to overwrite them, add --adopt"
+            ),
             _ => format!(
                 "{cause}, or else commit the registry's text, apply that, and revert the commit; to leave an \
                  unedited file alone, set driftPolicy: Ignore or readyWhen: Registered, or on a laptop add --disposable"

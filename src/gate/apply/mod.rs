@@ -217,6 +217,7 @@ impl Apply<'_> {
         }
         let mut reasons = refusals::of_unchecked_parts(&unchecked_parts(self.review, &plan)?);
         let mut warnings: Vec<_> = ownership.warnings.iter().map(|(_, warning)| warning.clone()).collect();
+        warnings.extend(proof.warnings());
         if !self.permissions.new_registry {
             match self.data_loss(&checked, &ownership, &proof).await? {
                 DataLoss::NoSign => {}

@@ -154,6 +154,10 @@ fn describe_write(before: &SubjectInPlan, after: Option<(i64, i64)>, level: Opti
             None => "applied".to_owned(),
         });
     }
+    // The Schema stays at an earlier version, so only its level can have been written.
+    if after < before.version_and_id {
+        return before.planned_level.map(|level| format!("changed the level to {level}"));
+    }
     if after != before.version_and_id {
         return Some(match before.planned_level {
             Some(level) => format!("changed the level to {level}, and registered"),
@@ -172,7 +176,7 @@ fn describe_write(before: &SubjectInPlan, after: Option<(i64, i64)>, level: Opti
 pub fn reword_adoption_problems(predictions: &mut Predictions, remedy: impl Fn(Reason) -> String) {
     for Prediction { verdict, adoption_problem, .. } in predictions.values_mut() {
         if let Some(problem) = adoption_problem {
-            verdict.message = format!("{problem}; {}", remedy(verdict.reason));
+            verdict.message = format!("{}; {}{}", problem.cause, remedy(verdict.reason), problem.command);
         }
     }
 }

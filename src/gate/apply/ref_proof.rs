@@ -45,6 +45,27 @@ pub struct RefCheck<'a> {
 pub struct RefProof {
     pub found: HashSet<String>,
     missing: Vec<String>,
+    /// The subjects whose text is soft-deleted. After [`RefCheck::prove`], only those that get that text again.
+    soft_deleted: Vec<String>,
+}
+
+impl RefProof {
+    /// No commit has asked to undo these deletions.
+    pub fn warnings(&self) -> impl Iterator<Item = String> {
+        self.soft_deleted.iter().map(|subject| {
+            format!(
+                "the schema of subject {subject:?} was deleted in the registry, and is registered again because its \
+                 file is unchanged; to retire it, edit or remove the file before you delete it"
+            )
+        })
+    }
+}
+
+#[derive(PartialEq, Eq)]
+enum TextState {
+    Live,
+    SoftDeleted,
+    Missing,
 }
 
 impl<'a> RefCheck<'a> {
@@ -110,6 +131,7 @@ impl<'a> RefCheck<'a> {
 
         let recorded = self.earlier.recorded_revision(commit)?;
         let (mut in_sync, mut to_search) = (Vec::new(), Vec::new());
+        let mut unedited = HashSet::new();
         for old in self.claimed_schemas(&recorded) {
             let Some(new) = written.get(&old.subject) else { continue };
             let is_unedited =
@@ -118,12 +140,14 @@ impl<'a> RefCheck<'a> {
             if actions.get(&new.resource.id) == Some(&Action::Unchanged) && is_unedited() {
                 in_sync.push(old.subject.clone());
             } else {
+                unedited.extend(is_unedited().then_some(&old.subject));
                 to_search.push(old);
             }
         }
         let mut proof = search(&to_search, &recorded, connection).await?;
         self.require_complete(&proof, commit, connection.may_hide_subjects())?;
         proof.found.extend(in_sync);
+        proof.soft_deleted.retain(|subject| unedited.contains(subject));
         Ok(proof)
     }
 
@@ -156,12 +180,15 @@ async fn search(
     connection: &Connection,
 ) -> Result<RefProof, CommandError> {
     let bar = progress_bar("verifying the ref", schemas.len());
-    let searches = stream::iter(schemas).map(|placed| is_registered(placed, revision, connection));
-    let results: Vec<bool> = searches.buffered(CONCURRENCY).inspect(|_| bar.inc(1)).try_collect().await?;
+    let searches = stream::iter(schemas).map(|placed| find_text(placed, revision, connection));
+    let results: Vec<TextState> = searches.buffered(CONCURRENCY).inspect(|_| bar.inc(1)).try_collect().await?;
 
     let mut proof = RefProof::default();
-    for (placed, is_found) in schemas.iter().zip(results) {
-        if is_found {
+    for (placed, state) in schemas.iter().zip(results) {
+        if state == TextState::SoftDeleted {
+            proof.soft_deleted.push(placed.subject.clone());
+        }
+        if state != TextState::Missing {
             proof.found.insert(placed.subject.clone());
         } else {
             proof.missing.push(placed.subject.clone());
@@ -170,20 +197,19 @@ async fn search(
     Ok(proof)
 }
 
-/// Whether a live or a soft-deleted version has the Schema's text.
-async fn is_registered(
+async fn find_text(
     placed: &PlacedSchema,
     revision: &Revision,
     connection: &Connection,
-) -> Result<bool, CommandError> {
+) -> Result<TextState, CommandError> {
     // No run can have applied an invalid Schema.
-    let Ok(local) = local_schema(placed, None, &revision.inventory) else { return Ok(false) };
+    let Ok(local) = local_schema(placed, None, &revision.inventory) else { return Ok(TextState::Missing) };
     match VersionSearch::default().run(connection, &local).await? {
-        Ok(_) => return Ok(true),
-        Err(Missing::Version { mismatch, .. }) if is_left_by_apply(&mismatch, placed) => return Ok(true),
+        Ok(_) => return Ok(TextState::Live),
+        Err(Missing::Version { mismatch, .. }) if is_left_by_apply(&mismatch, placed) => return Ok(TextState::Live),
         Err(_) => {}
     }
-    Ok(is_soft_deleted(connection, &local).await?)
+    Ok(if is_soft_deleted(connection, &local).await? { TextState::SoftDeleted } else { TextState::Missing })
 }
 
 /// Whether a version can differ in this way from the commit that registered it.

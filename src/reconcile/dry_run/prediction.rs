@@ -59,7 +59,7 @@ pub struct Prediction {
     /// The warning that the Schema would be Ready at a version that is not the latest.
     pub earlier_version: Option<String>,
     /// Why the subject is not adopted, without the operator's remedy.
-    pub adoption_problem: Option<String>,
+    pub adoption_problem: Option<external::AdoptionProblem>,
     /// The inputs of the comparison.
     pub compared: Option<Arc<ComparisonInput>>,
     /// The level that the change breaks, whether or not an override permits that.

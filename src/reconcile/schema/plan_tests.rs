@@ -831,6 +831,13 @@ fn not_adopted_gives_one_safe_step(#[case] change: fn(&mut Takeover), #[case] st
     assert_eq!(message.contains("IfAdditive"), step.contains("IfAdditive"), "{message}");
 }
 
+#[test]
+fn rejected_revert_of_drift_names_the_other_client() {
+    let observed = given().history([A, B]).applied(A, 1).drift(DriftPolicy::Revert).answer(incompatible()).observed();
+    let message = crate::reconcile::schema::report::messages::message(&observed, &plan(&observed));
+    assert!(message.contains("another client registered version 2, and driftPolicy: Revert cannot"), "{message}");
+}
+
 /// The change would break a consumer that reads with the latest version.
 fn risky(observed: &mut Observed) {
     observed.consumers.verdicts.get_or_insert_default().is_risky = true;

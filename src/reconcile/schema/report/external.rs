@@ -1,7 +1,7 @@
 //! The messages about versions that a Schema did not register. Pure.
 
 use super::names::MessageNames;
-use crate::api::Adoption;
+use crate::api::{Adoption, DriftPolicy};
 use crate::compat::diff::listed;
 use crate::reconcile::common::conditions::{MAX_MESSAGE, one_line};
 use crate::reconcile::schema::adoption::{check_additive, rejected_by};
@@ -11,7 +11,21 @@ use crate::reconcile::schema::{Blocked, Observed, Plan};
 use crate::schema::Version;
 
 /// Why a Schema may not write to a subject whose versions it did not register, without the remedy.
-pub fn adoption_problem(observed: &Observed, plan: &Plan) -> Option<String> {
+#[derive(Clone, Debug)]
+pub struct AdoptionProblem {
+    pub cause: String,
+    /// The end of the message, with the command that prints the latest version.
+    pub command: String,
+}
+
+pub fn adoption_problem(observed: &Observed, plan: &Plan) -> Option<AdoptionProblem> {
+    Some(AdoptionProblem {
+        cause: why_not_adopted(observed, plan)?,
+        command: with_command(observed, plan, String::new()),
+    })
+}
+
+fn why_not_adopted(observed: &Observed, plan: &Plan) -> Option<String> {
     match plan {
         Plan::Blocked(Blocked::NotAdopted { .. }) => {
             let what = not_among_versions(observed, &MessageNames::of(observed));
@@ -120,7 +134,7 @@ pub fn drifted(
         own_edit_note(observed)
     );
     let can_revert = observed.reading().is_some_and(|reading| reading.can_make_latest);
-    let undo = if can_revert { "Revert to undo it or " } else { "" };
+    let undo = if can_revert { "Revert to undo it if the level allows that, or to " } else { "" };
     match revert {
         RevertHindrance::NotAsked => {
             format!(
@@ -141,6 +155,18 @@ pub fn drifted(
              Ignore to accept it"
         ),
     }
+}
+
+/// The end of the message about a rejection that no edit has caused, but `driftPolicy: Revert`.
+pub fn note_on_rejected_revert(observed: &Observed, MessageNames { latest, .. }: &MessageNames) -> Option<String> {
+    let is_revert = observed.spec.drift_policy == DriftPolicy::Revert && !observed.is_pending();
+    (is_revert && observed.has_external_version()).then(|| {
+        format!(
+            "; another client registered version {latest}, and driftPolicy: Revert cannot undo it; {} to adopt it, or \
+             set driftPolicy to Ignore",
+            how_to_copy(observed, "it")
+        )
+    })
 }
 
 /// The message for a spec that equals the older version `spec_at`.

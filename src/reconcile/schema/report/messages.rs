@@ -44,7 +44,8 @@ fn explanation(observed: &Observed, plan: &Plan) -> String {
         Plan::Normalize => format!("registering a normalized version of subject {subject}"),
         Plan::Wait(wait) => waiting(observed, names, wait),
         Plan::Refused(why @ (Refused::Incompatible { .. } | Refused::ByEngine)) => {
-            refused(observed, names, why) + &earlier_version::note_on_rejection(observed)
+            let note = external::note_on_rejected_revert(observed, names);
+            refused(observed, names, why) + &note.unwrap_or_else(|| earlier_version::note_on_rejection(observed))
         }
         Plan::Refused(why) => refused(observed, names, why),
         Plan::Blocked(why) => blocked(observed, names, why),

@@ -108,7 +108,18 @@ async fn soft_deleted_text_is_no_loss(#[case] path: &str) {
     assert_eq!(setting.fake.behind("DELETE", path, Value::Null).status, 200);
     setting.push_orders("id:string corrected:int=0");
 
-    setting.job("", "", 0, "registered").await;
+    let output = setting.job("", "", 0, "registered").await;
+    assert!(!output.contains("was deleted in the registry"), "{output}");
+}
+
+#[tokio::test]
+async fn unrelated_commit_warns_that_it_undoes_a_deletion() {
+    let setting = Setting::with_ref(Flavour::Confluent).await;
+    assert_eq!(setting.fake.behind("DELETE", "/subjects/orders-value", Value::Null).status, 200);
+    setting.workspace.write("README.md", "An unrelated edit.");
+    setting.push_orders(A);
+
+    setting.job("", "", 0, r#"subject "orders-value" was deleted in the registry"#).await;
 }
 
 /// Each pair is a file of the recorded commit, and its next text.

@@ -266,3 +266,18 @@ async fn a_checkout_from_before_a_reference_went_to_another_subject_and_back_wri
 
     setting.apply_without_writes("", 1, "NotAdopted").await;
 }
+
+#[tokio::test]
+async fn printed_steps_keep_the_field_of_another_client() {
+    let setting = Setting::with_history(&[A]).await;
+    setting.register("orders-value", "Order", B);
+    setting.commit_orders("id:string c:int=0");
+
+    let steps = "copy its changes into this schema, and then set adoption: IfAdditive";
+    let output = setting.apply_without_writes("", 1, steps).await;
+    assert!(output.contains("to print version 2, run: curl"), "{output}");
+
+    setting.workspace.write("registrar.yaml", "include: [schemas]\nadoption: IfAdditive");
+    setting.commit_orders(C);
+    setting.apply("", 0, "registered: version 3").await;
+}

@@ -37,3 +37,14 @@ async fn edit_after_a_revert_is_judged_against_the_reverted_version(
     setting.workspace.expect(&check, code, expected).await;
     setting.apply("", code, "").await;
 }
+
+#[tokio::test]
+async fn new_level_at_an_earlier_version_is_not_reported_as_a_registration() {
+    let setting = reverted().await;
+    setting.workspace.write("registrar.yaml", "include: [schemas]\ncompatibility: FULL\nreadyWhen: Registered\n");
+    setting.workspace.commit();
+
+    setting.apply("", 0, "changed the level to FULL: version 1, id 1").await;
+
+    assert_eq!(setting.level("orders-value").as_deref(), Some("FULL"));
+}
