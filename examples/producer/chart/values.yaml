@@ -11,6 +11,6 @@ registryRef: {kind: SchemaRegistry, name: default}
 
 lookup:
   # The operator's image.
-  image: schema-registrar:0.5.0
+  image: schema-registrar:0.6.0
   # The URL of the same registry.
   registry: http://schema-registry.kafka:8081

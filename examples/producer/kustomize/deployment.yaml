@@ -23,7 +23,7 @@ spec:
       initContainers:
         - name: lookup
           # The operator's image.
-          image: schema-registrar:0.5.0
+          image: schema-registrar:0.6.0
           args: [lookup, /schemas, --registry, "http://schema-registry.kafka:8081", --wait, "600", --ids-to, /ids]
           volumeMounts:
             - {name: schemas, mountPath: /schemas}
