@@ -107,8 +107,8 @@ impl<'a> AppliedHistory<'a> {
         };
         match reason {
             Reason::NotAdopted => format!(
-                "{cause}; if another client registered it, copy its changes into this schema, and then set adoption: \
-                 IfAdditive; to overwrite them, add --adopt"
+                "{cause}; if another client registered it, commit its text first, and your edit after it; to \
+                 overwrite it instead, add --adopt"
             ),
             _ => format!(
                 "{cause}, or else commit the registry's text, apply that, and revert the commit; to leave an \

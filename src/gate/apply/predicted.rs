@@ -6,6 +6,7 @@ use std::cell::LazyCell;
 
 use super::selection::Selection;
 use super::{refusals, unnamed};
+use crate::api::Reason;
 use crate::codes;
 use crate::gate::report::{Action, Diagnostic, Edit, ReportEntry};
 use crate::gate::verdict::offer::level_to_declare;
@@ -26,6 +27,7 @@ pub fn add_warnings(
         return None;
     }
     ask_for_levels_of_overrides(head, checked, is_live);
+    ask_for_commit_of_foreign_version(checked);
     if !checked.iter().any(|(resource, entry)| is_written(entry) && resource.source.plain.is_some()) {
         return None;
     }
@@ -59,6 +61,15 @@ pub fn add_warnings(
         entry.warn(codes::APPLY_WOULD_REFUSE, message, resource.document.locate_field("/spec"));
     }
     unnamed::note(&selection, checked)
+}
+
+/// The operator accepts an edit that includes another client's changes. `apply` needs that client's text in history.
+fn ask_for_commit_of_foreign_version(checked: &mut CheckedResources) {
+    for (_, entry) in checked.iter_mut().filter(|(resource, _)| resource.source.plain.is_some()) {
+        for finding in entry.findings.iter_mut().filter(|finding| finding.code == Reason::OverwritesForeign.as_str()) {
+            finding.hint = Some("for apply, merge that version's text first, in a pull request of its own".to_owned());
+        }
+    }
 }
 
 fn is_written(entry: &ReportEntry) -> bool {

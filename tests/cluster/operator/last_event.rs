@@ -92,3 +92,17 @@ async fn wait_for_a_level_has_an_event() {
     assert!(note.contains("SubjectConfig"), "{note}");
     stage.end().await;
 }
+
+#[tokio::test]
+async fn deleted_version_that_another_client_has_replaced_names_that_client() {
+    let (stage, fake) = Stage::with_fake("deleted-and-replaced", Flavour::Confluent).await;
+    stage.register("orders", V1, 1).await;
+    let subject = format!("/subjects/{}", stage.subject("orders"));
+
+    fake.behind("DELETE", &subject, json!(null));
+    fake.behind("POST", &format!("{subject}/versions"), json!({"schema": WITH_COUPON}));
+    stage.until_message("Schema", "orders", "another client has registered version 2 since").await;
+
+    stage.register("orders", WITH_COUPON, 2).await;
+    stage.end_without_vetting().await;
+}

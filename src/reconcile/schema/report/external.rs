@@ -205,7 +205,7 @@ pub fn ignored_change(observed: &Observed) -> String {
 }
 
 /// How to copy the latest version into the spec, with its references and contract.
-fn how_to_copy(observed: &Observed, version: &str) -> String {
+pub fn how_to_copy(observed: &Observed, version: &str) -> String {
     let mut remedy = format!("put {version} in {}", place_of_text(observed));
     if observed.latest().is_some_and(|latest| latest.refers) {
         remedy += " and its references in spec.references";

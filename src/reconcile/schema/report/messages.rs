@@ -294,6 +294,13 @@ fn version_missing(
             .to_owned()
     } else if latest.is_empty() {
         format!("{IF_ACCIDENT}; if on purpose, correct this schema in git, or remove it")
+    } else if observed.latest().is_some_and(|latest| latest.version > applied) {
+        // Registering this schema again would undo that version.
+        let difference = external::how_latest_differs(observed);
+        let adopt = external::how_to_copy(observed, "it");
+        format!(
+            "another client has registered version {latest} since{difference}; {adopt} to adopt it, and then edit it"
+        )
     } else {
         // In a clause of its own, so that a shortened event keeps both steps.
         let difference = external::difference_of_latest(observed).map(|text| format!("; {text}")).unwrap_or_default();

@@ -273,11 +273,16 @@ async fn printed_steps_keep_the_field_of_another_client() {
     setting.register("orders-value", "Order", B);
     setting.commit_orders("id:string c:int=0");
 
-    let steps = "copy its changes into this schema, and then set adoption: IfAdditive";
+    let plan = format!("plan --against-git HEAD~1 {}", super::flags(&setting.fake.url()));
+    setting.workspace.expect(&plan, 1, "for apply, merge that version's text first").await;
+    let steps = "commit its text first, and your edit after it";
     let output = setting.apply_without_writes("", 1, steps).await;
     assert!(output.contains("to print version 2, run: curl"), "{output}");
 
-    setting.workspace.write("registrar.yaml", "include: [schemas]\nadoption: IfAdditive");
+    setting.commit_orders(B);
     setting.commit_orders(C);
     setting.apply("", 0, "registered: version 3").await;
+    setting.commit_orders(B);
+    setting.apply("", 0, "registered: version 4").await;
+    assert_eq!(setting.sizes("orders-value"), [1, 2, 3, 2]);
 }
