@@ -77,6 +77,8 @@ impl Schedule {
         if suspension == Some(Suspension::Loading) {
             if connection.is_loading().await == Ok(false) {
                 connection.ledger.state().suspension.take_if(|suspension| *suspension == Suspension::Loading);
+                // `announce` misses a suspension that began after the last poll, but the status may show it.
+                connection.status_changed.notify_one();
             }
             return;
         }
