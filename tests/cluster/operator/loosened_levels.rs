@@ -136,6 +136,8 @@ async fn writes_wait_while_the_access_rules_cannot_be_listed() {
     world.restart_operator_with(&[], &[]).await;
     stage.until_config_is("orders", "True", "InSync").await;
     assert_eq!(levels.level().await, "NONE");
+    // With that role, it would keep making forbidden requests after they are excused.
+    world.kill_operator().await;
     // The clean-up at the end deletes resources of every kind.
     server
         .kubectl(

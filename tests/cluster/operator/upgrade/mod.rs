@@ -46,16 +46,22 @@ async fn an_upgrade_writes_nothing(#[case] name: &str, #[case] flavour: Flavour,
     }
     let checks = 3 * resources.iter().filter(|resource| resource["kind"] == "SchemaRegistry").count();
     fake.until_count("GET /config", fake.count("GET /config") + checks).await;
-    let log = fake.log();
-    assert_eq!(log.iter().find(|it| it.request.is_write()).map(|it| &it.request.path), None);
     for old in resources {
         let (kind, name) = names(old);
-        let now = stage.record.newest(kind, name).unwrap();
+        // After a start, a pending change first waits for `spec.global`.
+        let reason = &old["status"]["conditions"][0]["reason"];
+        let now = until(&format!("the reason {reason}"), TIMEOUT, async || {
+            let now = stage.record.newest(kind, name).expect("it was created");
+            if now.object["status"]["conditions"][0]["reason"] == *reason { Ok(now) } else { Err(now.to_string()) }
+        })
+        .await;
         assert_eq!(now.object["status"]["candidate"].is_null(), old["status"]["candidate"].is_null(), "{now}");
-        for field in ["/conditions/0/reason", "/latestVersion", "/id", "/lastApplied/version", "/compatibility/level"] {
+        for field in ["/latestVersion", "/id", "/lastApplied/version", "/compatibility/level"] {
             assert_eq!(now.object["status"].pointer(field), old["status"].pointer(field), "{field} of {now}");
         }
     }
+    let log = fake.log();
+    assert_eq!(log.iter().find(|it| it.request.is_write()).map(|it| &it.request.path), None);
     fake.judge(engine(flavour));
     for old in resources.iter().filter(|it| it["status"]["conditions"][0]["reason"] == "Incompatible") {
         use_the_old_override_block(&stage, old).await;
