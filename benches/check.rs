@@ -1,17 +1,21 @@
 //! Times `check` offline, and compares it with `buf breaking` and with the rendering of its environments.
+//!
+//! Every second Schema has the recommended settings, and so do the Protobuf files.
 
 use std::path::Path;
 use std::process::Command;
 use std::time::Instant;
 
-use test_support::harness::programs;
 use test_support::harness::workspace::{Workspace, manifest, record};
+use test_support::harness::{Preset, programs};
 
 const ENVIRONMENTS: usize = 10;
 
 fn write_schema(workspace: &Workspace, directory: &str, number: usize, version: usize) {
     let fields: Vec<_> = (0..10 + version).map(|field| format!("field{field}:int=0")).collect();
-    let text = manifest(&format!("s{number}"), "compatibility: FULL_TRANSITIVE", &record("R", &fields.join(" ")));
+    let settings = Preset::alternating(number as u64).spec_lines("Schema").replace('\n', "\n  ");
+    let settings = format!("{settings}compatibility: FULL_TRANSITIVE");
+    let text = manifest(&format!("s{number}"), &settings, &record("R", &fields.join(" ")));
     workspace.write(&format!("{directory}/s{number}.yaml"), text);
 }
 
@@ -128,6 +132,9 @@ fn against_buf() {
             .for_each(|number| workspace.write(&format!("proto/shop/m{number}.proto"), protobuf_file(number, version)))
     };
     workspace.write("buf.yaml", "version: v2\nmodules: [{path: proto}]\nbreaking: {use: [WIRE]}\n");
+    if Preset::Recommended.unless_overridden() == Preset::Recommended {
+        workspace.write("registrar.yaml", Preset::Recommended.project_file("include: [proto]\n"));
+    }
     write(0);
     workspace.commit();
     write(1);

@@ -1,4 +1,6 @@
 //! Measures the operator with up to 10,000 Schemas or consumers of 4 KiB, on a real API server and the emulated Confluent.
+//!
+//! The registry resources and every second Schema have the recommended settings.
 
 use std::time::{Duration, Instant};
 
@@ -7,9 +9,9 @@ use k8s_openapi::api::core::v1::Pod;
 use kube::Api;
 use kube::api::{Patch, PatchParams};
 use schema_registrar::api::{Schema, SchemaConsumer};
-use serde_json::json;
+use serde_json::{Value, json};
 use test_support::fake::{Fake, Flavour};
-use test_support::harness::{self, ApiServer, Operator, chart};
+use test_support::harness::{self, ApiServer, Operator, Preset, chart};
 
 const FIELDS: usize = 64;
 const LEADER: &str = "schema_registrar_leader ";
@@ -27,7 +29,11 @@ fn text(at: usize, fields: usize) -> String {
 }
 
 async fn create(api: &Api<Schema>, at: usize) {
-    let spec = serde_json::from_value(json!({"schema": text(at, FIELDS)})).expect("a spec");
+    create_with_spec(api, at, json!({"schema": text(at, FIELDS)})).await;
+}
+
+async fn create_with_spec(api: &Api<Schema>, at: usize, spec: Value) {
+    let spec = serde_json::from_value(Preset::alternating(at as u64).spec("Schema", spec)).expect("a spec");
     api.create(&Default::default(), &Schema::new(&format!("s{at}"), spec)).await.expect("it is created");
 }
 
@@ -43,7 +49,7 @@ async fn connect(server: &ApiServer, fake: &Fake) {
 }
 
 async fn connect_in(server: &ApiServer, fake: &Fake, namespace: &str) {
-    let spec = json!({"urls": [fake.url()]});
+    let spec = Preset::Recommended.unless_overridden().spec("SchemaRegistry", json!({"urls": [fake.url()]}));
     let registry = json!({"apiVersion": "schemaregistrar.dev/v1alpha1", "kind": "SchemaRegistry", "metadata": {"name": "default"}, "spec": spec});
     server.kubectl(&["apply", "--namespace", namespace, "-f-"], &registry.to_string()).await.ok();
 }
@@ -192,6 +198,7 @@ async fn measure_pods() {
         server.kubectl(&["create", "namespace", &namespace(team)], "").await.ok();
     }
     let spec = json!({"urls": [fake.url()], "access": [{"namespaceSelector": {}}]});
+    let spec = Preset::Recommended.unless_overridden().spec("ClusterSchemaRegistry", spec);
     let registry = json!({"apiVersion": "schemaregistrar.dev/v1alpha1", "kind": "ClusterSchemaRegistry", "metadata": {"name": "main"}, "spec": spec});
     server.kubectl(&["apply", "-f-"], &registry.to_string()).await.ok();
     fake.store_verbatim("events", "AVRO", &text(0, FIELDS));
@@ -316,8 +323,7 @@ async fn measure_drift() {
         let create = async |at: usize| {
             let mut spec = if at == 0 { json!({}) } else { fields.clone() };
             spec["schema"] = text(at, 1).into();
-            let schema = Schema::new(&format!("s{at}"), serde_json::from_value(spec).expect("a spec"));
-            api.create(&Default::default(), &schema).await.expect("it is created");
+            create_with_spec(&api, at, spec).await;
         };
         stream::iter(0..SCHEMAS).for_each_concurrent(16, create).await;
         fakes.push(fake);

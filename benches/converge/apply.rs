@@ -1,13 +1,14 @@
-//! `apply` of plain files with a level, at its defaults, against a loop that only registers them and sets the level.
+//! `apply` of plain files with a level, without flags, against a loop that only registers them and sets the level.
 
 use std::fs;
 use std::process::Stdio;
 use std::time::{Duration, Instant};
 
 use serde_json::{Value, json};
+use test_support::harness::Preset;
 use test_support::harness::workspace::Workspace;
 
-use super::cost::median;
+use super::cost::{group_by_preset, median};
 use super::{RUNS, Servers, WARM_UPS, delete_subjects, loops, run_name, subject, text};
 
 const SCHEMAS: usize = 500;
@@ -20,7 +21,8 @@ pub(crate) async fn measure(servers: &Servers) {
         for number in 0..SCHEMAS {
             workspace.write(&format!("schemas/{}.avsc", subject(&name, number)), text(&name, number));
         }
-        workspace.write("registrar.yaml", "include: [schemas]\ncompatibility: FULL\n");
+        let preset = Preset::alternating(round as u64);
+        workspace.write("registrar.yaml", preset.project_file("include: [schemas]\ncompatibility: FULL\n"));
         workspace.commit();
         let line = format!("apply --registry {}", servers.url);
         let (first, peak_mib) = run(&workspace, &line).await;
@@ -31,11 +33,10 @@ pub(crate) async fn measure(servers: &Servers) {
         let bare = loops::register_with_level(servers, SCHEMAS).await;
         let kind = if round <= WARM_UPS { "warm-up" } else { "run" };
         println!(
-            "{kind} {round}: first {first:.2} s, unchanged {unchanged:.2} s, one edit {edited:.2} s, loop {bare:.2} s"
+            "{kind} {round}, {preset:?}: first {first:.2} s, unchanged {unchanged:.2} s, one edit {edited:.2} s, loop {bare:.2} s"
         );
-        rounds.push([bare, first, first / bare, unchanged, edited, edited / bare, peak_mib.max(edited_mib)]);
+        rounds.push((preset, [bare, first, first / bare, unchanged, edited, edited / bare, peak_mib.max(edited_mib)]));
     }
-    println!("\nmedian, for {SCHEMAS} files");
     let names = [
         "bare loop, seconds",
         "first run, seconds",
@@ -45,8 +46,11 @@ pub(crate) async fn measure(servers: &Servers) {
         "one edit, ratio",
         "peak memory, MiB",
     ];
-    for (at, name) in names.into_iter().enumerate() {
-        println!("{name:<26}{:>12.2}", median(rounds[WARM_UPS..].iter().map(|round| round[at]).collect()));
+    for (preset, rounds) in group_by_preset(&rounds[WARM_UPS..]) {
+        println!("\n{preset:?}, median of {}, for {SCHEMAS} files", rounds.len());
+        for (at, name) in names.into_iter().enumerate() {
+            println!("{name:<26}{:>12.2}", median(rounds.iter().map(|round| round[at]).collect()));
+        }
     }
 }
 

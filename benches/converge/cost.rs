@@ -1,5 +1,7 @@
 //! Measurements of one run, and the table of medians.
 
+use test_support::harness::Preset;
+
 #[derive(Clone, Copy, Debug)]
 pub struct Cost {
     /// From the start to the last Schema's status.
@@ -26,8 +28,9 @@ const FIGURES: [Figure; 5] = [
 
 /// Prints the medians side by side, and each variant's median time relative to the register-only loop of the same
 /// round.
-pub fn print_table(rounds: &[[Cost; 3]]) {
-    println!("\n{:<26}{:>12}{:>12}{:>12}", "median", "operator", "register", "with status");
+pub fn print_table(preset: Preset, rounds: &[[Cost; 3]]) {
+    let title = format!("{preset:?}, median of {}", rounds.len());
+    println!("\n{title:<26}{:>12}{:>12}{:>12}", "operator", "register", "with status");
     let row = |name: &str, figure: &dyn Fn(&[Cost; 3], usize) -> f64| {
         let [operator, register, report] = [0, 1, 2].map(|at| median(rounds.iter().map(|it| figure(it, at)).collect()));
         println!("{name:<26}{operator:>12.2}{register:>12.2}{report:>12.2}");
@@ -38,7 +41,16 @@ pub fn print_table(rounds: &[[Cost; 3]]) {
     row("time ratio", &|round, at| round[at].seconds / round[1].seconds);
 }
 
+/// The results of each preset that has any.
+pub fn group_by_preset<T: Copy>(rounds: &[(Preset, T)]) -> Vec<(Preset, Vec<T>)> {
+    let groups = [Preset::Defaults, Preset::Recommended].map(|wanted| {
+        let results = rounds.iter().filter(|(preset, _)| *preset == wanted).map(|(_, result)| *result);
+        (wanted, Vec::from_iter(results))
+    });
+    groups.into_iter().filter(|(_, results)| !results.is_empty()).collect()
+}
+
 pub fn median(mut figures: Vec<f64>) -> f64 {
     figures.sort_by(f64::total_cmp);
-    figures.get(figures.len() / 2).copied().unwrap_or(f64::NAN)
+    f64::midpoint(figures[(figures.len() - 1) / 2], figures[figures.len() / 2])
 }

@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 use fastrand::Rng;
 use serde_json::{Value, json};
 use test_support::fake::Flavour;
-use test_support::harness::TIMEOUT;
 use test_support::harness::workspace::{Workspace, record};
+use test_support::harness::{Preset, TIMEOUT};
 
 use crate::fixture::judge::engine;
 use crate::fixture::snapshot::Snapshot;
@@ -90,9 +90,13 @@ impl Pair {
         let mut pair =
             Pair { name, takes_override: (random.u8(..3) == 0).then(|| random.u8(..3) > 0), ..Pair::default() };
         if random.u8(..3) == 0 {
-            let consumer = json!({"subject": stage.subject(&pair.name), "enforcement": if random.u8(..4) == 0 { "Warn" } else { "Block" }});
-            let reader = with_spec(schemas[0].clone(), consumer);
-            pair.add_to_both(stage.resource("SchemaConsumer", &pair.name, reader["spec"].clone()));
+            let consumer = json!({
+                "subject": stage.subject(&pair.name),
+                "schemaType": format,
+                "schema": schemas[0]["spec"]["schema"],
+                "enforcement": if random.u8(..4) == 0 { "Warn" } else { "Block" },
+            });
+            pair.add_to_both(stage.resource("SchemaConsumer", &pair.name, consumer));
         }
         match random.u8(..6) {
             0 if format == "AVRO" => pair.use_reference(stage, &mut schemas, shapes, random),
@@ -256,6 +260,7 @@ async fn deploy(stage: &Stage<'_>, resources: &[&Value]) {
 async fn check_rejects_what_the_operator_rejects(#[case] case: u64, #[case] mut settings: Value) {
     let seed = std::env::var("PROPERTY_SEED").map_or(0, |seed| seed.parse().expect("a number")) + case;
     let (stage, fake) = Stage::with_fake(&format!("gate-{case}"), Flavour::Confluent).await;
+    let stage = stage.with_preset(Preset::alternating(seed));
     fake.judge(engine(Flavour::Confluent));
     fake.set_cluster_id(&stage.namespace);
     stage.connect_and_wait(settings.clone()).await;

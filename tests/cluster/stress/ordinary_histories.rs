@@ -8,7 +8,7 @@ use fastrand::Rng;
 use serde_json::json;
 use test_support::fake::{Fake, Flavour};
 use test_support::harness::workspace::record;
-use test_support::harness::{S3, TIMEOUT, s3};
+use test_support::harness::{Preset, S3, TIMEOUT, s3};
 
 use super::histories::{number, variable};
 use crate::backup::operator::spec;
@@ -27,7 +27,7 @@ enum Event {
     HardDelete,
     Compact,
     Restart,
-    /// All resources are created again, and git is two fields ahead of the registry.
+    /// All resources are created again with the other preset, and git is two fields ahead of the registry.
     Rebuild,
 }
 
@@ -45,6 +45,7 @@ struct History<'a> {
     /// The number of versions that the Schemas have registered.
     versions: i64,
     registry_edits: u32,
+    rebuilds: u64,
 }
 
 impl History<'_> {
@@ -108,6 +109,8 @@ impl History<'_> {
             }
             Event::Rebuild => {
                 self.stage.kubectl("delete rschema,rregistry --all").await;
+                self.rebuilds += 1;
+                self.stage.preset = Preset::alternating(self.rebuilds);
                 self.back_up(0).await;
                 self.grow(2);
                 for position in 0..self.sizes.len() {
@@ -130,9 +133,11 @@ async fn ordinary_events_need_no_person() {
     let world = World::lease("ordinary").await;
     let fake = Fake::start(Flavour::Confluent).await;
     let stage = Stage::bare(&world, "ordinary", &variable("REGISTRY_URL").unwrap_or(fake.url())).await;
+    let stage = stage.with_preset(Preset::alternating(0));
     stage.apply_secret("store", json!(BTreeMap::from(s3::KEYS))).await;
     let random = Rng::with_seed(seed);
-    let mut history = History { stage, store, fake, random, sizes: Vec::new(), versions: 0, registry_edits: 0 };
+    let mut history =
+        History { stage, store, fake, random, sizes: Vec::new(), versions: 0, registry_edits: 0, rebuilds: 0 };
     history.back_up(0).await;
     let mut events = EVENTS.repeat(ROUNDS);
     history.random.shuffle(&mut events);

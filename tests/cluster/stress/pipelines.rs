@@ -10,8 +10,8 @@ use fastrand::Rng;
 use reqwest::Method;
 use serde_json::Value;
 use test_support::fake::Flavour;
-use test_support::harness::Output;
 use test_support::harness::workspace::{Workspace, record};
+use test_support::harness::{Output, Preset};
 
 use crate::cli::apply::registry;
 use crate::cli::cases::script_in;
@@ -292,7 +292,8 @@ async fn newest_run_succeeds_unless_its_record_is_false(#[case] case: u64, #[cas
         .ok();
     pipeline.workspace.write("ci/apply.sh", SCRIPT);
     pipeline.workspace.write("ci/released.sh", RELEASED_SCRIPT);
-    pipeline.workspace.write("registrar.yaml", "include: [schemas]\ncompatibility: FULL_TRANSITIVE\n");
+    let project = Preset::alternating(seed).project_file("include: [schemas]\ncompatibility: FULL_TRANSITIVE\n");
+    pipeline.workspace.write("registrar.yaml", project);
     pipeline.commit(&pipeline.schemas);
     let first = pipeline.push().await;
     pipeline.run(&first, "sh ci/apply.sh --new-registry").await.ok();

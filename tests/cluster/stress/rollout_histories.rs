@@ -12,8 +12,8 @@ use std::time::{Duration, Instant};
 use fastrand::Rng;
 use serde_json::{Value, json};
 use test_support::fake::{Fake, Flavour};
-use test_support::harness::TIMEOUT;
 use test_support::harness::workspace::record;
+use test_support::harness::{Preset, TIMEOUT};
 
 use super::histories::number;
 use crate::fixture::snapshot::Snapshot;
@@ -360,11 +360,17 @@ async fn random_rollouts_never_break_a_running_pod() {
     let (seed, seconds) = (number("HISTORY_SEED", 1), number("HISTORY_SECONDS", 40));
     println!("HISTORY_SEED={seed}");
     let (world, fake) = (World::start("cluster-rollouts").await, Fake::start(Flavour::Confluent).await);
-    let stage = Stage::bare(&world, "rollouts", &fake.url()).await;
-    stage.connect_and_wait(json!({})).await;
+    let mut stages = Vec::new();
+    for number in 0..2 {
+        let stage = Stage::bare(&world, &format!("rollouts-{number}"), &fake.url()).await;
+        let stage = stage.with_preset(Preset::alternating(number));
+        stage.connect_and_wait(json!({})).await;
+        stages.push(stage);
+    }
     let start = Instant::now();
     let play = async |lane: u64| {
-        let mut application = Application::start(&stage, format!("app{lane}"), seed * APPLICATIONS + lane).await;
+        let stage = &stages[lane as usize % stages.len()];
+        let mut application = Application::start(stage, format!("app{lane}"), seed * APPLICATIONS + lane).await;
         let mut steps = Vec::new();
         // Each application plays every step, however slow the machine is.
         while application.log.len() < STEPS.len() || !steps.is_empty() || start.elapsed().as_secs() < seconds {
@@ -392,5 +398,7 @@ async fn random_rollouts_never_break_a_running_pod() {
 
     println!("changes that a rollout released: {released:?}");
     assert!(released.iter().sum::<usize>() > 0, "no rollout released a change");
-    stage.end_without_vetting().await;
+    for stage in stages {
+        stage.end_without_vetting().await;
+    }
 }

@@ -13,6 +13,7 @@ mod generate_consumers;
 mod init;
 mod readme;
 mod recipes;
+mod recommended;
 mod surface;
 mod tables;
 mod usage;

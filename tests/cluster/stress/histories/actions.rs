@@ -163,7 +163,7 @@ impl Builder<'_> {
                 _ => json!({"name": name, "schemaRef": schema}),
             }]);
         }
-        spec
+        self.fleet.model.preset(subject.context).spec("Schema", spec)
     }
 
     fn new_text(&mut self, is_breaking: bool) -> Value {

@@ -5,12 +5,14 @@
 use std::collections::BTreeMap;
 
 use serde_json::Value;
+use test_support::harness::Preset;
 
-use super::registry::{Content, Entries, LEVEL, SETTINGS, Settings, State, entries};
-use super::subjects::{Resource, Scope, Subject};
+use super::registry::{Content, Entries, LEVEL, MODE, SETTINGS, Settings, State, entries};
+use super::subjects::{Context, Resource, Scope, Subject};
 use super::texts::{Fields, Text};
 
 pub struct Model {
+    seed: u64,
     /// Never empty; the current declaration is the last.
     recent: BTreeMap<Resource, Vec<Declaration>>,
     /// Every spec that was ever applied.
@@ -39,8 +41,33 @@ const ABSENT: Declaration =
     Declaration { spec: Value::Null, is_deleted: true, is_stale: false, config_map: None, last_valid: None };
 
 impl Model {
-    pub fn new() -> Model {
-        Model { recent: Resource::all().map(|it| (it, vec![ABSENT])).collect(), past: BTreeMap::new() }
+    pub fn new(seed: u64) -> Model {
+        Model { seed, recent: Resource::all().map(|it| (it, vec![ABSENT])).collect(), past: BTreeMap::new() }
+    }
+
+    /// One context has the recommended settings and the other the defaults. The seed decides which.
+    pub fn preset(&self, context: Context) -> Preset {
+        Preset::alternating(self.seed + context as u64)
+    }
+
+    /// The values of a setting that `resetRemovedSettings` may undo: a resource has declared them, and then removed it.
+    pub fn resettable(&self, scope: Scope, name: &str) -> Vec<&Value> {
+        let context = match scope {
+            Scope::Root => return Vec::new(),
+            Scope::Context(context) => context,
+            Scope::Subject(subject) => subject.context,
+        };
+        if self.preset(context) == Preset::Defaults || ![LEVEL, MODE].contains(&name) {
+            return Vec::new();
+        }
+        // A deletion resets nothing, because every SubjectConfig of a history has a deletion policy.
+        let lacks_setting =
+            |declared: &Declaration| declared.spec.is_object() && !declared.settings().contains_key(name);
+        Resource::all()
+            .filter(|resource| resource.scope() == scope && self.recent(*resource).iter().any(lacks_setting))
+            .flat_map(|resource| self.past(resource))
+            .filter_map(|spec| spec.get("global").unwrap_or(spec).get(name))
+            .collect()
     }
 
     pub fn recent(&self, resource: Resource) -> &[Declaration] {
@@ -177,6 +204,10 @@ impl Declaration {
     pub fn can_be_evaluated(&self, subject: &Content) -> bool {
         let names_version = !self.spec["version"].is_null() || !self.spec["oldestVersion"].is_null();
         self.faults(subject).iter().all(|fault| *fault == "SubjectMissing" && !names_version)
+    }
+
+    pub fn accepts_earlier_version(&self) -> bool {
+        self.spec["readyWhen"] == "Registered"
     }
 
     pub fn is_blocking(&self) -> bool {

@@ -48,6 +48,7 @@ impl Journal {
     pub fn begin(&mut self, script: &Script) {
         self.episode = script.number;
         self.lines.clear();
+        self.note(format_args!("preset: {:?}", script.preset));
         self.note(format_args!("a connection {} spec.backup", if script.has_backup { "with" } else { "without" }));
     }
 

@@ -4,6 +4,7 @@
 //! shuffled decks, so that even a short history has all of them.
 
 use fastrand::Rng;
+use test_support::harness::Preset;
 
 use Action::*;
 
@@ -137,6 +138,7 @@ pub struct Script {
     pub number: u64,
     /// Whether the registry resource has `spec.backup`.
     pub has_backup: bool,
+    pub preset: Preset,
     pub steps: Vec<Step>,
 }
 
@@ -176,7 +178,8 @@ impl Iterator for Generator {
         actions.extend(self.round());
         actions.push(Recover);
         let steps = actions.into_iter().map(|action| Step { action, seed: self.rng.u64(..) }).collect();
-        Some(Script { number: self.episodes, has_backup: !self.episodes.is_multiple_of(3), steps })
+        let number = self.episodes;
+        Some(Script { number, has_backup: !number.is_multiple_of(3), preset: Preset::alternating(number), steps })
     }
 }
 

@@ -2,6 +2,7 @@
 
 use fastrand::Rng;
 use serde_json::{Value, json};
+use test_support::harness::Preset;
 
 /// The levels of the histories. Each implies those before it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -46,7 +47,7 @@ pub struct Commit {
     /// The entry of `spec.levels`, and whether it has `loosen`.
     pub entry: Option<(Level, bool)>,
     pub global: Option<Level>,
-    pub resets: bool,
+    pub preset: Preset,
 }
 
 impl Commit {
@@ -87,12 +88,19 @@ impl Commit {
         format!("level-{}", self.config_name)
     }
 
+    /// Whether it has `resetRemovedSettings`.
+    pub fn resets(self) -> bool {
+        self.preset == Preset::Recommended
+    }
+
+    /// The fields of the Schema's spec, other than its subject and text.
+    pub fn schema_fields(self) -> Value {
+        self.preset.spec("Schema", level_field(self.schema))
+    }
+
     /// The fields of the registry resource's spec.
     pub fn registry_fields(self, subject: &str) -> Value {
-        let mut fields = json!({});
-        if self.resets {
-            fields["resetRemovedSettings"] = json!(true);
-        }
+        let mut fields = self.preset.spec("SchemaRegistry", json!({}));
         if let Some((level, loosen)) = self.entry {
             fields["levels"] = json!([{"subjects": [subject], "compatibility": level.name(), "loosen": loosen}]);
         }

@@ -19,7 +19,7 @@ pub async fn sync(stage: &Stage<'_>, old: Commit, new: Commit) {
     fields["driftCheckSeconds"] = json!(SHORTEST_DRIFT_CHECK);
     fields["identity"] = json!(stage.namespace);
     stage.connect(fields).await;
-    stage.apply_schema(NAME, V1, level_field(new.schema)).await;
+    stage.apply_schema(NAME, V1, new.schema_fields()).await;
     if new.config.is_some() {
         let config = stage.resource("SubjectConfig", &new.config_name(), json!({"subject": subject}));
         stage.apply(&with_spec(config, level_field(new.config))).await;
@@ -76,7 +76,7 @@ impl Pipeline {
         let fields = commit.registry_fields(&self.subject);
         self.write("platform/registry.yaml", "SchemaRegistry", "default", json!({"urls": ["http://a"]}), fields);
         let spec = json!({"subject": self.subject, "schema": V1});
-        self.write("app/orders.yaml", "Schema", NAME, spec, level_field(commit.schema));
+        self.write("app/orders.yaml", "Schema", NAME, spec, commit.schema_fields());
         self.write_config(commit, level_field(commit.config));
         if commit.config.is_none() {
             self.repository.remove(CONFIG_FILE);

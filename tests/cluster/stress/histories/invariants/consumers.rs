@@ -124,7 +124,7 @@ fn current(subject: Subject, fleet: Fleet<'_>) -> impl Iterator<Item = &Declarat
 fn pending_impact(subject: Subject, consumer: &Declaration, fleet: Fleet<'_>) -> Option<Impact> {
     let (schema, content) = (Resource::Schema(subject), fleet.state.of(subject));
     let latest = content.latest().filter(|_| consumer.is_blocking())?;
-    let referent = subject.referent().and_then(|it| fleet.state.of(it).latest()).map(|it| it.number);
+    let referent = fleet.version_to_reference(subject);
     let pending = Version { text: fleet.model.current(schema)?.text()?, referent, ..latest.clone() };
     let applied = fleet.object(schema).and_then(|object| content.version(object.applied()?));
     let impact = |earlier: &Version| {

@@ -21,7 +21,7 @@ use std::sync::Arc;
 
 use super::model::Model;
 use super::registry::State;
-use super::subjects::Resource;
+use super::subjects::{Resource, Role, Subject};
 use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::Stage;
 
@@ -93,6 +93,23 @@ impl Fleet<'_> {
 
     pub fn is_ready(self, resource: Resource) -> bool {
         self.model.current(resource).is_some() && self.status(resource).is_ok_and(|it| it.is("Ready"))
+    }
+
+    /// Whether a resource is Ready, and a Schema also is the latest version.
+    pub fn is_in_sync(self, resource: Resource) -> bool {
+        self.is_ready(resource)
+            && self.object(resource).is_some_and(|object| object.version_in_use() == object.latest())
+    }
+
+    /// The version of the shared type that a new version of this subject would reference.
+    pub fn version_to_reference(self, subject: Subject) -> Option<i64> {
+        let referent = subject.referent()?;
+        let schema = Resource::Schema(referent);
+        match self.object(schema).filter(|_| self.is_ready(schema)) {
+            Some(ready) if ready.reason() == "EarlierVersion" => ready.version_in_use(),
+            Some(ready) if ready.reason() == "Drifted" && subject.role != Role::Hard => ready.version_in_use(),
+            _ => self.state.of(referent).latest().map(|latest| latest.number),
+        }
     }
 
     pub fn is_terminating(self, resource: Resource) -> bool {

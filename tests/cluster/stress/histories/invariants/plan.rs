@@ -78,7 +78,7 @@ impl Prediction {
             }
             _ => None,
         });
-        let is_pending = |it: &Resource| fleet.object(*it).is_some() && !fleet.is_ready(*it);
+        let is_pending = |it: &Resource| fleet.object(*it).is_some() && !fleet.is_in_sync(*it);
         let pending = Subject::all().map(Resource::Schema).filter(is_pending).map(Resource::scope).collect();
         Prediction { entries, unseen, changed: changed.collect(), pending }
     }

@@ -16,7 +16,7 @@ pub fn can_be_recreated_quietly(resource: Resource, fleet: Fleet<'_>) -> bool {
         }
         _ => false,
     };
-    fleet.is_ready(resource) && !hands_over
+    fleet.is_in_sync(resource) && !hands_over
 }
 
 /// Checks that a quiet round wrote nothing, except to update a copied setting that lagged behind its source.
@@ -69,9 +69,9 @@ pub fn check_deletion(resource: Resource, before: &State, fleet: Fleet<'_>, jour
 pub fn check_stale(fleet: Fleet<'_>, journal: &mut Journal) {
     for resource in Subject::all().map(Resource::Schema) {
         if fleet.model.current(resource).is_some_and(|it| it.is_stale) {
-            let holds = !fleet.is_ready(resource);
+            let holds = !fleet.is_in_sync(resource);
             journal.check(Invariant::StaleYamlRegistersNothing, holds, || {
-                format!("{resource} is Ready with an older text")
+                format!("{resource} is in sync with an older text")
             });
         }
     }

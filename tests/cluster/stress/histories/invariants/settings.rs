@@ -1,8 +1,8 @@
 //! Compares the effective settings of every scope before and after each write.
 //!
-//! The operator may set a declared value, carry out a Reset, suspend a level for an override, and keep an inherited
-//! value equal to the parent's. Confluent does not merge scopes, so an inherited value may be stored as a copy. Like
-//! any client, the oracle recognises a copy only by its having been equal to the parent's value.
+//! The operator may set a declared value, carry out a Reset or `resetRemovedSettings`, suspend a level for an override,
+//! and keep an inherited value equal to the parent's. Confluent does not merge scopes, so an inherited value may be
+//! stored as a copy. Like any client, the oracle recognises a copy only by its having been equal to the parent's value.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -27,6 +27,8 @@ pub struct Oracle {
 
 #[derive(Default)]
 struct Setting {
+    /// Every value so far.
+    past: Vec<Value>,
     /// The values since the fleet last converged.
     recent: Vec<Value>,
     /// Those recent values that may be inherited.
@@ -120,12 +122,17 @@ impl Oracle {
         // A Reset that removes the config also brings back the parent's settings that it was hiding.
         let is_reset =
             declares(old).chain(setters.iter().filter(|_| old.is_null())).any(|it| it.is_deleted_with("Reset"));
-        let follows = is_from_parent && (setting.inherited.contains(old) || is_reset || is_raced);
+        let is_removed = model.resettable(scope, name).contains(&old);
+        let was_hidden = old.is_null() && !model.resettable(scope, LEVEL).is_empty();
+        let follows =
+            is_from_parent && (setting.inherited.contains(old) || is_reset || is_removed || was_hidden || is_raced);
         if follows {
             setting.inherited.push(new.clone());
         }
-        let is_final =
-            follows || old == new || declares(new).next().is_some() || is_raced && setting.recent.contains(new);
+        // An earlier level returns only if it is at least as strict as the inherited one.
+        let is_earlier = setting.past.contains(new) && new != "NONE";
+        let returns = (is_removed && is_earlier) || (is_raced && setting.recent.contains(new));
+        let is_final = follows || returns || old == new || declares(new).next().is_some();
         let is_overridden = name == LEVEL && has_override(scope, model);
         let is_temporary = is_overridden && new == "NONE";
         if is_temporary && !is_final {
@@ -155,8 +162,10 @@ impl Oracle {
     fn note_values(&mut self, state: &State) {
         for (scope, name) in Scope::all().flat_map(|scope| SETTINGS.map(|name| (scope, name))) {
             let (value, setting) = (state.at(scope).setting(name), self.setting(scope, name));
-            if !setting.recent.contains(value) {
-                setting.recent.push(value.clone());
+            for values in [&mut setting.past, &mut setting.recent] {
+                if !values.contains(value) {
+                    values.push(value.clone());
+                }
             }
             let is_equal = scope.parent().is_some_and(|it| state.at(it).setting(name) == value);
             if is_equal && !setting.inherited.contains(value) {

@@ -38,7 +38,7 @@ impl Oracle {
     pub fn check_published(&mut self, all: &[Arc<Snapshot>], journal: &mut Journal) {
         let is_ready = |it: &Snapshot| it.kind == "Schema" && it.is_observed() && it.is("Ready");
         for schema in all[self.checked_snapshots..].iter().filter(|it| is_ready(it)) {
-            let claim = schema.latest().zip(Text::find(schema.text("/spec/schema")));
+            let claim = schema.version_in_use().zip(Text::find(schema.text("/spec/schema")));
             let holds = claim.is_some_and(|(number, text)| self.stored.contains(&(schema.name().into(), number, text)));
             journal
                 .check(Invariant::ReadyNamesTheSpec, holds, || format!("the registry never had {claim:?}: {schema}"));
@@ -159,6 +159,7 @@ impl Case<'_> {
         let may_overwrite = self.declared.spec["adoption"] == "Update";
         let is_explained = match reason {
             "InSync" => return self.in_sync(subject, latest),
+            "EarlierVersion" => return self.earlier_version(subject, latest),
             "Incompatible" | "RefusedByEngine" => return self.rejected(subject, latest),
             "BreaksConsumers" | "WaitingForConsumers" => {
                 self.schema_level(subject)?;
@@ -168,8 +169,9 @@ impl Case<'_> {
                 // A newer referent is a pending change, which may still replace the foreign version.
                 let applied = self.status.applied().and_then(|it| content.version(it));
                 applied.map_or(Ok(()), |it| self.follows_referent(subject, it))?;
-                is_foreign
+                is_foreign && self.status.is("Ready") == self.declared.accepts_earlier_version()
             }
+            // Also with `readyWhen: Registered`, if that version has other references or metadata.
             "NotLatest" => content.live.iter().any(|it| it.text == text && it != latest),
             "NotAdopted" | "OverwritesForeign" => !may_overwrite,
             _ => false,
@@ -188,11 +190,25 @@ impl Case<'_> {
         self.reported_copies()
     }
 
+    fn earlier_version(&self, subject: Subject, latest: &Version) -> Result<(), String> {
+        require!(self.declared.accepts_earlier_version(), "its readyWhen accepts only the latest version");
+        require!(self.status.is("Ready"), "it is not Ready");
+        let in_use = self.status.version_in_use().and_then(|number| self.fleet.state.of(subject).version(number));
+        let in_use = in_use.ok_or("its earlier version is not live")?;
+        require!(Some(in_use.text) == self.declared.text() && in_use != latest, "its earlier version is {in_use:?}");
+        self.follows_referent(subject, in_use)?;
+        // A new Schema may be outdated, so it writes no level.
+        if self.status.applied().is_some() {
+            self.schema_level(subject)?;
+        }
+        Ok(())
+    }
+
     fn follows_referent(&self, subject: Subject, applied: &Version) -> Result<(), String> {
         let followed = subject.referent().filter(|it| self.fleet.is_ready(Resource::Schema(*it)));
-        if let Some(referent) = followed.filter(|_| subject.role == Role::Follower) {
-            let newest = self.fleet.state.of(referent).latest().map(|it| it.number);
-            require!(applied.referent == newest, "it references version {:?}, not {newest:?}", applied.referent);
+        if followed.is_some() && subject.role == Role::Follower {
+            let wanted = self.fleet.version_to_reference(subject);
+            require!(applied.referent == wanted, "it references version {:?}, not {wanted:?}", applied.referent);
         }
         Ok(())
     }
@@ -217,9 +233,8 @@ impl Case<'_> {
         // A rejection reports the level that it failed, which may only be declared.
         let reported = self.status.text("/status/compatibility/level");
         require!(levels.contains(&Some(reported)), "it reports the level {reported:?}, which is none of {levels:?}");
-        let newest = subject.referent().and_then(|it| fleet.state.of(it).latest()).map(|it| it.number);
         let entries = latest.entries.clone().into_iter().chain(self.declared.entries()).collect();
-        let candidate = Version { number: 0, text, referent: newest, entries };
+        let candidate = Version { number: 0, text, referent: fleet.version_to_reference(subject), entries };
         let violates =
             levels.iter().flatten().any(|it| levels::violated(fleet.state, subject, &candidate, it).is_some());
         require!(violates, "{candidate:?} passes {levels:?} after {latest:?}");

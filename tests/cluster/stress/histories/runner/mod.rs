@@ -57,7 +57,7 @@ impl<'world> Runner<'world> {
         assert!(subjects == json!([]), "a history needs an empty registry that nobody uses; this one has {subjects}");
         let stage = Stage::bare(world, "histories", url).await.with_real_timings();
         let gateway = Gateway::start(registry).await;
-        let (journal, model, state) = (Journal::new(seed), Model::new(), gateway.take_writes().await.1);
+        let (journal, model, state) = (Journal::new(seed), Model::new(seed), gateway.take_writes().await.1);
         let (settings, statuses, round) = Default::default();
         let mut runner = Runner { journal, stage, gateway, model, state, settings, statuses, steps: 0, round };
         runner.settings.converge(&runner.state);
@@ -66,6 +66,7 @@ impl<'world> Runner<'world> {
             let limits = json!({"requestsPerSecond": 1000, "timeoutSeconds": 120});
             let spec =
                 json!({"urls": [runner.gateway.url()], "limits": limits, "driftCheckSeconds": DRIFT_CHECK.as_secs()});
+            let spec = runner.model.preset(context).spec("SchemaRegistry", spec);
             let name = (context != Context::Default).then(|| context.name());
             runner.apply(Resource::Registry(context), with(spec, "context", json!(name))).await;
         }
@@ -109,7 +110,7 @@ impl<'world> Runner<'world> {
         let changes: Vec<_> = prepared.iter().flat_map(|(_, it)| it).collect();
         let prediction = Prediction::of(&changes, self.fleet(), &self.gateway.url()).await;
         let deleted = changes.iter().filter_map(|it| if let Change::Delete(it, _) = it { Some(*it) } else { None });
-        let deleted: Vec<_> = deleted.filter(|it| !it.is_consumer() && self.fleet().is_ready(*it)).collect();
+        let deleted: Vec<_> = deleted.filter(|it| !it.is_consumer() && self.fleet().is_in_sync(*it)).collect();
         let before = self.state.clone();
         for (step, changes) in prepared {
             self.perform(step, changes).await;

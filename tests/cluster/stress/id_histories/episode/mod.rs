@@ -64,7 +64,8 @@ impl<'a> Episode<'a> {
     ) {
         journal.begin(script);
         storage.apply(Operation::Wipe).await;
-        let stage = Stage::bare(world, &format!("ids-{}", script.number), &storage.url()).await;
+        let stage =
+            Stage::bare(world, &format!("ids-{}", script.number), &storage.url()).await.with_preset(script.preset);
         stage.apply_secret("store", json!(BTreeMap::from(s3::KEYS))).await;
         let workspace = Workspace::new();
         workspace.use_cluster(world.server.admin());

@@ -1,0 +1,36 @@
+//! The settings that the tests call recommended are those that `init` writes and the manual shows.
+
+use rstest::rstest;
+use serde_json::{Map, Value, json};
+use test_support::harness::Preset;
+
+use crate::cli::repository::{GOOD, avro, committed};
+
+#[tokio::test]
+async fn init_writes_the_recommended_settings_beside_an_application() {
+    let repository = committed(&[("pom.xml", "<project/>"), ("src/main/avro/orders-value.avsc", &*avro(GOOD))]);
+
+    repository.expect("init", 0, "").await;
+
+    let mut written: Map<String, Value> = serde_saphyr::from_str(&repository.read("registrar.yaml")).unwrap();
+    written.retain(|key, _| !["include", "output"].contains(&key.as_str()));
+    let recommended: Map<String, Value> = serde_saphyr::from_str(&Preset::Recommended.project_file("")).unwrap();
+    assert_eq!(written, recommended);
+}
+
+/// `own_fields` are those that every user chooses.
+#[rstest]
+#[case::readme("README.md", &["urls"])]
+#[case::connection("docs/guides/connect.md", &["urls", "auth", "tls"])]
+#[case::shared_registry("examples/platform/shared-registry.yaml", &["urls", "global", "access"])]
+#[case::producer("examples/producer/kustomize/schema.yaml", &["subject", "schemaFrom"])]
+fn first_resource_of_a_recipe_has_the_recommended_settings(#[case] file: &str, #[case] own_fields: &[&str]) {
+    let text = std::fs::read_to_string(format!("{}/{file}", test_support::ROOT)).unwrap();
+    let start = text.find("apiVersion: schemaregistrar.dev").unwrap();
+    let lines: Vec<_> = text[start..].lines().take_while(|line| !["---", "```"].contains(line)).collect();
+    let mut resource: Value = serde_saphyr::from_str(&lines.join("\n")).unwrap();
+
+    resource["spec"].as_object_mut().unwrap().retain(|field, _| !own_fields.contains(&field.as_str()));
+
+    assert_eq!(resource["spec"], Preset::Recommended.spec(resource["kind"].as_str().unwrap(), json!({})));
+}
