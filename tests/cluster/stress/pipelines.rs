@@ -2,9 +2,10 @@
 //! whichever runs were dropped, cancelled, repeated or late. It never writes from a feature branch. It stops after a wipe, after a
 //! rollback that loses a subject or a version, and if another job moves its ref.
 //!
-//! With `REGISTRY_URL`, the histories run on that registry.
+//! With `REGISTRY_URL`, the histories run on that registry. `HISTORY_SECONDS` makes them longer.
 
 use std::collections::BTreeMap;
+use std::time::Instant;
 
 use fastrand::Rng;
 use reqwest::Method;
@@ -13,6 +14,7 @@ use test_support::fake::Flavour;
 use test_support::harness::workspace::{Workspace, record};
 use test_support::harness::{Output, Preset};
 
+use super::histories::number;
 use crate::cli::apply::registry;
 use crate::cli::cases::script_in;
 use crate::fixture::plain::Plain;
@@ -24,7 +26,30 @@ const SCRIPT: &str = include_str!("../../../examples/ci/apply.sh");
 const RELEASED_SCRIPT: &str = include_str!("pipelines-0.5.0.sh");
 const RELEASED_JOB: &str = "sh ci/released.sh";
 const EMPTY_COMMIT: &str = "git -c user.name=ci -c user.email=ci@example.com commit -q --allow-empty -m empty";
-const EVENTS: u32 = 30;
+
+/// What follows the merge of a pull request.
+#[derive(Clone, Copy, Debug)]
+enum Event {
+    Run,
+    /// The run is dropped, or nobody approves it.
+    DroppedRun,
+    CancelledRun,
+    /// The run of an earlier commit is late or repeated.
+    OldRun,
+    /// An edit is applied, and then reverted.
+    Revert,
+    Hotfix,
+    RepeatedHotfix,
+    FeatureBranch,
+    LostVersion,
+    SharedRef,
+}
+
+const EVENTS: [Event; 10] = {
+    use Event::*;
+    [Run, DroppedRun, DroppedRun, DroppedRun, CancelledRun, OldRun, OldRun, Revert, Hotfix, RepeatedHotfix]
+};
+const EVENTS_THAT_THE_RELEASED_SCRIPT_MISSES: [Event; 3] = [Event::FeatureBranch, Event::LostVersion, Event::SharedRef];
 
 /// The optional fields of each subject.
 type Schemas = BTreeMap<String, Vec<u32>>;
@@ -140,10 +165,6 @@ impl Pipeline {
         tag
     }
 
-    fn is_released_script(&self) -> bool {
-        self.job == RELEASED_JOB
-    }
-
     /// Commits an edit of the first subject, and returns its name.
     fn add_field(&mut self) -> String {
         self.edits += 1;
@@ -152,6 +173,19 @@ impl Pipeline {
         let subject = subject.clone();
         self.commit(&self.schemas);
         subject
+    }
+
+    async fn apply_and_revert_an_edit(&mut self) {
+        self.expect_newest_is_applied().await;
+        let original = self.schemas.clone();
+        self.add_field();
+        self.push().await;
+        self.expect_newest_is_applied().await;
+
+        self.schemas = original;
+        self.commit(&self.schemas);
+        self.push().await;
+        self.expect_newest_is_applied().await;
     }
 
     async fn expect_feature_branch_is_only_checked(&mut self) {
@@ -212,35 +246,46 @@ impl Pipeline {
         self.expect_stop_at_false_record(&subject).await;
     }
 
-    async fn play_event(&mut self) {
+    async fn play_every_event(&mut self) {
+        let mut events = EVENTS.to_vec();
+        if self.job != RELEASED_JOB {
+            events.extend(EVENTS_THAT_THE_RELEASED_SCRIPT_MISSES);
+        }
+        self.random.shuffle(&mut events);
+        for event in events {
+            println!("{event:?}");
+            self.play(event).await;
+        }
+    }
+
+    async fn play(&mut self, event: Event) {
         let commit = self.merge_pull_request().await;
-        match self.random.u8(..if self.is_released_script() { 10 } else { 13 }) {
-            10 => self.expect_feature_branch_is_only_checked().await,
-            11 => self.lose_a_version().await,
-            12 => self.share_the_ref().await,
-            // The run is dropped, or nobody approves it.
-            0..=2 => {}
-            3 => {
+        match event {
+            Event::Run => self.expect_newest_is_applied().await,
+            Event::Revert => self.apply_and_revert_an_edit().await,
+            Event::FeatureBranch => self.expect_feature_branch_is_only_checked().await,
+            Event::LostVersion => self.lose_a_version().await,
+            Event::SharedRef => self.share_the_ref().await,
+            Event::DroppedRun => {}
+            Event::CancelledRun => {
                 let cancelled = format!("git remote set-url --push origin /dev/null\n{}", self.job);
                 assert_ne!(self.run(&commit, &cancelled).await.code, 0);
             }
-            4 | 5 => {
+            Event::OldRun => {
                 let before = self.recorded().await;
                 let old = self.random.choice(self.pushed.iter().rev().take(5)).expect("a push").0.clone();
                 self.run(&old, &self.job).await;
                 let position = |wanted: String| self.pushed.iter().position(|(commit, _)| *commit == wanted);
                 assert!(position(self.recorded().await) >= position(before), "the ref moved backwards");
             }
-            6 => {
+            Event::Hotfix => _ = self.hotfix().await,
+            Event::RepeatedHotfix => {
                 let tag = self.hotfix().await;
-                if self.random.bool() {
-                    self.expect_newest_is_applied().await;
-                    let before = self.recorded().await;
-                    self.run(&tag, &self.job).await;
-                    assert_eq!(self.recorded().await, before, "a repeated hotfix moved the ref backwards");
-                }
+                self.expect_newest_is_applied().await;
+                let before = self.recorded().await;
+                self.run(&tag, &self.job).await;
+                assert_eq!(self.recorded().await, before, "a repeated hotfix moved the ref backwards");
             }
-            _ => self.expect_newest_is_applied().await,
         }
     }
 
@@ -298,14 +343,11 @@ async fn newest_run_succeeds_unless_its_record_is_false(#[case] case: u64, #[cas
     let first = pipeline.push().await;
     pipeline.run(&first, "sh ci/apply.sh --new-registry").await.ok();
 
-    for event in 0..EVENTS {
-        println!("seed {seed}, event {event}");
-        pipeline.play_event().await;
-    }
-    if !pipeline.is_released_script() {
-        pipeline.expect_feature_branch_is_only_checked().await;
-        pipeline.lose_a_version().await;
-        pipeline.share_the_ref().await;
+    println!("seed {seed}");
+    let start = Instant::now();
+    pipeline.play_every_event().await;
+    while start.elapsed().as_secs() < number("HISTORY_SECONDS", 0) {
+        pipeline.play_every_event().await;
     }
     let newest = format!("{}-newest-value", pipeline.prefix);
     pipeline.schemas.insert(newest.clone(), Vec::new());

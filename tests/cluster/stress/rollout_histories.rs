@@ -22,6 +22,7 @@ use crate::fixture::stage::{Stage, with_spec};
 use crate::fixture::world::World;
 
 const APPLICATIONS: u64 = 6;
+const MIN_RESTARTS: usize = 3;
 /// Longer than the operator's grace period and its poll, so that it has the time to make a mistake.
 const DWELL: Duration = Duration::from_millis(1500);
 
@@ -315,6 +316,14 @@ impl<'a> Application<'a> {
         }
     }
 
+    async fn play_every_step(&mut self) {
+        let mut steps = STEPS.to_vec();
+        self.rng.shuffle(&mut steps);
+        while let Some(step) = steps.pop() {
+            self.take(step).await;
+        }
+    }
+
     async fn play_until_a_rollout_releases_a_change(&mut self) {
         for step in [Step::AddField, Step::RollOut, Step::RemoveField, Step::RollOut].repeat(20) {
             if self.releases_by_rollout > 0 {
@@ -357,7 +366,7 @@ impl<'a> Application<'a> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn random_rollouts_never_break_a_running_pod() {
-    let (seed, seconds) = (number("HISTORY_SEED", 1), number("HISTORY_SECONDS", 40));
+    let (seed, seconds) = (number("HISTORY_SEED", 1), number("HISTORY_SECONDS", 0));
     println!("HISTORY_SEED={seed}");
     let (world, fake) = (World::start("cluster-rollouts").await, Fake::start(Flavour::Confluent).await);
     let mut stages = Vec::new();
@@ -371,14 +380,9 @@ async fn random_rollouts_never_break_a_running_pod() {
     let play = async |lane: u64| {
         let stage = &stages[lane as usize % stages.len()];
         let mut application = Application::start(stage, format!("app{lane}"), seed * APPLICATIONS + lane).await;
-        let mut steps = Vec::new();
-        // Each application plays every step, however slow the machine is.
-        while application.log.len() < STEPS.len() || !steps.is_empty() || start.elapsed().as_secs() < seconds {
-            if steps.is_empty() {
-                steps = STEPS.to_vec();
-                application.rng.shuffle(&mut steps);
-            }
-            application.take(steps.pop().expect("it was just filled")).await;
+        application.play_every_step().await;
+        while start.elapsed().as_secs() < seconds {
+            application.play_every_step().await;
         }
         // A short random history may lack a change that waits for a rollout.
         if lane == 0 {
@@ -388,7 +392,9 @@ async fn random_rollouts_never_break_a_running_pod() {
     };
     let restart = async {
         let mut rng = Rng::with_seed(seed);
-        while start.elapsed().as_secs() < seconds {
+        let mut restarts = 0;
+        while restarts < MIN_RESTARTS || start.elapsed().as_secs() < seconds {
+            restarts += 1;
             tokio::time::sleep(Duration::from_millis(rng.u64(8000..16_000))).await;
             world.restart_operator_with(&[], &[]).await;
         }

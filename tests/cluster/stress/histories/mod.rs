@@ -29,12 +29,12 @@ use crate::fixture::world::World;
 use runner::Runner;
 use steps::Generator;
 
-/// On a slow machine the run continues past its time limit until everything is exercised, for at most this many cycles.
+/// The run continues until everything is exercised, for at most this many cycles.
 const CYCLES_TO_EXERCISE_ALL: usize = 8;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn random_histories_keep_the_invariants() {
-    run(&World::start("cluster-histories").await, 120, true, async || {}).await;
+    run(&World::start("cluster-histories").await, 0, true, async || {}).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

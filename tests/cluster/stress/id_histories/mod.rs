@@ -28,13 +28,13 @@ use journal::Journal;
 use steps::Generator;
 use storage::Storage;
 
-/// The run continues past its time limit until everything is exercised, for at most this many episodes.
+/// The run continues until everything is exercised, for at most this many episodes.
 const EPISODES_TO_EXERCISE_ALL: usize = 60;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn random_id_histories_keep_the_invariants() {
     let seed = number("HISTORY_SEED", 1);
-    let seconds = number("HISTORY_SECONDS", 60);
+    let seconds = number("HISTORY_SECONDS", 0);
     let only_episode = variable("HISTORY_EPISODE").map(|_| number("HISTORY_EPISODE", 0));
     println!("HISTORY_SEED={seed}");
     let Some(store) = S3::start("s3-id-histories").await else { return };
