@@ -23,13 +23,16 @@ fn this_program() -> Command {
     Command::new(std::env::current_exe().expect("the test binary has a path"))
 }
 
-/// The names of the tests that can run together, then each of those that change the whole registry.
-pub async fn batches(filter: &str) -> Vec<Vec<String>> {
+pub async fn behaviour_tests() -> Vec<String> {
     let output = this_program().args(["--list", "behaviour::"]).output().await.expect("it starts");
     let listing = String::from_utf8_lossy(&output.stdout);
     let names = listing.lines().filter_map(|line| line.strip_suffix(": test"));
-    let selected = names.filter(|name| name.starts_with("behaviour::") && name.contains(filter)).map(str::to_owned);
-    let (alone, together): (Vec<_>, Vec<_>) = selected.partition(|name| name.contains("::whole_registry::"));
+    names.filter(|name| name.starts_with("behaviour::")).map(str::to_owned).collect()
+}
+
+/// The tests that can run together, then each of those that change the whole registry.
+pub fn batches(tests: Vec<String>) -> Vec<Vec<String>> {
+    let (alone, together): (Vec<_>, Vec<_>) = tests.into_iter().partition(|name| name.contains("::whole_registry::"));
     [together].into_iter().chain(alone.into_iter().map(|name| vec![name])).filter(|it| !it.is_empty()).collect()
 }
 
