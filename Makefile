@@ -8,7 +8,7 @@ DENY := $(DENY_ROOT)/bin/cargo-deny
 TARGET := $(or $(CARGO_TARGET_DIR),target)
 
 .PHONY: demo sandbox test servers check lint fmt clippy deny advisories unit docs address image dist release-binary bench bench-scale fuzz
-.PHONY: test-all test-rest test-extra extra-binary test-stress test-fakes test-harness test-operations test-oauth test-release test-pod test-generated
+.PHONY: test-all test-rest test-extra optimised-binary extra-binary test-stress test-fakes test-harness test-operations test-oauth test-release test-pod test-generated
 .PHONY: test-registry test-restore test-long test-soak test-random
 
 ## demo: a guided run of the operator on real servers; `make demo KEEP=1` leaves them running
@@ -28,7 +28,6 @@ test:
 
 ## test-all: every test that CI runs
 test-all: test
-	@$(MAKE) --no-print-directory test-rest
 	@$(MAKE) --no-print-directory test-extra
 
 ## test-rest: the scenarios on real servers that `make test` leaves out
@@ -46,21 +45,9 @@ test-restore:
 	@test -n "$$REGISTRY_URL" || { echo "usage: make test-restore REGISTRY_URL=http://localhost:8081" >&2; exit 2; }
 	cargo test --locked --test cluster -- --ignored --exact --quiet qualify::restore::any_registry
 
-## test-extra: the further suites that CI runs. The fakes leave a core free for the optimised build, and the pods for the generated tests
-# The later suites get the binary of test-release. It spares them processor time, and the pods a release build.
-# Without KEEP_SCRATCH, a suite would delete the server logs of one that has failed.
-test-extra: export KEEP_SCRATCH = 1
+## test-extra: every suite that CI runs after `make test`, on one optimised binary
 test-extra:
-	@scripts/remove-old-scratch.sh
-	@status=0; run() { $(MAKE) --no-print-directory --keep-going --jobs=2 "$$@" || status=$$?; }; \
-	rm -f "$(OPTIMISED_BINARY)"; \
-	run test-fakes test-release; \
-	test -x "$(OPTIMISED_BINARY)" || { echo "the optimised build failed, so the later suites did not run" >&2; exit 2; }; \
-	export REGISTRAR_BINARY="$(abspath $(OPTIMISED_BINARY))"; \
-	run test-stress; \
-	run extra-binary; \
-	run test-generated test-pod BINARY="$$REGISTRAR_BINARY"; \
-	exit $$status
+	@scripts/slow-suites.sh "$(abspath $(OPTIMISED_BINARY))"
 
 # test-harness, test-operations and test-oauth in one run, so that each computes while the others wait.
 extra-binary: servers
@@ -74,7 +61,7 @@ test-stress: servers
 test-generated:
 	cargo test --locked --test offline -- --test-threads=1 properties:: soundness:: hidden_breaks::
 
-## test-fakes: the behaviour suite on the fakes of Confluent, Karapace and Redpanda
+## test-fakes: the behaviour suite on the fakes of Confluent, Karapace and Redpanda, where their dialects matter
 test-fakes: servers
 	cargo test --locked --test cluster -- --ignored qualify::the_fake
 
@@ -90,12 +77,16 @@ test-operations: servers
 test-oauth:
 	cargo test --locked --test extra oauth::
 
-# The limits concern our own parsers and comparisons, so the dependencies are those of the other suites, unoptimised.
+# Only our own code is optimised, and only lightly, because the later suites wait for this build.
 # The binary goes to a folder of its own, where it cannot replace the one that a running suite uses.
 OWN_CODE := profile.dev.package.schema-registrar
-OPTIMISED := --config $(OWN_CODE).opt-level=3 --config $(OWN_CODE).incremental=false \
+OPTIMISED := --config $(OWN_CODE).opt-level=1 --config $(OWN_CODE).incremental=false \
 	--config 'build.build-dir="$(abspath $(TARGET))"' --target-dir $(TARGET)/optimised
 OPTIMISED_BINARY := $(TARGET)/optimised/debug/schema-registrar
+
+# `cargo build` would compile many dependencies again, without the tests' features.
+optimised-binary:
+	cargo test --locked --no-run $(OPTIMISED) --test bombs --test release
 
 ## test-release: resource limits and the image, with our own code optimised
 test-release: servers
@@ -168,13 +159,9 @@ fmt:
 	! gofmt -l tests/support/harness/go | grep .
 
 # The variable keeps libFuzzer from being built, so linting needs no C++ compiler.
-CLIPPY := CUSTOM_LIBFUZZER_PATH=target/none.a cargo clippy --locked --workspace
-
-# The product without the tests' features, then the targets of a plain `cargo test`, then the other suites.
+# --all-targets would leave out the suites that a plain `cargo test` does not run. --benches includes the unit tests.
 clippy:
-	cargo clippy --locked -- -D warnings
-	$(CLIPPY) --all-targets -- -D warnings
-	$(CLIPPY) --test '*' -- -D warnings
+	CUSTOM_LIBFUZZER_PATH=target/none.a cargo clippy --locked --workspace --lib --bins --examples --benches --test '*' -- -D warnings
 
 ## deny: licences, sources and bans of the dependencies (deny.toml)
 deny: $(DENY)

@@ -174,6 +174,11 @@ fn modules() -> &'static BTreeMap<String, Module> {
     &MODULES
 }
 
+/// Every path that the library names, as written.
+pub(super) fn paths_outside_tests() -> impl Iterator<Item = &'static String> {
+    modules().values().flat_map(|module| &module.paths)
+}
+
 fn parse_modules() -> BTreeMap<String, Module> {
     let (mut all, mut queue) = (BTreeMap::new(), vec!["lib".to_owned()]);
     while let Some(name) = queue.pop() {

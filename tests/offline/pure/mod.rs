@@ -4,6 +4,7 @@ mod citations;
 mod crd_rules;
 mod crds;
 mod docs;
+mod features;
 mod json_schemas;
 mod layers;
 mod links;

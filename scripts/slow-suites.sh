@@ -1,0 +1,27 @@
+#!/usr/bin/env bash
+# Runs every suite that `make test` leaves out, on one optimised binary. A failed suite does not stop the others.
+# Usage: slow-suites.sh BINARY, which is the path that `make optimised-binary` writes
+set -uo pipefail
+cd "$(dirname "$0")/.." || exit
+
+export REGISTRAR_BINARY=${1:?usage: slow-suites.sh BINARY}
+
+scripts/remove-old-scratch.sh
+# Otherwise a suite would delete the server logs of one that has failed.
+export KEEP_SCRATCH=1
+
+status=0
+# Makes these targets side by side.
+step() {
+    scripts/timed.sh "$*" make --no-print-directory --keep-going --jobs BINARY="$REGISTRAR_BINARY" "$@" || status=$?
+}
+
+step optimised-binary
+((status == 0)) || exit "$status"
+step test-rest
+step test-fakes
+step extra-binary
+# The first suite of each pair often waits, and the second one mostly computes.
+step test-stress test-release
+step test-pod test-generated
+exit "$status"
