@@ -132,6 +132,8 @@ fn unusual_valid_schema_is_accepted_by_every_avro_release(#[case] text: &str) {
 #[case::too_large_for_long(&field(r#""type":"long","default":99999999999999999999"#))]
 #[case::null_for_string(&field(r#""type":"string","default":null"#))]
 #[case::null_for_array(&field(r#""type":{"type":"array","items":"int"},"default":null"#))]
+#[case::null_for_enum(&field(r#""type":{"type":"enum","name":"K","symbols":["A"]},"default":null"#))]
+#[case::number_for_fixed(&field(r#""type":{"type":"fixed","name":"F","size":2},"default":1"#))]
 #[case::item_of_another_type(&field(r#""type":{"type":"array","items":"int"},"default":["x"]"#))]
 #[case::incomplete_record(
     &field(r#""type":{"type":"record","name":"In","fields":[{"name":"x","type":"int"}]},"default":{}"#)
