@@ -181,8 +181,13 @@ impl History<'_> {
     /// Lets the operator apply the same commit, and waits until it has. `beside` runs once the cluster has the commit.
     async fn deploy(&self, beside: Option<Command>) {
         let (resources, mut process) = (self.repository.resources(self.stage), None);
+        // A Schema is edited before its reference, so that it never follows that under its old spec.
+        let (mut schemas, configs): (Vec<_>, Vec<_>) =
+            resources.iter().cloned().partition(|resource| resource["kind"] == "Schema");
+        schemas.reverse();
         let start = async || {
-            self.stage.apply_all(&resources).await;
+            self.stage.apply_all(&configs).await;
+            self.stage.apply_all(&schemas).await;
             process = beside.map(|command| Process::start("apply", command, &self.workspace.0.join(".git/beside.log")));
         };
         self.stage.as_one_apply(start).await;
