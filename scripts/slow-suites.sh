@@ -19,9 +19,9 @@ step() {
 step optimised-binary
 ((status == 0)) || exit "$status"
 step test-rest
-step test-fakes
 step extra-binary
+step test-stress
 # The first suite of each pair often waits, and the second one mostly computes.
-step test-stress test-release
+step test-fakes test-release
 step test-pod test-generated
 exit "$status"
