@@ -237,7 +237,8 @@ async fn shared_type_that_is_promoted_does_not_hide_the_earlier_version() {
         let fields = json!([{"name": "total", "type": "Money"}, {"name": "status", "type": status}]);
         let order = json!({"type": "record", "name": "Order", "fields": fields}).to_string();
         let references = json!({"references": [{"name": "Money", "schemaRef": {"name": "money"}, "follow": "Always"}]});
-        [stage.schema("money", &record("Money", money)), with_spec(stage.schema("orders", &order), references)]
+        // The follower comes first. Otherwise it may follow the new shared type before its own edit has arrived.
+        [with_spec(stage.schema("orders", &order), references), stage.schema("money", &record("Money", money))]
             .map(|schema| with_spec(schema, registered()))
     };
     stage.apply_together(&commit("cents:long", &["PAID"])).await;
