@@ -6,9 +6,10 @@ DENY_VERSION := 0.19.0
 DENY_ROOT := $(CACHE)/cargo-deny-$(DENY_VERSION)
 DENY := $(DENY_ROOT)/bin/cargo-deny
 TARGET := $(or $(CARGO_TARGET_DIR),target)
+OPTIMISED := CARGO_INCREMENTAL=0 RUSTC_WORKSPACE_WRAPPER="$(CURDIR)/scripts/optimising-rustc.sh"
 
 .PHONY: demo sandbox test servers check lint fmt clippy deny advisories unit docs address image dist release-binary bench bench-scale fuzz
-.PHONY: test-all test-rest test-extra optimised-binary extra-binary test-stress test-fakes test-harness test-operations test-oauth test-release test-pod test-generated
+.PHONY: test-all test-rest test-extra extra-binary test-stress test-fakes test-harness test-operations test-oauth test-release test-pod test-generated
 .PHONY: test-registry test-restore test-long test-soak test-random
 
 ## demo: a guided run of the operator on real servers; `make demo KEEP=1` leaves them running
@@ -45,9 +46,9 @@ test-restore:
 	@test -n "$$REGISTRY_URL" || { echo "usage: make test-restore REGISTRY_URL=http://localhost:8081" >&2; exit 2; }
 	cargo test --locked --test cluster -- --ignored --exact --quiet qualify::restore::any_registry
 
-## test-extra: every suite that CI runs after `make test`, on one optimised binary
+## test-extra: every suite that CI runs after `make test`, with our own code optimised
 test-extra:
-	@scripts/slow-suites.sh "$(abspath $(OPTIMISED_BINARY))"
+	@$(OPTIMISED) scripts/slow-suites.sh "$(abspath $(TARGET))/debug/schema-registrar"
 
 # test-harness, test-operations and test-oauth in one run, so that each computes while the others wait.
 extra-binary: servers
@@ -77,20 +78,9 @@ test-operations: servers
 test-oauth:
 	cargo test --locked --test extra oauth::
 
-# Only our own code is optimised, and only lightly, because the later suites wait for this build.
-# The binary goes to a folder of its own, where it cannot replace the one that a running suite uses.
-OWN_CODE := profile.dev.package.schema-registrar
-OPTIMISED := --config $(OWN_CODE).opt-level=1 --config $(OWN_CODE).incremental=false \
-	--config 'build.build-dir="$(abspath $(TARGET))"' --target-dir $(TARGET)/optimised
-OPTIMISED_BINARY := $(TARGET)/optimised/debug/schema-registrar
-
-# `cargo build` would compile many dependencies again, without the tests' features.
-optimised-binary:
-	cargo test --locked --no-run $(OPTIMISED) --test bombs --test release
-
 ## test-release: resource limits and the image, with our own code optimised
 test-release: servers
-	cargo test --locked --no-fail-fast $(OPTIMISED) --test bombs --test release
+	$(OPTIMISED) cargo test --locked --no-fail-fast --test bombs --test release
 
 ## test-long: the export and adoption of 2,000 subjects
 test-long:

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Runs every suite that `make test` leaves out, on one optimised binary. A failed suite does not stop the others.
-# Usage: slow-suites.sh BINARY, which is the path that `make optimised-binary` writes
+# Runs every suite that `make test` leaves out. A failed suite does not stop the others.
+# Usage: slow-suites.sh BINARY, which is the path of the product that the tests build
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit
 
-export REGISTRAR_BINARY=${1:?usage: slow-suites.sh BINARY}
+binary=${1:?usage: slow-suites.sh BINARY}
 
 scripts/remove-old-scratch.sh
 # Otherwise a suite would delete the server logs of one that has failed.
@@ -13,11 +13,9 @@ export KEEP_SCRATCH=1
 status=0
 # Makes these targets side by side.
 step() {
-    scripts/timed.sh "$*" make --no-print-directory --keep-going --jobs BINARY="$REGISTRAR_BINARY" "$@" || status=$?
+    scripts/timed.sh "$*" make --no-print-directory --keep-going --jobs BINARY="$binary" "$@" || status=$?
 }
 
-step optimised-binary
-((status == 0)) || exit "$status"
 step test-rest
 step extra-binary
 step test-stress

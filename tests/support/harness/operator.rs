@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use super::{Process, free_port, until};
 
-/// The program under test. `REGISTRAR_BINARY` selects another build, such as an optimised one or one without a fix.
+/// The program under test. `REGISTRAR_BINARY` selects another build, such as one without a fix.
 pub fn binary() -> String {
     std::env::var("REGISTRAR_BINARY").unwrap_or_else(|_| super::target::binary().display().to_string())
 }
