@@ -65,7 +65,8 @@ fn pathological_schemas_stay_within_time_and_memory_limits() {
     let mut outcomes = include_str!("outcomes.txt").lines();
     for (schema_type, bombs) in formats {
         for bomb in bombs() {
-            for profile in PROFILES {
+            // Both profiles have the same rules for Avro.
+            for profile in PROFILES.into_iter().take(if schema_type == SchemaType::Avro { 1 } else { 2 }) {
                 let name = format!("{schema_type} {} ({})", bomb.name, profile.name);
                 let expected = outcomes.next().and_then(|line| line.strip_prefix(&format!("{name}: "))).expect(&name);
                 wrong.extend(measure(&name, expected, &|| bomb.judge(schema_type, profile)));

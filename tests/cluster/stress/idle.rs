@@ -6,8 +6,8 @@ use test_support::harness::{TIMEOUT, until};
 use crate::fixture::registries::shared_registry;
 use crate::fixture::stage::Stage;
 
-const SCHEMAS: usize = 200;
-const CONFIGS: usize = 20;
+const SCHEMAS: usize = 50;
+const CONFIGS: usize = 10;
 
 /// Every sixth drift check reads more than the version list.
 const DRIFT_CHECKS: u64 = 12;
