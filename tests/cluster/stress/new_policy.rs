@@ -1,4 +1,4 @@
-//! The strictest policy stalls none of 200 adopted Schemas that violate it, and a harmless edit of each is registered.
+//! The strictest policy stalls none of 1,000 adopted Schemas that violate it, and a harmless edit of each is registered.
 
 use serde_json::{Value, json};
 use test_support::fake::Flavour;
@@ -6,7 +6,7 @@ use test_support::fake::Flavour;
 use crate::fixture::judge::engine;
 use crate::fixture::stage::{Stage, with_spec};
 
-const COUNT: usize = 200;
+const COUNT: usize = 1000;
 
 fn strictest() -> Value {
     json!({
@@ -80,7 +80,7 @@ async fn strictest_policy_stalls_no_adopted_schema() {
 
     assert_eq!(stage.writes().await, 0);
     let (requests, new_statuses) = (fake.log().len(), statuses() - before);
-    assert!(requests < COUNT / 2 && new_statuses < 5, "{requests} requests and {new_statuses} statuses");
+    assert!(requests < COUNT / 10 && new_statuses < 5, "{requests} requests and {new_statuses} statuses");
     stage.apply_all(&schemas(2)).await;
     for name in &names {
         stage.until_version(name, 3).await;
