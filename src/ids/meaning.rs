@@ -10,6 +10,7 @@ use serde::Serialize;
 
 use crate::api::{MissingVersion, SchemaType};
 use crate::registry::archive::model::{ArchivedVersion, context_scope, digest};
+use crate::registry::archive::reader::MAX_VERSIONS;
 use crate::schema::{CanonicalForm, Fingerprint, Subject};
 use crate::sync::lock;
 
@@ -83,7 +84,13 @@ pub struct DigestCache(Mutex<HashMap<u64, TextDigests>>);
 
 impl DigestCache {
     pub fn get(&self, version: &ArchivedVersion) -> TextDigests {
-        *lock(&self.0).entry(verbatim_digest(version)).or_insert_with(|| TextDigests::of(version))
+        let key = verbatim_digest(version);
+        let mut all = lock(&self.0);
+        // No backup is larger, so some of these texts are no longer in use.
+        if all.len() >= MAX_VERSIONS && !all.contains_key(&key) {
+            *all = HashMap::new();
+        }
+        *all.entry(key).or_insert_with(|| TextDigests::of(version))
     }
 }
 
@@ -214,5 +221,15 @@ mod tests {
         let meaning = SchemaDigests::of(&order(REFORMATTED, 1, None));
         assert!(meaning.has_fingerprint(&fingerprint(&order(ORDER, 1, None))));
         assert!(!meaning.has_fingerprint(&fingerprint(&order(ORDER, 2, None))));
+    }
+
+    #[test]
+    fn full_cache_starts_afresh() {
+        let unused = (0..).take(MAX_VERSIONS).map(|key| (key, TextDigests { fingerprint: 0, text: 0 }));
+        let cache = DigestCache(Mutex::new(unused.collect()));
+
+        cache.get(&ArchivedVersion::default());
+
+        assert_eq!(lock(&cache.0).len(), 1);
     }
 }

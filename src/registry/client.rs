@@ -98,6 +98,8 @@ pub(super) struct Inner {
     explanations: RwLock<HashMap<String, (RegistryError, String)>>,
     pub bucket: Bucket,
     pub is_for_a_command: std::sync::atomic::AtomicBool,
+    /// Whether the listing of a registry that has no pages has exceeded the size limit.
+    pub is_listing_too_large: std::sync::atomic::AtomicBool,
     pub gate: std::sync::OnceLock<WriteGate>,
     latency: Histogram,
     pub counts: Arc<CallCounts>,
@@ -121,6 +123,7 @@ impl Client {
         let inner = Inner {
             bucket: Bucket::new(config.requests_per_second),
             is_for_a_command: false.into(),
+            is_listing_too_large: false.into(),
             config,
             options,
             active_url: AtomicUsize::new(0),

@@ -11,7 +11,7 @@ use super::client::Client;
 use super::error::RegistryError;
 use super::subjects::successful;
 
-/// The largest page that Confluent and Apicurio return.
+/// The largest page that Apicurio returns.
 const PAGE: usize = 1000;
 /// Stops paging against a registry that never ends the list.
 const MAX_SUBJECTS: usize = 1_000_000;
@@ -19,16 +19,15 @@ const MAX_SUBJECTS: usize = 1_000_000;
 impl Client {
     /// The subjects of all contexts, possibly with soft-deleted ones. None if the registry truncates the list.
     pub(crate) async fn subjects(&self) -> Result<Option<BTreeSet<String>>, RegistryError> {
-        let mut all = BTreeSet::new();
+        // Access rules may filter a page after it was cut, so that an offset means nothing. Most registries return
+        // everything at once, and the next page only confirms that.
+        let mut all: BTreeSet<_> = match self.subject_page("").await {
+            Err(RegistryError::ReplyTooLarge { .. }) => BTreeSet::new(),
+            result => result?.into_iter().collect(),
+        };
         while all.len() < MAX_SUBJECTS {
             let known = all.len();
-            let reply = self
-                .request(Endpoint("GET", "/subjects"), "/subjects", &format!("offset={known}&limit={PAGE}"), None)
-                .await?;
-            if reply.status != 200 {
-                return Err(reply.error());
-            }
-            all.extend(reply.list::<String>()?);
+            all.extend(self.subject_page(&format!("offset={known}&limit={PAGE}")).await?);
             if all.len() == known {
                 let is_complete =
                     !self.dialect().has_native_api() || self.add_artifacts(&mut all).await? || known != PAGE;
@@ -36,6 +35,11 @@ impl Client {
             }
         }
         Ok(None)
+    }
+
+    async fn subject_page(&self, query: &str) -> Result<Vec<String>, RegistryError> {
+        let reply = self.request(Endpoint("GET", "/subjects"), "/subjects", query, None).await?;
+        if reply.status == 200 { reply.list() } else { Err(reply.error()) }
     }
 
     /// Apicurio caps `/subjects`, but its native API pages. Returns false if that API is not reachable.

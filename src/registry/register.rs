@@ -82,6 +82,8 @@ impl Client {
             // Confluent Cloud's quota says nothing about this schema, and a later attempt may succeed.
             (422, Some(403)) => Err(reply.error()),
             (400 | 413 | 422, _) => Ok(Register::Refused { message: reply.summary() }),
+            // Confluent Cloud's Essentials package has no rules, whatever the account's rights.
+            (403, _) if reply.message().contains("Stream Governance") => Ok(Register::Refused { message: message() }),
             // Karapace returns 404 to a read-only account.
             (404, Some(40401)) => Err(reply.denied()),
             (500, _) if reply.is_candidate_failure() => Ok(Register::CandidateFailed { message: reply.summary() }),

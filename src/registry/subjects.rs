@@ -1,5 +1,6 @@
 //! Reads a subject's versions, and looks schemas up in it.
 
+use std::sync::atomic::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -76,13 +77,18 @@ impl Client {
         let prefix =
             context.map(|context| format!("&subjectPrefix={}", segment(&format!(":.{context}:")))).unwrap_or_default();
         let listing = self.dialect().listing;
-        if listing.method == ListMethod::Whole && offset > 0 {
+        let is_too_large = &self.inner.is_listing_too_large;
+        if listing.method == ListMethod::Whole && (offset > 0 || is_too_large.load(Ordering::Relaxed)) {
             return Ok(Vec::new());
         }
         let live = if listing.inverts_deleted { "&deleted=true" } else { "" };
         match self.listed(&format!("latestOnly=true&offset={offset}&limit={limit}{prefix}{live}")).await {
-            // A smaller page would be the same download.
-            Err(RegistryError::ReplyTooLarge { .. }) if listing.method == ListMethod::Whole => Ok(Vec::new()),
+            // A smaller page would be the same download, and so would the next drift check's.
+            Err(RegistryError::ReplyTooLarge { host, .. }) if listing.method == ListMethod::Whole => {
+                tracing::info!(host, "the list of all schemas is too large, so each subject is read by itself");
+                is_too_large.store(true, Ordering::Relaxed);
+                Ok(Vec::new())
+            }
             result => result,
         }
     }

@@ -45,6 +45,8 @@ pub struct Sweep {
     versions: HashMap<ObjectKey, Vec<Version>>,
     /// The Schemas whose latest version the listing of this tick has confirmed.
     confirmed: HashSet<ObjectKey>,
+    /// The number of the registry's versions, according to the last listing.
+    registry_size: usize,
     /// The Schemas whose level was read, although they have had no full reconcile.
     with_verified_level: Mutex<HashSet<ObjectKey>>,
 }
@@ -64,6 +66,7 @@ impl Sweep {
             ticks: 0,
             versions: HashMap::new(),
             confirmed: HashSet::new(),
+            registry_size: 0,
             with_verified_level: Mutex::default(),
         }
     }
@@ -164,7 +167,7 @@ impl Sweep {
         let mut schemas = env.index().users(ManagedKind::Schema, &self.connection.registry);
         schemas.retain(|key| env.with_schema(key, needs_reconcile) == Some(false));
         let listing = match self.connection.failure() {
-            None => bulk::latest_versions(&self.connection, schemas.len()).await,
+            None => bulk::latest_versions(&self.connection, schemas.len(), &mut self.registry_size).await,
             Some(_) => HashMap::new(),
         };
         let confirmed_before = std::mem::take(&mut self.confirmed);

@@ -20,7 +20,10 @@ use crate::schema::{CanonicalForm, Fingerprint, Subject};
 
 /// Below this number of Schemas, a full reconcile of each takes only seconds, so no bulk read is made.
 const MIN_SCHEMAS: usize = 200;
-const PAGE: usize = 256;
+/// Confluent converts all its versions for each page, so this is the largest page that it returns.
+const PAGE: usize = 1000;
+/// Reading one subject costs Confluent as much processor time as listing this many versions.
+const VERSIONS_PER_READ: usize = 50;
 /// A page whose reply is too large is requested again, this many times smaller.
 const PAGE_DIVISOR: usize = 4;
 /// The listing stops after this many subjects for each Schema.
@@ -91,8 +94,14 @@ async fn read_listing(connection: &Connection, env: &Env) -> (Instant, LatestVer
 }
 
 /// The number and id of each subject's latest version. Empty if that costs more than the `count` requests that it saves.
-pub async fn latest_versions(connection: &Connection, count: usize) -> HashMap<String, (i64, i64)> {
-    if !connection.cached_server().is_some_and(|server| server.dialect().listing.lists_latest_versions) {
+/// `registry_size` is the number of versions that the last listing has shown the registry to have.
+pub async fn latest_versions(
+    connection: &Connection,
+    count: usize,
+    registry_size: &mut usize,
+) -> HashMap<String, (i64, i64)> {
+    let can_list = connection.cached_server().is_some_and(|server| server.dialect().listing.lists_latest_versions);
+    if !can_list || *registry_size > count * VERSIONS_PER_READ {
         return HashMap::new();
     }
     let entry = |stored: Stored| Some((stored.subject, (stored.version.number(), stored.id.0)));
@@ -100,7 +109,10 @@ pub async fn latest_versions(connection: &Connection, count: usize) -> HashMap<S
         tokio::time::sleep(PAGE_PAUSE).await;
         connection.latest_page(offset, limit).await
     };
-    list(count, entry, paced_page).await
+    let listing = list(count, entry, paced_page).await;
+    let versions = listing.values().filter_map(|(latest, _)| usize::try_from(*latest).ok());
+    *registry_size = versions.fold(0, usize::saturating_add);
+    listing
 }
 
 /// The status, if it is the Schema's own, is Ready, and depends on nothing that a listing cannot show.
@@ -291,10 +303,10 @@ mod tests {
     /// The registry has `subjects`. A response with more than `largest` of them is too large.
     #[rstest]
     #[case::few_schemas(MIN_SCHEMAS - 1, 300, PAGE, (0, 0))]
-    #[case::until_an_empty_page(MIN_SCHEMAS, 300, PAGE, (300, 3))]
-    #[case::mostly_other_subjects(MIN_SCHEMAS, 100_000, PAGE, (8 * PAGE, 8))]
-    #[case::smaller_pages_for_large_schemas(MIN_SCHEMAS, 100, 64, (100, 4))]
-    #[case::no_page_is_small_enough(MIN_SCHEMAS, 100, 1, (0, 4))]
+    #[case::until_an_empty_page(MIN_SCHEMAS, 1300, PAGE, (1300, 3))]
+    #[case::mostly_other_subjects(MIN_SCHEMAS, 100_000, PAGE, (2 * PAGE, 2))]
+    #[case::smaller_pages_for_large_schemas(MIN_SCHEMAS, 100, 64, (100, 5))]
+    #[case::no_page_is_small_enough(MIN_SCHEMAS, 100, 1, (0, 5))]
     #[tokio::test]
     async fn bulk_listing_adapts_to_the_number_and_size_of_schemas(
         #[case] schemas: usize,

@@ -56,6 +56,8 @@ impl Application<'_> {
             Ok(Register::Invalid { message }) => invalid(message, target).await,
             Ok(Register::ReadOnly { message }) => match connection.mode(&target.subject).await {
                 Ok(mode) if !mode.takes_writes() => Answer::ReadOnly { message: format!("the mode is {mode}") },
+                // Confluent has the same error code for a reference that it does not permit.
+                Ok(_) if !is_about_mode(&message) => Answer::Refused { message },
                 _ => Answer::ReadOnly { message },
             },
             Ok(Register::Refused { message }) => Answer::Refused { message },
@@ -93,6 +95,11 @@ impl Application<'_> {
         }
         self.state.unread_write = Some(UnreadWrite { fingerprint, id, said, timed_out, change, absent_since: None });
     }
+}
+
+/// The mode may have changed since the write, and Apicurio's read-only storage has none.
+fn is_about_mode(message: &str) -> bool {
+    message.split([' ', '.', ',']).any(|word| ["mode", "read-only"].contains(&word))
 }
 
 /// Whether the registry ignored a request to make an old version the latest. Confluent Cloud supports that request and
