@@ -53,8 +53,9 @@ pub use recorded::{LossStatus, ViolatedRule};
 pub use references::{BrokenDependent, Follow, ReferenceStatus, SchemaReference, SchemaSource};
 pub use rollout::{ConsumerPods, DeclaredSchema, EarlierPods, PodDeclaration, PodSelector, RolloutStatus};
 pub use schema::{
-    Acknowledgement, Adoption, AdviceStatus, CompatibilityStatus, DriftPolicy, EarlierVersion, LastApplied,
-    LevelVerdict, LevelVerdicts, MissingVersion, ReadyWhen, Schema, SchemaSpec, SchemaStatus, ViolationStatus,
+    Acknowledgement, Adoption, AdviceStatus, CompatibilityStatus, DriftPolicy, EarlierSchema, EarlierVersion,
+    LastApplied, LevelVerdict, LevelVerdicts, MissingVersion, ReadyWhen, Schema, SchemaSpec, SchemaStatus,
+    ViolationStatus,
 };
 pub use schema_registry::{
     GlobalConfig, ImplementationChoice, ImplementationStatus, Limits, Management, Role, SchemaRegistry,

@@ -261,6 +261,10 @@ pub struct SchemaStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub earlier_version: Option<EarlierVersion>,
 
+    /// What earlierVersion stands for, so that its id can be checked and restored.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub earlier_schema: Option<Box<EarlierSchema>>,
+
     /// The versions that this resource applied, and whose ids the registry has lost. schema-registrar restore --cluster
     /// brings them back. An entry is removed once its id is back or given up.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -354,6 +358,26 @@ pub struct EarlierVersion {
     pub id: i64,
     /// The version of the subject.
     pub version: i64,
+}
+
+/// The schema of an accepted earlier version.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct EarlierSchema {
+    /// A hash of the schema that ignores formatting.
+    #[schemars(length(max = 128))]
+    pub fingerprint: String,
+    /// The generation at which it was accepted. Only a later one may make it the latest version.
+    pub generation: i64,
+    /// Its references.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 100))]
+    pub references: Vec<ReferenceStatus>,
+    /// The fingerprint of the text that the registry stored, if that differs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 128))]
+    pub stored: Option<String>,
 }
 
 /// A version that this resource registered or adopted.

@@ -34,7 +34,7 @@ pub enum RecordedSchema<'a> {
     Meaning(SchemaDigests),
     /// The fingerprints in a status: of the text that was sent, and of the text that the registry stored.
     Fingerprint { sent: &'a str, stored: Option<&'a str>, references: &'a [ReferenceStatus] },
-    /// Another client's version, of which a status has only the id.
+    /// A version of which a status has only the id, such as another client's.
     Nothing,
 }
 
@@ -108,7 +108,8 @@ impl IdRecord<'_> {
     }
 }
 
-/// Returns the ids in a status: the missing versions, the last applied one, and the latest version of the subject.
+/// Returns the ids in a status: the missing versions, the accepted earlier one, the last applied one, and the
+/// subject's latest.
 pub fn in_status<'a>(
     schema: &'a Schema,
     status: &'a SchemaStatus,
@@ -143,6 +144,18 @@ pub fn in_status<'a>(
         _ => None,
     };
 
+    let earlier = match (status.earlier_version, &status.earlier_schema) {
+        (Some(earlier), Some(schema)) if !is_listed_as_missing(status, earlier.id, &schema.fingerprint) => {
+            let stored = schema.stored.as_deref();
+            let recorded =
+                RecordedSchema::Fingerprint { sent: &schema.fingerprint, stored, references: &schema.references };
+            Some(known(earlier.id, earlier.version, recorded, LastSeen::Live))
+        }
+        // Earlier releases and their CRDs record only the id.
+        (Some(earlier), None) => Some(known(earlier.id, earlier.version, RecordedSchema::Nothing, LastSeen::Live)),
+        _ => None,
+    };
+
     let applied_id = status.last_applied.as_ref().map(|applied| applied.id);
     let latest = match (status.id, status.latest_version) {
         (Some(id), Some(version)) if Some(id) != applied_id => {
@@ -152,7 +165,7 @@ pub fn in_status<'a>(
     };
 
     // A dry run invents ids that are negative.
-    missing.into_iter().chain(applied).chain(latest).filter(|known| known.id.number >= 0)
+    missing.into_iter().chain(earlier).chain(applied).chain(latest).filter(|known| known.id.number >= 0)
 }
 
 /// Returns the id in a consumer's status, unless a loss was accepted since. A status of an earlier release does not say

@@ -1,8 +1,8 @@
 //! Reads a subject's versions, and looks schemas up in it.
 
-use std::sync::atomic::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 
 use super::base_url::segment;
 use super::calls::{Endpoint, Route};

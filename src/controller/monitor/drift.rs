@@ -174,9 +174,9 @@ impl Sweep {
         let mut unlisted = Vec::new();
         for key in schemas {
             let compare = |schema: &Schema| {
-                let applied = schema.status.as_ref()?.last_applied.as_ref()?;
+                let (version, id) = schema.status.as_ref()?.version_in_use()?;
                 let listed = listing.get(subject_of(schema)?.without_default_context())?;
-                Some(*listed == (applied.version, applied.id) && latest_of(schema) == Some(applied.version))
+                Some(*listed == (version, id) && latest_of(schema) == Some(version))
             };
             match env.with_schema(&key, compare).flatten() {
                 Some(true) => _ = self.confirmed.insert(key),
@@ -239,7 +239,9 @@ impl Sweep {
             }
         };
 
-        if has_drifted(self.versions.get(&key), &versions, latest_of(schema)) {
+        let in_use = schema.status.as_ref().and_then(|status| Version::new(status.version_in_use()?.0));
+        let is_version_missing = in_use.is_some_and(|version| !versions.contains(&version));
+        if is_version_missing || has_drifted(self.versions.get(&key), &versions, latest_of(schema)) {
             self.enqueue_drifted(&key);
         }
         Some((key, versions))

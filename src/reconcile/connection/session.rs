@@ -3,13 +3,14 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 use tokio::time::Instant;
 
 use super::governance;
 use super::id_check::guard;
 use super::registry_id::RegistryId;
 use super::subject_lock::SubjectGuard;
-use crate::api::{Reason, VerdictChoice};
+use crate::api::{Reason, VerdictChoice, condition, find_condition};
 use crate::reconcile::common::messages::without_values;
 use crate::reconcile::{Claim, Connection, Env, Managed, ObjectState, RegistryFailure, Result, Writer, key_of};
 use crate::registry::admin::{Section, SettingsScope};
@@ -86,7 +87,7 @@ impl Session {
 /// Why a reconcile does not read its subject.
 #[derive(Clone, Debug)]
 pub enum NoSession {
-    /// The resource has changed meanwhile, so another reconcile is queued.
+    /// Another reconcile follows, for example because the resource has changed meanwhile.
     Outdated,
     /// The first probe revealed the registry's identity, and with it another owner.
     Conflict(Claim),
@@ -97,9 +98,11 @@ pub enum NoSession {
 }
 
 /// Opens a session with a resource's registry, and locks its subject if it is the owner and has access.
+/// `conditions` are those of its status.
 pub async fn begin<K: Managed, M>(
     env: &Arc<Env>,
     object: &K,
+    conditions: &[Condition],
     subject: &Subject,
     priority: Priority,
     state: &mut ObjectState<M>,
@@ -120,6 +123,10 @@ pub async fn begin<K: Managed, M>(
     let (session, writer) = Session::open(env, connection, priority).await.map_err(NoSession::Unavailable)?;
     // Wait for `spec.global`, or a Schema that was applied with it could be registered under the old global level.
     if env.run.watches_resources && session.connection.global_pending.load(std::sync::atomic::Ordering::Relaxed) {
+        // Every restart passes through this wait, and its end enqueues the resource.
+        if has_verdict(conditions, object.meta().generation) {
+            return Err(NoSession::Outdated);
+        }
         let message = format!("waiting for spec.global of registry {name:?} to be applied");
         let is_transient = true;
         let failure = RegistryFailure::of_registry(Reason::WaitingForConfig, message, is_transient);
@@ -136,4 +143,18 @@ pub async fn begin<K: Managed, M>(
     }
     env.authorize(&session.connection.resource, object, subject).map_err(NoSession::Unavailable)?;
     Ok((session, writer, guard))
+}
+
+/// Whether Ready is about this generation, and not only about the way to the registry.
+fn has_verdict(conditions: &[Condition], generation: Option<i64>) -> bool {
+    const WITHOUT_VERDICT: [Reason; 5] = [
+        Reason::Progressing,
+        Reason::Paused,
+        Reason::WaitingForConfig,
+        Reason::RegistryNotFound,
+        Reason::RegistryUnavailable,
+    ];
+    find_condition(conditions, condition::READY).is_some_and(|ready| {
+        ready.observed_generation == generation && WITHOUT_VERDICT.iter().all(|reason| ready.reason != reason.as_str())
+    })
 }

@@ -145,7 +145,19 @@ fn keep_applied_record(schema: &mut Schema, unedited: &HashSet<ObjectKey>) {
     let SchemaStatus { last_applied, earlier_version, references, declared_entries, registry_epoch, .. } = status;
     // An observed generation that equals the generation marks the spec as not edited.
     let observed_generation = if unedited.contains(&key_of(schema)) { Some(GENERATION) } else { None };
-    let kept = SchemaStatus { last_applied, references, declared_entries, registry_epoch, ..SchemaStatus::default() };
+    let mut earlier_schema = status.earlier_schema;
+    if let Some(accepted) = &mut earlier_schema {
+        let is_settled = Some(accepted.generation) == status.observed_generation;
+        accepted.generation = observed_generation.filter(|_| is_settled).unwrap_or_default();
+    }
+    let kept = SchemaStatus {
+        last_applied,
+        earlier_schema,
+        references,
+        declared_entries,
+        registry_epoch,
+        ..SchemaStatus::default()
+    };
     schema.status =
         Some(SchemaStatus { observed_generation, earlier_version, applied_settings: status.applied_settings, ..kept });
     schema.metadata.generation = Some(GENERATION);

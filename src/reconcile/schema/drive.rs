@@ -11,12 +11,12 @@ use super::report::{status, verdicts};
 use super::state::Journal;
 use super::{
     Blocked, Change, InSync, Observed, Plan, SchemaState, Step, Target, Update, consumers, dependents, evaluate,
-    overrides, timeouts,
+    level_alone, overrides, timeouts,
 };
 use crate::api::{Schema, SchemaStatus};
 use crate::reconcile::common::deadline::Deadline;
 use crate::reconcile::connection::shared_check::SharedCheck;
-use crate::reconcile::{Env, ObjectState, Writer, newest};
+use crate::reconcile::{Env, ObjectState, Writer, WrittenStatus, newest};
 use crate::registry::Stored;
 use crate::schema::{Fingerprint, Version};
 
@@ -51,12 +51,22 @@ pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<Sche
     let resource_version = schema.metadata.resource_version.as_deref();
     let mut before =
         newest(schema.status.as_ref(), resource_version, state.own.written.as_ref()).cloned().unwrap_or_default();
-    // The CRDs of earlier releases drop this field.
-    before.applied_settings = before.applied_settings.or_else(|| state.own.written.as_ref()?.status().applied_settings);
+    // The CRDs of earlier releases drop these fields.
+    if let Some(written) = state.own.written.as_ref().map(WrittenStatus::status) {
+        before.applied_settings = before.applied_settings.or(written.applied_settings);
+        if before.earlier_schema.is_none() && before.earlier_version == written.earlier_version {
+            before.earlier_schema.clone_from(&written.earlier_schema);
+        }
+    }
     state.own.record_rejection(&before);
 
     let restore_error = overrides::recover(schema, &before, env, &mut state.own).await.err();
-    let (mut observed, opened) = observe::observe(schema, &before, restore_error, env, state).await;
+    let (mut observed, mut opened) = observe::observe(schema, &before, restore_error, env, state).await;
+    if level_alone::is_due(&observed, env) {
+        // Releases the subject's lock.
+        opened = None;
+        Box::pin(level_alone::hold(schema, &before, &mut observed, env, state)).await;
+    }
     let Some((target, mut writer)) = opened else {
         start_or_continue_wait(&before, &mut observed, env, &mut state.own);
         return SchemaOutcome {

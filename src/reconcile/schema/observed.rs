@@ -7,8 +7,9 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use super::contract::{ContractEntry, Difference};
 use super::references::DeclaredReference;
 use crate::api::{
-    Acknowledgement, Adoption, AdviceStatus, AppliedSettings, BrokenDependent, DriftPolicy, EarlierVersion, Follow,
-    Level, LevelVerdicts, Management, Mode, Override, OverrideStatus, ReadyWhen, ReferenceStatus, SchemaType,
+    Acknowledgement, Adoption, AdviceStatus, AppliedSettings, BrokenDependent, DriftPolicy, EarlierSchema,
+    EarlierVersion, Follow, Level, LevelVerdicts, Management, Mode, Override, OverrideStatus, ReadyWhen, Reason,
+    ReferenceStatus, SchemaType,
 };
 use crate::compat::advice::Advice;
 use crate::compat::diff::Changes;
@@ -179,7 +180,13 @@ pub struct Provenance {
     pub(crate) takeover: Option<Takeover>,
     /// The earlier version that the stored status has accepted. The spec may have been edited since.
     pub(crate) accepted_earlier: Option<EarlierVersion>,
-    /// Whether the stored status is Ready because of that version.
+    /// Whether the spec still has the text and references of that version.
+    pub(crate) is_accepted_text: bool,
+    /// The fingerprints with which the spec is that version and has had no edit since.
+    pub(crate) settled_as: Vec<Fingerprint>,
+    /// The reason of the stored status, if that is Stalled at this generation.
+    pub(crate) stalled_for: Option<String>,
+    /// Whether the stored status is Ready because of the accepted earlier version.
     pub(crate) is_ready_at_earlier: bool,
     /// Set after planning, if the result is about another version than the spec.
     pub(crate) other_version: Option<OtherVersion>,
@@ -223,6 +230,8 @@ pub struct RecordedIds {
     pub missing_versions: Vec<crate::api::MissingVersion>,
     /// Whether the last applied id no longer stands for its schema, even if a user has accepted that loss.
     pub is_applied_id_gone: bool,
+    /// The same for the id of the accepted earlier version.
+    pub is_earlier_id_gone: bool,
 }
 
 /// Other fingerprints by which `spec.override` may name the spec and the latest version, such as those of the hash
@@ -253,6 +262,8 @@ pub struct ContractState {
 #[derive(Clone, Debug, Default)]
 pub struct SettingsState {
     pub(crate) levels: Levels,
+    /// Set if only the level was read, because the text or a reference is unusable.
+    pub(crate) level_alone: Option<LevelRead>,
     /// The resource that declares the level which the change violates.
     pub(crate) required_by: Option<Declarer>,
     /// Whether the latest version has to be registered again, normalized.
@@ -283,6 +294,14 @@ pub struct SettingsState {
     pub(crate) advice: Vec<AdviceStatus>,
 }
 
+/// The level of a subject as it was read.
+#[derive(Clone, Copy, Debug)]
+pub struct LevelRead {
+    /// None if the account may not read it.
+    pub in_force: Option<LevelInForce>,
+    pub management: Management,
+}
+
 /// Whether Kafka producers find the spec, and the versions before it, when they look their schema up by its text.
 #[derive(Clone, Debug, Default)]
 pub struct Findability {
@@ -308,6 +327,10 @@ pub struct Levels {
     pub applied: Option<AppliedSettings>,
     /// Whether status must have that record before the write.
     pub needs_record: bool,
+    /// Whether `due` returns because its declaration was removed.
+    pub(crate) is_reset: bool,
+    /// Whether the subject had neither a version nor a config when its level was read.
+    pub(crate) is_subject_new: bool,
     pub retained: Vec<RetainedSetting>,
     /// The request that writes `due`.
     pub step: Option<crate::reconcile::settings::Step>,
@@ -434,6 +457,10 @@ pub struct SubjectSnapshot {
     pub spec_at: Option<Version>,
     /// Set if the spec is pending, although its producers would find their schema.
     pub earlier_match: Option<EarlierMatch>,
+    /// The record of that version for status.
+    pub earlier_schema: Option<Box<EarlierSchema>>,
+    /// The accepted earlier version, if the spec still is that one and it is gone.
+    pub missing_earlier: Option<Version>,
     /// Whether the latest version came from a lagging node: the lookup found the spec at a higher version.
     pub lags: bool,
     /// Whether the last applied version still exists with the same content.
@@ -553,6 +580,13 @@ impl Inputs {
     }
 }
 
+impl SubjectSnapshot {
+    /// Whether the last applied version or the accepted earlier one is gone.
+    pub(crate) fn lacks_own_version(&self) -> bool {
+        !self.applied_is_there || self.missing_earlier.is_some()
+    }
+}
+
 impl Latest {
     /// Whether the registry considers this version equal to the spec.
     pub(crate) fn is_spec(&self) -> bool {
@@ -571,9 +605,35 @@ impl Observed {
         self.spec.drift_policy == DriftPolicy::Revert || self.settings.is_disposable
     }
 
-    /// Whether the registry still serves the id of a last applied version that is gone.
+    /// Whether the registry still serves the ids of this resource's versions that are gone.
     pub(crate) fn is_applied_version_soft_deleted(&self) -> bool {
-        self.provenance.recorded_ids.as_ref().is_some_and(|ids| !ids.is_applied_id_gone)
+        let Some(ids) = &self.provenance.recorded_ids else { return false };
+        !(ids.is_applied_id_gone || (ids.is_earlier_id_gone && self.missing_earlier().is_some()))
+    }
+
+    pub(crate) fn missing_earlier(&self) -> Option<Version> {
+        self.reading()?.missing_earlier
+    }
+
+    /// Whether status is Stalled for this reason already. A restart resets the timers that lead to it.
+    pub(crate) fn is_stalled_for(&self, reason: Reason) -> bool {
+        self.provenance.stalled_for.as_deref() == Some(reason.as_str())
+    }
+
+    /// Whether the resource has registered, adopted or accepted a version of its subject.
+    pub(crate) fn has_version(&self) -> bool {
+        self.last_applied.is_some() || self.provenance.accepted_earlier.is_some()
+    }
+
+    /// The subject's level, whether or not its versions were read.
+    pub(crate) fn level_read(&self) -> Option<LevelRead> {
+        let Some(reading) = self.reading() else { return self.settings.level_alone };
+        Some(LevelRead { in_force: reading.level_is_known.then_some(reading.level), management: reading.management })
+    }
+
+    /// Whether the subject was read, and has no live version.
+    pub(crate) fn is_subject_empty(&self) -> bool {
+        self.reading().is_some_and(|reading| reading.latest.is_none())
     }
 
     /// The violations that keep the pending change from being registered.
@@ -729,6 +789,12 @@ impl Observed {
         let (Some(reading), Some(applied)) = (self.reading(), &self.last_applied) else { return false };
         let is_newer = reading.latest.as_ref().is_some_and(|latest| latest.version > applied.version);
         is_newer && !reading.lost.as_ref().is_some_and(Changes::is_empty)
+    }
+
+    /// Whether the latest version is the last applied one.
+    pub(crate) fn has_applied_latest(&self) -> bool {
+        let both = self.latest().zip(self.last_applied.as_ref());
+        both.is_some_and(|(latest, applied)| (latest.version, latest.id) == (applied.version, applied.id))
     }
 
     /// Whether the resource has never had the latest version, so that `last_applied` is the accepted earlier one.

@@ -2,19 +2,20 @@
 //!
 //! A total function of [`Observed`], without IO or clock. A rule returns None if it does not apply, and the first one
 //! that applies wins. [`RULES`] compare the spec with the subject. If a version has to be registered, the rules in [`change`]
-//! look for an obstacle. If the subject is in sync, [`SETTINGS_RULES`] look for a setting to write.
+//! look for an obstacle. Whichever rule applies, [`duties`] keeps the level in force.
 //!
 //! "The same apply" is one `kubectl apply` or GitOps sync, whose resources arrive in any order.
 
 mod change;
+pub(super) mod duties;
 pub(super) mod earlier_version;
 
-use self::change::{failed, plan_change, plan_change_with_rule, read_only, set_level, unavailable, waiting_for_config};
+use self::change::{failed, plan_change, plan_change_with_rule, read_only, unavailable, waiting_for_config};
 use super::adoption::{check_additive, rejected_by};
 use super::decision::RevertHindrance;
 use super::observed::{Latest, Sameness, SubjectSnapshot};
 use super::{Answer, Blocked, Change, InSync, Observed, Plan, Refused, RegistryView, Step, Wait};
-use crate::api::{Adoption, DriftPolicy, Management};
+use crate::api::{Adoption, DriftPolicy, Management, Reason};
 use crate::compat::diff::Changes;
 use crate::reconcile::Claim;
 use crate::reconcile::InputError;
@@ -31,38 +32,22 @@ pub fn plan(observed: &Observed) -> Plan {
 
 /// Like [`plan`], with the name of the rule that applied.
 pub(super) fn plan_with_rule(observed: &Observed) -> (&'static str, Plan) {
-    let for_version = first_match(RULES, observed).unwrap_or_else(|| plan_edit(observed));
-    let for_level = || level_beside_obstacle(observed).map(|plan| ("level_beside_obstacle", plan));
-    let for_settings = match for_version.1 {
-        // A new resource may be outdated, and so may its level.
-        Plan::InSync(InSync::EarlierVersion) if observed.last_applied.is_none() => None,
-        Plan::InSync(_) => first_match(SETTINGS_RULES, observed),
-        // A later commit may have set the level.
-        Plan::Blocked(Blocked::ChangedSincePlan { .. }) => None,
-        Plan::Blocked(Blocked::Drifted { .. }) => for_level(),
-        // The spec may be outdated, so its level only tightens.
-        Plan::Blocked(_) | Plan::Refused(_) if is_tightening(observed) => for_level(),
-        _ => None,
-    };
-    for_settings.unwrap_or(for_version)
-}
-
-/// An obstacle to the version must not leave an adopted subject without its level. Status still reports the obstacle.
-fn level_beside_obstacle(observed: &Observed) -> Option<Plan> {
-    if observed.last_applied.is_none() || observed.has_only_earlier_version() {
-        return None;
+    let (rule, for_text) = first_match(PRECONDITIONS, observed)
+        .or_else(|| first_match(RULES, observed))
+        .unwrap_or_else(|| plan_edit(observed));
+    if let Some(for_level) = duties::hold_level(observed, &for_text) {
+        return ("hold_level", for_level);
     }
-    set_level(observed)
-        .filter(|plan| matches!(plan, Plan::RecordLevel(_) | Plan::SetLevel(_) | Plan::Wait(Wait::Grace { .. })))
-}
-
-fn is_tightening(observed: &Observed) -> bool {
-    observed.settings.levels.change.is_some_and(|change| !change.is_loosening())
+    match normalize(observed) {
+        Some(plan) if matches!(for_text, Plan::InSync(_)) => ("normalize", plan),
+        _ => (rule, for_text),
+    }
 }
 
 type Rule = (&'static str, fn(&Observed) -> Option<Plan>);
 
-const RULES: &[Rule] = named_rules![
+/// What keeps the subject's versions from being read, or from being trusted.
+const PRECONDITIONS: &[Rule] = named_rules![
     paused,
     restoring_level,
     subject_conflict,
@@ -73,6 +58,10 @@ const RULES: &[Rule] = named_rules![
     registry_unavailable,
     awaiting_readback,
     went_backwards,
+];
+
+/// Every rule that accepts a version which is not the latest comes after `version_missing`, apart from a replica's.
+const RULES: &[Rule] = named_rules![
     in_sync,
     replica,
     changed_since_plan,
@@ -85,9 +74,6 @@ const RULES: &[Rule] = named_rules![
 
 /// What may keep a text that is not the latest version from becoming it.
 const EDIT_RULES: &[Rule] = named_rules![not_adopted, overwrites_foreign, rollback];
-
-/// Settings are written only for a subject that this resource has adopted.
-const SETTINGS_RULES: &[Rule] = named_rules![set_level, normalize];
 
 fn first_match(rules: &[Rule], observed: &Observed) -> Option<(&'static str, Plan)> {
     rules.iter().find_map(|(name, rule)| Some((*name, rule(observed)?)))
@@ -128,7 +114,9 @@ fn subject_conflict(observed: &Observed) -> Option<Plan> {
 /// The registry resource is missing: wait, then stall.
 fn registry_missing(observed: &Observed) -> Option<Plan> {
     match observed.registry {
-        RegistryView::NotFound { missed_for } if missed_for < observed.timings.missing_timeout => {
+        RegistryView::NotFound { missed_for }
+            if missed_for < observed.timings.missing_timeout && !observed.is_stalled_for(Reason::RegistryNotFound) =>
+        {
             Some(Plan::Wait(Wait::RegistryNotFound))
         }
         RegistryView::NotFound { .. } => Some(Plan::Blocked(Blocked::RegistryNotFound)),
@@ -141,8 +129,9 @@ fn input_unavailable(observed: &Observed) -> Option<Plan> {
     let inputs = &observed.inputs;
     let grace = observed.timings.grace;
     let is_settled = observed.last_applied.is_some() && !observed.unsettled_before;
+    let has_waited = inputs.error_age >= observed.timings.missing_timeout;
     match inputs.error.clone() {
-        Some(error) if error.is_stalled(inputs.error_age >= observed.timings.missing_timeout) => {
+        Some(error) if error.is_stalled(has_waited || observed.is_stalled_for(error.reason())) => {
             Some(Plan::Blocked(Blocked::Input(error)))
         }
         // Argo CD prunes a ConfigMap with a hashed name just before it gives the Schema the new name.
@@ -245,25 +234,26 @@ fn changed_since_plan(observed: &Observed) -> Option<Plan> {
     (latest.number() > planned_on && !is_own).then_some(Plan::Blocked(Blocked::ChangedSincePlan { latest }))
 }
 
-/// The last applied version was deleted; `driftPolicy: Revert` or a disposable registry registers it again. Waits
-/// first, because a lagging node gives the same result.
+/// The accepted earlier version or the last applied one was deleted; `driftPolicy: Revert` or a disposable registry
+/// registers it again. Waits first, because a lagging node gives the same result.
 fn version_missing(observed: &Observed) -> Option<Plan> {
-    let applied = observed.last_applied.as_ref()?;
-    if observed.reading()?.applied_is_there {
+    if !observed.reading()?.lacks_own_version() {
         return None;
     }
-    if observed.missing.is_some_and(|missing| missing < observed.timings.readback_timeout) {
+    let deleted = observed.missing_earlier().or_else(|| Some(observed.last_applied.as_ref()?.version))?;
+    let is_recent = observed.missing.is_some_and(|missing| missing < observed.timings.readback_timeout);
+    if is_recent && !observed.is_stalled_for(Reason::VersionMissing) {
         return Some(Plan::Wait(Wait::Readback));
     }
 
     let may_replace = observed.replaces_missing_version() && observed.reverts.len() < REVERTS_AN_HOUR;
-    if may_replace && let Some(change) = replacement(observed, applied.version) {
+    if may_replace && let Some(change) = replacement(observed, deleted) {
         return Some(plan_change(observed, change));
     }
-    if corrects_deleted_version(observed, applied.version) {
+    if corrects_deleted_version(observed, deleted) {
         return None;
     }
-    Some(Plan::Blocked(Blocked::VersionMissing { applied: applied.version }))
+    Some(Plan::Blocked(Blocked::VersionMissing { applied: deleted }))
 }
 
 /// Returns the change that would replace the deleted version, if there is one.
@@ -271,6 +261,9 @@ fn replacement(observed: &Observed, deleted: Version) -> Option<Change> {
     let reading = observed.reading()?;
     if let Some(version) = reading.spec_at {
         return reading.can_make_latest.then_some(Change::Revert(version));
+    }
+    if reading.missing_earlier.is_some() {
+        return (reading.latest.is_none() || observed.has_applied_latest()).then(|| first_or_next(observed));
     }
     // Another client has registered a version since. An edited spec must not overwrite it without a user's review.
     if observed.is_pending() && observed.latest().is_some_and(|latest| latest.version >= deleted) {
@@ -283,6 +276,7 @@ fn replacement(observed: &Observed, deleted: Version) -> Option<Change> {
 /// records with it stay readable, and the edit can proceed like any other.
 fn corrects_deleted_version(observed: &Observed, deleted: Version) -> bool {
     observed.is_pending()
+        && observed.missing_earlier().is_none()
         && !observed.settings.is_disposable
         && observed.is_applied_version_soft_deleted()
         && observed.latest().is_none_or(|latest| latest.version != deleted)
@@ -334,8 +328,10 @@ fn accepts_earlier_version(observed: &Observed) -> Option<Plan> {
     if !observed.accepts_earlier_versions() {
         return None;
     }
-    // It becomes the latest version no sooner than the referenced schema does, whose manifest may be outdated.
-    let promotion = if observed.only_follows_earlier_version() {
+    // It becomes the latest version only through an edit, and no sooner than the referenced schema does, whose manifest
+    // may be outdated.
+    let is_settled = observed.spec.fingerprint.as_ref().is_ok_and(|spec| observed.provenance.settled_as.contains(spec));
+    let promotion = if is_settled || observed.only_follows_earlier_version() {
         not_latest(observed, Version::new(earlier.version.version)?, observed.latest()?.version)
     } else {
         plan_edit(observed).1

@@ -61,6 +61,8 @@ fn given() -> Scenario {
         latest: None,
         spec_at: None,
         earlier_match: None,
+        earlier_schema: None,
+        missing_earlier: None,
         lags: false,
         applied_is_there: true,
         level: LevelInForce { level: Level::Backward, source: LevelSource::Global, own: None },

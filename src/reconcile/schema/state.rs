@@ -277,7 +277,7 @@ impl SchemaState {
 
     /// For how long the last applied version has been missing.
     pub fn missing_for(&mut self, reading: &SubjectSnapshot, now: Instant) -> Option<Duration> {
-        if reading.applied_is_there {
+        if !reading.lacks_own_version() {
             self.missing_since = None;
             return None;
         }

@@ -54,7 +54,21 @@ pub struct Target {
     pub _lock: SubjectGuard,
 }
 
+/// The part of a [`Target`] that its level needs. It exists without a usable text.
+#[derive(Clone, Copy)]
+pub struct LevelTarget<'a> {
+    pub session: &'a Session,
+    pub subject: &'a Subject,
+    pub own_config: &'a std::sync::Mutex<Option<Settings>>,
+    pub planned: &'a Settings,
+}
+
 impl Target {
+    pub fn for_level(&self) -> LevelTarget<'_> {
+        let Target { session, subject, own_config, planned, .. } = self;
+        LevelTarget { session, subject, own_config, planned }
+    }
+
     /// The live versions of the subject.
     pub async fn versions(&self) -> Result<Vec<Version>> {
         self.session.connection.versions(&self.subject).await

@@ -3,7 +3,9 @@
 use std::time::Duration;
 
 use super::contract::{ContractEntry, Difference};
-use super::observed::{ConsumerVerdicts, Findability, Levels, RecordedIds, SubjectSnapshot, Takeover, Unread};
+use super::observed::{
+    ConsumerVerdicts, Findability, LevelRead, Levels, RecordedIds, SubjectSnapshot, Takeover, Unread,
+};
 use super::references::DeclaredReference;
 use super::{Answer, Applied, ConfigView, Declarer, Evaluation, Observed, RegistryView};
 use crate::api::{
@@ -31,6 +33,8 @@ pub enum Update {
         unread_write: Option<Unread>,
     },
     Assumed(PlannedEffect),
+    /// The level of a subject whose versions are not read.
+    LevelAlone(LevelRead),
     /// The declared levels, the SubjectConfig's state, the effective level if known, and the remaining grace period.
     Levels(Box<Levels>, ConfigView, Option<LevelInForce>, Option<Duration>),
     /// `spec.compatibility` could not be written or read back.
@@ -172,10 +176,15 @@ impl Observed {
                 self.unread_write = unread_write;
             }
             Update::Assumed(assumed) => self.merge_assumed(assumed)?,
+            Update::LevelAlone(read) => self.settings.level_alone = Some(read),
             Update::Levels(levels, config, level, grace_left) => {
-                let snapshot = self.snapshot_mut()?;
-                snapshot.level_is_known = level.is_some();
-                snapshot.level = level.unwrap_or(snapshot.level);
+                if let Some(read) = &mut self.settings.level_alone {
+                    read.in_force = level;
+                } else {
+                    let snapshot = self.snapshot_mut()?;
+                    snapshot.level_is_known = level.is_some();
+                    snapshot.level = level.unwrap_or(snapshot.level);
+                }
                 self.settings.levels = *levels;
                 self.config = config;
                 // An edit and a change of level each delay the report of a rejection. The longer delay applies.

@@ -57,9 +57,9 @@ pub async fn drive(config: &SubjectConfig, env: &Arc<Env>, state: &mut ObjectSta
     let unread = observed(config, &before, env, &state.own, Err(NoSession::Outdated));
     let priority = if unread.was_in_sync { Priority::Drift } else { Priority::Change };
     let opened = match (&unread.paused_by, &unread.claim, &unread.subject) {
-        (None, Claim::Owner, Ok(subject)) => {
-            session::begin(env, config, subject, priority, state).await.map(|session| (session, subject))
-        }
+        (None, Claim::Owner, Ok(subject)) => session::begin(env, config, &before.conditions, subject, priority, state)
+            .await
+            .map(|session| (session, subject)),
         _ => Err(NoSession::Outdated),
     };
     let ((session, mut writer, _guard), subject) = match opened {

@@ -67,6 +67,9 @@ pub async fn read_recorded_versions(
                 Some(recorded) => {
                     declared_text(&server, &schema).await?.and_then(|text| rebuild(&schema, &recorded, text))
                 }
+                None if status.earlier_version.is_some_and(|earlier| earlier.id == known.id.number) => {
+                    Err("its status has only the id, so restore it from a backup".to_owned())
+                }
                 None => Err("another client registered it, so only a backup has its text".to_owned()),
             };
             match rebuilt {

@@ -1,16 +1,14 @@
 //! Runs one step of a plan, and returns the resulting updates to the observation.
 
 mod check;
+pub(super) mod level;
 mod register;
 
-use super::level_denial::LevelDenial;
-use super::observe::{self, levels, normalize, subject};
+use super::observe::{self, normalize, subject};
 use super::override_pause::OverridePause;
 use super::state::Journal;
-use super::{
-    Answer, Change, Declarer, Observed, Plan, SchemaState, Step, Target, Update, consumers, evaluate, overrides,
-};
-use crate::api::{Level, Schema, SchemaStatus};
+use super::{Answer, Change, Observed, Plan, SchemaState, Step, Target, Update, consumers, evaluate, overrides};
+use crate::api::{Schema, SchemaStatus};
 use crate::reconcile::{RegistryFailure, Result, Writer};
 use crate::registry::{Placement, Register};
 use crate::sync::lock;
@@ -43,10 +41,6 @@ impl Application<'_> {
     }
 
     async fn run(&mut self, plan: &Plan, updates: &mut Vec<Update>) -> Result<()> {
-        if matches!(plan, Plan::Override(_) | Plan::SetLevel(_)) {
-            // These steps change the subject's config, so drop the cached one.
-            *lock(&self.target.own_config) = None;
-        }
         match *plan {
             Plan::Act(Step::Judge(_)) => updates.extend(self.judge().await?),
             Plan::Act(Step::Check(change)) => self.check(change, updates).await?,
@@ -55,7 +49,10 @@ impl Application<'_> {
                 ReadBack::NotNeeded => {}
             },
             Plan::Override(change) => updates.extend(self.register_with_override(change).await),
-            Plan::SetLevel(level) => updates.push(self.set_level(level).await.unwrap_or_else(Update::LevelFailed)),
+            Plan::SetLevel(_) => {
+                let Self { schema, before, observed, target, .. } = *self;
+                updates.push(level::write(schema, before, observed, target.for_level(), self.writer, self.state).await);
+            }
             Plan::Normalize => self.normalize(updates).await?,
             // The other plans need no request.
             _ => {}
@@ -85,23 +82,6 @@ impl Application<'_> {
         update
     }
 
-    /// Sends one write of `spec.compatibility`, and reads the levels again.
-    async fn set_level(&mut self, level: Level) -> Result<Update> {
-        if let Some(step) = &self.observed.settings.levels.step {
-            let result =
-                levels::task(self.target, level, None).apply(step, self.writer, &mut self.state.settings).await;
-            // The operator can enforce a declared level itself, but not the reset of a removed one.
-            let is_declared = self.observed.settings.levels.owner == Some(Declarer::Schema);
-            match result {
-                Err(failure) if failure.is_denial() && is_declared => {
-                    self.state.level_denial = Some(LevelDenial::now(self.schema));
-                }
-                result => _ = result?,
-            }
-        }
-        levels::observe(self.schema, self.before, self.observed, self.target, self.state).await
-    }
-
     /// Carries out `spec.override`: lowers the level to NONE, registers, restores the level, and reads the version
     /// back.
     async fn register_with_override(&mut self, change: Change) -> Vec<Update> {
@@ -110,6 +90,7 @@ impl Application<'_> {
         let Some(record) = &self.observed.settings.override_record else { return updates };
         let _delays_shutdown = session.env.lowered.read().await;
         self.state.rejection = None;
+        *lock(&self.target.own_config) = None;
         // From here on, a later reconcile has to restore the level if this one does not.
         self.state.journal = Journal::Open;
 

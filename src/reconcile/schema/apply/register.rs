@@ -81,7 +81,7 @@ impl Application<'_> {
         answer: Result<SchemaId, Unknown>,
         updates: &mut Vec<Update>,
     ) {
-        let replaces_missing_version = self.observed.reading().is_some_and(|snapshot| !snapshot.applied_is_there);
+        let replaces_missing_version = self.observed.reading().is_some_and(|snapshot| snapshot.lacks_own_version());
         if matches!(change, Change::Revert(_)) || replaces_missing_version {
             self.state.reverts.push(self.observed.now.clone());
             updates.push(Update::Reverted);

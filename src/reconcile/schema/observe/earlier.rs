@@ -1,16 +1,57 @@
 //! Reads what the planner needs to know about a spec that is an earlier version of its subject. Reads only.
 
 use super::equality::{Baseline, compare_contract, is_lookup_reliable};
-use crate::api::EarlierVersion;
-use crate::reconcile::Result;
+use crate::api::{EarlierSchema, EarlierVersion, Reason, SchemaStatus};
 use crate::reconcile::consumer::source::ConsumerSchema;
 use crate::reconcile::history::references::{self, borrowed};
 use crate::reconcile::history::{self, Texts};
-use crate::reconcile::schema::Target;
 use crate::reconcile::schema::observed::EarlierMatch;
+use crate::reconcile::schema::references::{DeclaredReference, satisfies};
+use crate::reconcile::schema::{Observed, Target, form_in, references_of, with_references};
+use crate::reconcile::{Result, has_reason};
 use crate::registry::Stored;
 use crate::schema::order::has_same_order;
-use crate::schema::{CanonicalForm, Version};
+use crate::schema::{CanonicalForm, Fingerprint, Subject, Version};
+
+/// Whether the spec, which has this `form` and these `declared` references, is the earlier version in `status`.
+pub fn is_accepted_text(
+    status: &SchemaStatus,
+    subject: &Subject,
+    form: &CanonicalForm,
+    declared: &[DeclaredReference],
+    is_edited: bool,
+) -> bool {
+    match &status.earlier_schema {
+        Some(accepted) => {
+            satisfies(subject, declared, &accepted.references)
+                && with_references(form.clone(), subject, &accepted.references).has_fingerprint(&accepted.fingerprint)
+        }
+        // Earlier releases and their CRDs have no such record.
+        None => {
+            let reasons = [Reason::EarlierVersion, Reason::AwaitingReadback, Reason::VersionMissing];
+            !is_edited && reasons.into_iter().any(|reason| has_reason(&status.conditions, reason))
+        }
+    }
+}
+
+/// The fingerprints with which `status` has accepted this generation as an earlier version.
+pub fn settled_as(status: &SchemaStatus, generation: Option<i64>) -> Vec<Fingerprint> {
+    let recorded = status.earlier_schema.as_ref().filter(|accepted| Some(accepted.generation) == generation);
+    // The candidate differs from the record if it references the same texts under other version numbers.
+    let is_ready = status.observed_generation == generation && has_reason(&status.conditions, Reason::EarlierVersion);
+    let candidate = status.candidate.as_deref().filter(|_| is_ready);
+    let recorded = recorded.map(|accepted| accepted.fingerprint.as_str());
+    recorded.into_iter().chain(candidate).map(Fingerprint::from_status).collect()
+}
+
+/// The accepted earlier version, if the spec still is that one, and the subject no longer has it.
+pub async fn missing(observed: &Observed, target: &Target) -> Result<Option<Version>> {
+    let provenance = &observed.provenance;
+    let Some(accepted) = provenance.accepted_earlier.filter(|_| provenance.is_accepted_text) else { return Ok(None) };
+    let Some(version) = Version::new(accepted.version) else { return Ok(None) };
+    let is_there = target.version(version).await?.is_some_and(|stored| stored.id.0 == accepted.id);
+    Ok(if is_there { None } else { Some(version) })
+}
 
 /// Describes a version that seems to be the spec. None unless the spec's producers may write its id.
 pub async fn describe(
@@ -18,7 +59,7 @@ pub async fn describe(
     version: Version,
     latest: &Stored,
     texts: &mut Texts,
-) -> Result<Option<EarlierMatch>> {
+) -> Result<Option<(EarlierMatch, Box<EarlierSchema>)>> {
     let target = baseline.target;
     let connection = &target.session.connection;
     let Some(earlier) = history::stored(connection, &target.subject, version, texts).await? else { return Ok(None) };
@@ -37,7 +78,26 @@ pub async fn describe(
         _ => false,
     };
     let version = EarlierVersion { version: version.number(), id: earlier.id.0 };
-    Ok(Some(EarlierMatch { version, is_readable_by_latest }))
+    let record = record_of(&earlier, baseline).await?;
+    Ok(Some((EarlierMatch { version, is_readable_by_latest }, Box::new(record))))
+}
+
+async fn record_of(earlier: &Stored, Baseline { observed, target, .. }: &Baseline<'_>) -> Result<EarlierSchema> {
+    let connection = &target.session.connection;
+    let referenced = references::resolve(&earlier.subject, &earlier.references, connection, None).await?;
+    let mut references = references_of(earlier);
+    for reference in &mut references {
+        let found = referenced.iter().flatten().find(|named| named.name == reference.name);
+        reference.id = found.map_or(reference.id, |named| named.stored.id.0);
+    }
+    let fingerprint = with_references((*target.form).clone(), &target.subject, &references).fingerprint();
+    let stored = form_in(target, earlier).await.map(|form| form.fingerprint()).filter(|stored| *stored != fingerprint);
+    Ok(EarlierSchema {
+        fingerprint: fingerprint.as_str().to_owned(),
+        generation: observed.generation,
+        references,
+        stored: stored.map(|stored| stored.as_str().to_owned()),
+    })
 }
 
 /// Whether a version and its references have the texts of the spec and its references.

@@ -8,7 +8,7 @@ use std::time::Duration;
 use kube::ResourceExt;
 use tokio::time::Instant;
 
-use super::{migrate, referents, resolve};
+use super::{earlier, migrate, referents, resolve};
 use crate::api::{
     AdviceStatus, DeletionPolicy, ManagedKind, Reason, Schema, SchemaSpec, SchemaStatus, SchemaType, condition,
     find_condition,
@@ -100,6 +100,7 @@ pub async fn observe(
         match referents::declared(schema, &subject, env) {
             Ok(references) => {
                 declared = references;
+                provenance.is_accepted_text = earlier::is_accepted_text(before, &subject, &form, &declared, is_edited);
                 fingerprint = Ok(resolve::estimate_fingerprint(&declared, &subject, &form, &before.references));
                 if restoring.is_none() {
                     valid_spec = Some(ValidSpec { subject, text, form, age });
@@ -270,6 +271,11 @@ fn provenance(schema: &Schema, before: &SchemaStatus, env: &Env, state: &SchemaS
         uid: schema.uid(),
         is_restored,
         accepted_earlier: if is_restored { None } else { before.earlier_version },
+        is_accepted_text: false,
+        settled_as: earlier::settled_as(before, schema.metadata.generation),
+        stalled_for: find_condition(&before.conditions, condition::STALLED)
+            .filter(|stalled| !is_restored && stalled.observed_generation == schema.metadata.generation)
+            .map(|stalled| stalled.reason.clone()),
         is_ready_at_earlier: has_reason(&before.conditions, Reason::EarlierVersion),
         epoch: env.with_registry(&registry, Annotations::of).and_then(|annotations| annotations.epoch),
         recorded_ids: None,

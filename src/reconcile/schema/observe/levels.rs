@@ -13,7 +13,7 @@ use crate::reconcile::bindings::levels::{ConfigLevel, ConfigRole, declared_level
 use crate::reconcile::levels::owner::{entry_for, request_level};
 use crate::reconcile::levels::records;
 use crate::reconcile::schema::observed::Levels;
-use crate::reconcile::schema::{ConfigView, Declarer, Observed, SchemaState, Target, Update};
+use crate::reconcile::schema::{ConfigView, Declarer, LevelTarget, Observed, SchemaState, Update};
 use crate::reconcile::settings::task::Assessment;
 use crate::reconcile::settings::{CopyRecord, Decision, SettingsGoal, Task, declared, only_level};
 use crate::reconcile::subject_config::readiness::{declared_level, is_converged, is_unsettled, sets_its_level};
@@ -22,17 +22,29 @@ use crate::registry::admin::{SettingsScope, mode_of};
 use crate::registry::{LevelInForce, LevelSource};
 use crate::sync::lock;
 
+/// The effective level; None if the account may not read it.
+pub async fn in_force(target: LevelTarget<'_>) -> Result<Option<LevelInForce>> {
+    match target.session.connection.level_and_config(target.subject, &target.session.server.global).await {
+        Err(failure) if failure.reason == Reason::RegistryUnauthorized && failure.is_of_subject => Ok(None),
+        Err(failure) => Err(failure),
+        Ok((level, config)) => {
+            *lock(target.own_config) = Some(config);
+            Ok(level)
+        }
+    }
+}
+
 /// Collects the declared levels, and checks whether `spec.compatibility` has to be written.
 pub async fn observe(
     schema: &Schema,
     before: &SchemaStatus,
     observed: &Observed,
-    target: &Target,
+    target: LevelTarget<'_>,
     state: &mut SchemaState,
 ) -> Result<Update> {
     let env = &target.session.env;
     let key = key_of(schema);
-    let mut level = observed.reading().filter(|reading| reading.level_is_known).map(|reading| reading.level);
+    let mut level = observed.level_read().and_then(|read| read.in_force);
     let mut view = ConfigView::Settled;
 
     // The SubjectConfig is read from the cache only now, after the registry requests, to get its freshest status.
@@ -60,7 +72,7 @@ pub async fn observe(
 
     let mut declarations = declared_levels(&key, schema.spec.compatibility, &config_levels);
     let registry = &target.session.connection.resource;
-    let entry = if observed.settings.is_replica { None } else { entry_for(registry, &target.subject, env) };
+    let entry = if observed.settings.is_replica { None } else { entry_for(registry, target.subject, env) };
     if let Some(entry) = &entry {
         entry.add_to(&mut declarations);
     }
@@ -69,7 +81,7 @@ pub async fn observe(
     // After a write, the status no longer has the newest record.
     let applied = observed.settings.levels.applied.or(before.applied_settings);
     let copies = before.inherited_settings.as_deref();
-    let record = || records::of_resource(schema, &target.subject, registry, applied, copies, env);
+    let record = || records::of_resource(schema, target.subject, registry, applied, copies, env);
     let own_task = match declarations.written {
         _ if observed.settings.is_replica => None,
         Some((own_level, Declarer::Schema)) => {
@@ -77,13 +89,13 @@ pub async fn observe(
             Some(Task { record: Some(record()), ..task(target, own_level, Some(copying)) })
         }
         _ if schema.spec.compatibility.is_none() && applied.is_some() => {
-            Some(Task::of_removal(&target.session, SettingsScope::Subject(&target.subject), record()))
+            Some(Task::of_removal(target.session, SettingsScope::Subject(target.subject), record()))
         }
         _ => None,
     };
     let mut is_assessed = false;
     if let Some(own_task) = own_task {
-        let known_config = lock(&target.own_config).clone();
+        let known_config = lock(target.own_config).clone();
         let own_task = Task { known_config, known_mode: known_mode(observed, target), ..own_task };
         match own_task.assess(&mut state.settings).await {
             Ok(assessment) => {
@@ -128,8 +140,8 @@ pub async fn observe(
 
 /// The subject's mode, if a dry run has planned it or this reconcile has it. It is usually not read for a Schema that
 /// is in sync.
-fn known_mode(observed: &Observed, target: &Target) -> Option<Mode> {
-    let planned = mode_of(&target.planned);
+fn known_mode(observed: &Observed, target: LevelTarget<'_>) -> Option<Mode> {
+    let planned = mode_of(target.planned);
     if planned.is_some() || observed.latest().is_some_and(|latest| latest.is_spec()) {
         return planned;
     }
@@ -137,7 +149,7 @@ fn known_mode(observed: &Observed, target: &Target) -> Option<Mode> {
 }
 
 /// The levels of the SubjectConfigs in other namespaces that claim the same subject as `owner`.
-fn levels_of_rivals(owner: &ObjectKey, target: &Target) -> Vec<ConfigLevel> {
+fn levels_of_rivals(owner: &ObjectKey, target: LevelTarget<'_>) -> Vec<ConfigLevel> {
     let env = &target.session.env;
     let claimants = env.index().configs.of_subject(target.subject.without_default_context());
     let mut levels = Vec::new();
@@ -183,8 +195,9 @@ fn record_assessment(
         levels.change = assessment.level_change;
     }
     // A new subject that inherits has no level to lose, which saves a status write for most new Schemas.
-    let has_nothing_to_lose = observed.latest().is_none() && assessment.found.own.is_none();
-    levels.needs_record = assessment.needs_record && !has_nothing_to_lose;
+    levels.is_subject_new = observed.is_subject_empty() && assessment.found.own.is_none();
+    levels.needs_record = assessment.needs_record && !levels.is_subject_new;
+    levels.is_reset = declared.is_none();
     levels.applied = Some(assessment.applied);
     levels.retained = assessment.retained;
     levels.inheritance = assessment.changes.inheritance;
@@ -192,8 +205,8 @@ fn record_assessment(
 }
 
 /// The task that sets the subject's level.
-pub fn task(target: &Target, level: Level, copying: Option<CopyRecord>) -> Task<'_> {
-    Task::of(&target.session, &target.subject, SettingsGoal::Declared(only_level(level), copying))
+pub fn task(target: LevelTarget<'_>, level: Level, copying: Option<CopyRecord>) -> Task<'_> {
+    Task::of(target.session, target.subject, SettingsGoal::Declared(only_level(level), copying))
 }
 
 /// The level to use in a dry run: the planned one for a pending change, otherwise the current one.
@@ -209,7 +222,7 @@ fn observe_entry(
     entry: &MatchedEntry,
     observed: &Observed,
     level: Option<LevelInForce>,
-    target: &Target,
+    target: LevelTarget<'_>,
 ) -> Option<LevelInForce> {
     if target.session.connection.management == Management::Observe {
         let would_loosen = entry.may_loosen && level.is_some();
@@ -218,7 +231,7 @@ fn observe_entry(
     // The account of the entry's resource may be able to read a level that this one cannot.
     let is_due = level.is_none_or(|in_force| in_force.own != Some(entry.level) && entry.may_replace(in_force.level));
     if is_due {
-        request_level(&target.session.connection.resource, &target.subject, &target.session.env);
+        request_level(&target.session.connection.resource, target.subject, &target.session.env);
     }
     level
 }
@@ -228,7 +241,7 @@ async fn observe_config(
     config: &SubjectConfig,
     observed: &Observed,
     level: Option<LevelInForce>,
-    target: &Target,
+    target: LevelTarget<'_>,
 ) -> Result<(ConfigView, Option<LevelInForce>)> {
     let env = &target.session.env;
     if is_unsettled(config, env) {
@@ -244,12 +257,12 @@ async fn observe_config(
         return Ok((ConfigView::Settled, planned(declared, level, observed)));
     }
     // Read the level again, because the SubjectConfig may have set it since the first read.
-    let level = super::subject::level(target).await?;
+    let level = in_force(target).await?;
     let view = match level.map(|in_force| in_force.level) {
         // A SubjectConfig that is in sync has read the level with its own account, and the registry enforces it.
         None if is_converged(config) => ConfigView::Settled,
         None => ConfigView::NotHeld { demanded: declared },
-        Some(in_force) if in_force == declared || observed.latest().is_none() => ConfigView::Settled,
+        Some(in_force) if in_force == declared || observed.is_subject_empty() => ConfigView::Settled,
         Some(in_force) => unheld(declared, in_force, sets_its_level(config)),
     };
     Ok((view, level))

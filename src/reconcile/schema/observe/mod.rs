@@ -52,16 +52,17 @@ pub async fn observe(
     let Some(ValidSpec { subject, text, form, age }) = valid_spec else { return (observed, None) };
 
     let priority = if observed.is_pending() { Priority::Change } else { Priority::Drift };
-    let (session, writer, guard) = match session::begin(env, schema, &subject, priority, state).await {
-        Ok(opened) => opened,
-        Err(why) => {
-            if matches!(why, NoSession::Unavailable(_)) {
-                state.own.nothing_was_read();
+    let (session, writer, guard) =
+        match session::begin(env, schema, &before.conditions, &subject, priority, state).await {
+            Ok(opened) => opened,
+            Err(why) => {
+                if matches!(why, NoSession::Unavailable(_)) {
+                    state.own.nothing_was_read();
+                }
+                observed.update(Update::NoSession(why));
+                return (observed, None);
             }
-            observed.update(Update::NoSession(why));
-            return (observed, None);
-        }
-    };
+        };
 
     // A user can request a reconcile with an annotation. That clears every backoff and the cached rejection.
     let is_requested = state.is_requested;
@@ -137,7 +138,7 @@ async fn read_registry(
     let (planned, assumed) = planned::observe(schema, observed, target).await?;
     target.planned = planned;
     observed.update(Update::Assumed(assumed));
-    observed.update(levels::observe(schema, before, observed, target, state).await?);
+    observed.update(levels::observe(schema, before, observed, target.for_level(), state).await?);
 
     // On the command line, no stored status shows whether the spec was edited.
     let may_be_edited = state.has_pending_edit || target.session.env.has_volatile_statuses;

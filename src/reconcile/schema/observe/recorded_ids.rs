@@ -21,7 +21,7 @@ pub async fn observe(schema: &Schema, before: &SchemaStatus, observed: &Observed
     let mut found = RecordedIds::default();
     // A dry run has no status to keep, and only has to notice a loss.
     let is_dry_run_without_loss =
-        !env.run.carries_out_plans && observed.reading().is_some_and(|reading| reading.applied_is_there);
+        !env.run.carries_out_plans && observed.reading().is_some_and(|reading| !reading.lacks_own_version());
     if observed.settings.is_replica || observed.settings.is_disposable || is_dry_run_without_loss {
         return Ok(Update::RecordedIds(found));
     }
@@ -38,6 +38,7 @@ pub async fn observe(schema: &Schema, before: &SchemaStatus, observed: &Observed
         let is_gone = served != IdAnswer::Same;
         let is_last_applied = before.last_applied.as_ref().is_some_and(|applied| applied.id == known.id.number);
         found.is_applied_id_gone |= is_gone && is_last_applied;
+        found.is_earlier_id_gone |= is_gone && is_earlier_version(&known, before);
 
         // A user has accepted a new registry identity since this status was written.
         if !annotations.counts(before) {
@@ -77,6 +78,11 @@ pub async fn observe(schema: &Schema, before: &SchemaStatus, observed: &Observed
 /// Whether the read of the subject already shows that the id is there.
 fn is_confirmed(known: &IdRecord<'_>, before: &SchemaStatus, observed: &Observed) -> bool {
     let (Some(reading), Some(latest)) = (observed.reading(), observed.latest()) else { return false };
+    if is_earlier_version(known, before) {
+        return observed.provenance.is_accepted_text
+            && known.last_seen != LastSeen::Gone
+            && reading.earlier_match.map(|found| found.version) == before.earlier_version;
+    }
     let is_latest = (latest.version.number(), latest.id.0) == (known.version, known.id.number);
     // Status has no fingerprint for this id, so only the numbers can be compared.
     if !known.has_schema() {
@@ -89,6 +95,10 @@ fn is_confirmed(known: &IdRecord<'_>, before: &SchemaStatus, observed: &Observed
         && known.last_seen != LastSeen::Gone
         && reading.applied_is_there
         && (is_spec_recorded || !latest.is_spec())
+}
+
+fn is_earlier_version(known: &IdRecord<'_>, status: &SchemaStatus) -> bool {
+    status.earlier_version.is_some_and(|earlier| earlier.id == known.id.number)
 }
 
 fn keep_highest(missing: &mut Vec<MissingVersion>) {

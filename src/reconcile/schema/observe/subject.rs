@@ -6,8 +6,8 @@ use tokio::time::Instant;
 
 use super::equality::{self, Baseline, ContractMatch, is_lookup_reliable};
 use super::review::{Review, review};
-use super::{earlier, identify, migrate, spelling, type_clash};
-use crate::api::{Adoption, Level, Management, Mode, Reason, VerdictChoice};
+use super::{earlier, identify, levels, migrate, spelling, type_clash};
+use crate::api::{Adoption, Level, Management, Mode, VerdictChoice};
 use crate::reconcile::Result;
 use crate::reconcile::connection::id_check::guard;
 use crate::reconcile::producer::java_strings::has_java_strings;
@@ -19,7 +19,6 @@ use crate::reconcile::schema::{Applied, Observed, SchemaState, Target, Update, e
 use crate::registry::{LevelInForce, LevelSource, Placement, Stored};
 use crate::schema::spelling::is_spelled_alike;
 use crate::schema::{CanonicalForm, Fingerprint, Version};
-use crate::sync::lock;
 
 /// The placeholder for a level that may not be read.
 const UNKNOWN_LEVEL: LevelInForce =
@@ -45,6 +44,7 @@ pub async fn read(
     let mut latest = None;
     let mut spec_at = None;
     let mut earlier_match = None;
+    let mut earlier_schema = None;
     let mut contract = ContractMatch::default();
     if let Some(stored) = &stored {
         let located = locate(&baseline, stored, form.as_ref(), state).await?;
@@ -54,7 +54,8 @@ pub async fn read(
         if baseline.is_pending()
             && let Some(version) = located.older.spec.or(located.older.content)
         {
-            earlier_match = earlier::describe(&baseline, version, stored, &mut state.texts).await?;
+            (earlier_match, earlier_schema) =
+                earlier::describe(&baseline, version, stored, &mut state.texts).await?.unzip();
         }
         // For a new resource, an older version that differs only in its contract counts as the spec, so stale YAML is
         // not registered again.
@@ -74,6 +75,8 @@ pub async fn read(
     }
     let is_new_text = !is_spec && spec_at.is_none();
     let applied_is_there = is_spec || applied_is_there(&baseline, stored.as_ref(), spec_at).await?;
+    let missing_earlier =
+        if is_spec || earlier_match.is_some() { None } else { earlier::missing(observed, target).await? };
     // The registry may have restarted and lost data since the session began, which would explain the mismatch.
     if is_new_text {
         guard::expect_ready(connection).await?;
@@ -105,6 +108,8 @@ pub async fn read(
         latest,
         spec_at,
         earlier_match,
+        earlier_schema,
+        missing_earlier,
         applied_is_there,
         level: level.unwrap_or(UNKNOWN_LEVEL),
         level_is_known: level.is_some(),
@@ -195,7 +200,7 @@ async fn level_and_mode(
     let level = match observed.reading() {
         Some(earlier) if earlier.level_is_known => Some(earlier.level),
         // An unknown level is read again: Karapace shows an inherited one only once the subject exists.
-        _ => level(target).await?,
+        _ => levels::in_force(target.for_level()).await?,
     };
     let mode = match observed.reading() {
         Some(earlier) => earlier.mode,
@@ -357,18 +362,6 @@ async fn find_older(
         found = MatchingVersions { spec: spec.or(found.spec), schema: schema.or(found.schema), content };
     }
     Ok(found)
-}
-
-/// The effective level; None if the account may not read it.
-pub async fn level(target: &Target) -> Result<Option<LevelInForce>> {
-    match target.session.connection.level_and_config(&target.subject, &target.session.server.global).await {
-        Err(failure) if failure.reason == Reason::RegistryUnauthorized && failure.is_of_subject => Ok(None),
-        Err(failure) => Err(failure),
-        Ok((level, config)) => {
-            *lock(&target.own_config) = Some(config);
-            Ok(level)
-        }
-    }
 }
 
 /// Whether an earlier register call returned this version for the spec. Compares the text too, because a wiped registry

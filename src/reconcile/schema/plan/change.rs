@@ -87,22 +87,26 @@ pub fn unavailable(failure: RegistryFailure) -> Plan {
 
 /// `spec.compatibility` is not the subject's level yet. A looser level waits for a SubjectConfig in the same apply.
 pub fn set_level(observed: &Observed) -> Option<Plan> {
-    let level = observed.settings.levels.due?;
-    let reading = observed.reading()?;
-    match &observed.settings.levels.error {
-        // The error is transient.
+    let levels = &observed.settings.levels;
+    let level = levels.due?;
+    let read = observed.level_read()?;
+    match &levels.error {
         Some(error) if error.is_transient() => return Some(Plan::Wait(Wait::Level(error.clone()))),
         Some(error) => return Some(Plan::Blocked(Blocked::RegistryTrouble(error.clone()))),
         None => {}
     }
-    if reading.management == Management::Observe {
+    if read.management == Management::Observe {
         return Some(Plan::PlannedLevel(level));
     }
-    let is_looser = !level.implies(reading.level.level);
+    // A new subject gets another direction at once. After a restart it would look adopted, and cause a warning.
+    let is_looser = match levels.change {
+        Some(change) if levels.is_subject_new => change.needs_warning(levels.is_subject_new),
+        _ => !level.implies(read.in_force.map_or(Level::Backward, |in_force| in_force.level)),
+    };
     if is_looser && let Some(left) = observed.may_be_tightened {
         return Some(Plan::Wait(Wait::Grace { left }));
     }
-    Some(if observed.settings.levels.needs_record { Plan::RecordLevel(level) } else { Plan::SetLevel(level) })
+    Some(if levels.needs_record { Plan::RecordLevel(level) } else { Plan::SetLevel(level) })
 }
 
 /// The level is set before a change, but after a first version: some registries accept no level before that.

@@ -33,8 +33,7 @@ pub fn plan(observed: &Observed, version: EarlierVersion, promotion: Plan) -> Op
     }
     match promotion {
         Plan::Refused(_) | Plan::Blocked(_) => {}
-        Plan::Wait(Wait::Config | Wait::Consumers | Wait::RegistryAway(_) | Wait::RegistryFailed { .. })
-            if is_accepted => {}
+        Plan::Wait(Wait::Consumers) if is_accepted => {}
         // It is on its way to becoming the latest version.
         _ => return Some(promotion),
     }

@@ -85,15 +85,15 @@ fn level_and_source(
         return Some(status);
     }
 
-    match observed.reading() {
-        Some(reading) if reading.level_is_known => {
-            status.level = Some(reading.level.level);
-            status.level_source = Some(match (reading.level.source, &observed.settings.levels.owner) {
+    match observed.level_read().map(|read| read.in_force) {
+        Some(Some(in_force)) => {
+            status.level = Some(in_force.level);
+            status.level_source = Some(match (in_force.source, &observed.settings.levels.owner) {
                 (LevelSource::Subject, Some(Declarer::Entry { .. })) => REGISTRY_LEVELS.to_owned(),
                 (source, _) => source.to_string(),
             });
         }
-        Some(_) => status.level_source = Some("Unknown".to_owned()),
+        Some(None) => status.level_source = Some("Unknown".to_owned()),
         None => {
             let before = before?;
             status.level = before.level;

@@ -4,6 +4,7 @@ use super::names::MessageNames;
 use crate::api::{EarlierVersion, Level, SchemaStatus};
 use crate::reconcile::schema::Observed;
 use crate::reconcile::schema::plan::earlier_version::{LevelResult, level_result};
+use crate::reconcile::settings::LevelChange;
 
 /// The end of a message about drift, under `readyWhen: Latest`.
 pub const STAY_READY: &str = "; to stay Ready meanwhile, set spec.readyWhen: Registered";
@@ -24,7 +25,7 @@ pub fn accepted(observed: &Observed, names: &MessageNames) -> String {
     } else if observed.only_follows_earlier_version() {
         "a schema that it references is at an earlier version too".to_owned()
     } else if can_make_latest {
-        "this schema cannot be registered again now".to_owned()
+        "this schema could not be registered again when it was applied".to_owned()
     } else {
         format!("registry {registry} cannot make an older version the latest")
     };
@@ -32,8 +33,8 @@ pub fn accepted(observed: &Observed, names: &MessageNames) -> String {
         "this schema is version {version} (id {id}) of subject {subject}; version {latest} stays the latest, because \
          {cause}, and the next edit must be compatible with it"
     );
-    if observed.last_applied.is_none() && observed.settings.levels.due.is_some() {
-        message += "; spec.compatibility is not written until then";
+    if observed.last_applied.is_none() && observed.settings.levels.change.is_some_and(LevelChange::is_loosening) {
+        message += "; spec.compatibility would loosen the level, so it is not written until then";
     }
     message
 }

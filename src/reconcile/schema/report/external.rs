@@ -114,10 +114,15 @@ pub fn overwritten(observed: &Observed, MessageNames { subject, latest, .. }: &M
     let own = own_edit_note(observed);
     let lost = undone_changes(observed);
     let fields = fields_to_merge(observed);
-    format!(
-        "another client registered version {latest} of subject {subject}{own}{lost}; merge its changes into {fields}, \
-         or set adoption: Update to overwrite them"
-    )
+    let what = if observed.has_only_earlier_version() {
+        format!(
+            "this resource was created at an earlier version of subject {subject}, so version {latest} may be a \
+             reverted release or someone else's"
+        )
+    } else {
+        format!("another client registered version {latest} of subject {subject}{own}")
+    };
+    format!("{what}{lost}; merge its changes into {fields}, or set adoption: Update to overwrite them")
 }
 
 /// The message for another client's version after the last applied one. `revert` says why it is not reverted.

@@ -286,7 +286,9 @@ fn version_missing(
     MessageNames { registry, subject, latest, .. }: &MessageNames,
     applied: Version,
 ) -> String {
-    let what = if observed.is_pending() { "the earlier text of this resource" } else { "this schema" };
+    let is_earlier_version = observed.missing_earlier().is_some();
+    let what =
+        if observed.is_pending() && !is_earlier_version { "the earlier text of this resource" } else { "this schema" };
     const IF_ACCIDENT: &str = "if it was deleted by accident, set driftPolicy: Revert until it is registered again";
     let step = if !observed.is_applied_version_soft_deleted() {
         "its id may be lost, so restore it before you revert or edit this schema; only if it was deleted permanently on \
@@ -294,6 +296,10 @@ fn version_missing(
             .to_owned()
     } else if latest.is_empty() {
         format!("{IF_ACCIDENT}; if on purpose, correct this schema in git, or remove it")
+    } else if is_earlier_version {
+        let adopt = external::how_to_copy(observed, &format!("version {latest}"));
+        let revert = ", or set driftPolicy: Revert to register this schema after it, if the level allows that";
+        format!("{adopt}{}", if observed.has_applied_latest() { revert } else { " to adopt it, and then edit it" })
     } else if observed.latest().is_some_and(|latest| latest.version > applied) {
         // Registering this schema again would undo that version.
         let difference = external::how_latest_differs(observed);

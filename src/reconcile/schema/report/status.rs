@@ -5,8 +5,8 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 use super::compatibility::{MAX_VIOLATIONS, compatibility};
 use super::{advice, consumers, messages, policies, verdicts};
 use crate::api::{
-    BrokenDependent, CompatibilityStatus, ConsumersStatus, DriftPolicy, LastApplied, Management, OverrideStatus,
-    Reason, Schema, SchemaStatus, condition, find_condition,
+    BrokenDependent, CompatibilityStatus, ConsumersStatus, DriftPolicy, EarlierSchema, EarlierVersion, LastApplied,
+    Management, OverrideStatus, Reason, Schema, SchemaStatus, condition, find_condition,
 };
 use crate::reconcile::common::deadline;
 use crate::reconcile::schema::observed::{Provenance, SubjectSnapshot};
@@ -80,6 +80,8 @@ fn new_status(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> Schema
     let verdict = verdict_at_current_level(observed, plan, compatibility.as_ref());
     let (broken_dependents, broken_dependent_count) = broken_dependents(observed, previous);
     let conditions = conditions(&verdict, &before.conditions, observed.generation, &observed.now);
+    let (earlier_version, earlier_schema) = earlier_version(observed, plan, before);
+    let has_version = applied.is_some() || earlier_version.is_some();
     SchemaStatus {
         observed_generation: Some(observed.generation),
         references: match &observed.inputs.resolved {
@@ -90,11 +92,11 @@ fn new_status(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> Schema
         broken_dependent_count,
         consumers: consumers::summary(observed, plan, before, previous),
         observed_uid: observed_uid(observed, plan),
-        registry_epoch: registry_epoch(observed, plan, before, last_applied.as_ref()),
+        registry_epoch: registry_epoch(observed, plan, before, last_applied.as_ref(), earlier_version),
         inherited_settings: inherited_settings(observed, plan, before),
         applied_settings: match observed.settings.levels.applied {
             // The level of a subject that is not adopted is another client's.
-            Some(settings) if applied.is_some() || matches!(plan, Plan::RecordLevel(_)) => settings.for_status(),
+            Some(settings) if has_version || matches!(plan, Plan::RecordLevel(_)) => settings.for_status(),
             _ => before.applied_settings,
         },
         declared_entries: if is_spec_applied {
@@ -113,12 +115,8 @@ fn new_status(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> Schema
         id,
         last_override: override_record(observed, plan, applied.as_ref()),
         last_applied,
-        earlier_version: match plan {
-            Plan::InSync(InSync::EarlierVersion) => observed.earlier_match().map(|found| found.version),
-            Plan::InSync(_) => None,
-            _ if observed.latest().is_some_and(|latest| latest.is_spec()) => None,
-            _ => observed.provenance.accepted_earlier,
-        },
+        earlier_version,
+        earlier_schema,
         missing_versions: match &observed.provenance.recorded_ids {
             Some(ids) => ids.missing_versions.clone(),
             None => before.missing_versions.clone(),
@@ -138,6 +136,25 @@ fn new_status(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> Schema
             Some(deadline) => deadline.record(conditions),
             None => conditions,
         },
+    }
+}
+
+/// The accepted earlier version and its schema. They stay while a later edit is not registered.
+fn earlier_version(
+    observed: &Observed,
+    plan: &Plan,
+    before: &SchemaStatus,
+) -> (Option<EarlierVersion>, Option<Box<EarlierSchema>>) {
+    match (plan, observed.reading()) {
+        (Plan::InSync(InSync::EarlierVersion), Some(reading)) => {
+            (reading.earlier_match.map(|found| found.version), reading.earlier_schema.clone())
+        }
+        (Plan::InSync(_), _) => (None, None),
+        _ if observed.latest().is_some_and(|latest| latest.is_spec()) => (None, None),
+        _ => {
+            let accepted = observed.provenance.accepted_earlier;
+            (accepted, accepted.and(before.earlier_schema.clone()))
+        }
     }
 }
 
@@ -186,21 +203,25 @@ fn registry_epoch(
     plan: &Plan,
     before: &SchemaStatus,
     last_applied: Option<&LastApplied>,
+    earlier_version: Option<EarlierVersion>,
 ) -> Option<String> {
     let provenance = &observed.provenance;
-    let is_id_gone = provenance.recorded_ids.as_ref().is_some_and(|ids| ids.is_applied_id_gone);
-    let keeps_gone_id = is_id_gone && last_applied == before.last_applied.as_ref();
+    let keeps_gone_id = provenance.recorded_ids.as_ref().is_some_and(|ids| {
+        (ids.is_applied_id_gone && last_applied == before.last_applied.as_ref())
+            || (ids.is_earlier_id_gone && earlier_version == before.earlier_version)
+    });
     let is_found = confirmed_reading(observed, plan).is_some_and(|reading| reading.applied_is_there);
     if is_found && !keeps_gone_id { provenance.epoch.clone() } else { before.registry_epoch.clone() }
 }
 
 /// Lists the inherited settings that were copied to the subject, because one with its own level inherits nothing.
 fn inherited_settings(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> Option<Vec<String>> {
-    let is_managed = confirmed_reading(observed, plan).is_some_and(|reading| reading.management == Management::Full);
-    if !is_managed {
+    let levels = &observed.settings.levels;
+    let is_read = confirmed_reading(observed, plan).is_some()
+        || (observed.settings.level_alone.is_some() && levels.applied.is_some());
+    if !is_read || observed.level_read().is_none_or(|read| read.management != Management::Full) {
         return before.inherited_settings.clone();
     }
-    let levels = &observed.settings.levels;
     let Some(inheritance) = &levels.inheritance else {
         // A removed level may yet be reset, and its copies with it.
         return levels.applied?.for_status().and(before.inherited_settings.clone());

@@ -1,0 +1,32 @@
+//! Writes `spec.compatibility`, or the level that returns after its removal.
+
+use crate::api::{Schema, SchemaStatus};
+use crate::reconcile::Writer;
+use crate::reconcile::schema::level_denial::LevelDenial;
+use crate::reconcile::schema::observe::levels;
+use crate::reconcile::schema::observed::Levels;
+use crate::reconcile::schema::{Declarer, LevelTarget, Observed, SchemaState, Update};
+use crate::sync::lock;
+
+/// Sends one write, and reads the levels again.
+pub async fn write(
+    schema: &Schema,
+    before: &SchemaStatus,
+    observed: &Observed,
+    target: LevelTarget<'_>,
+    writer: &mut Writer,
+    state: &mut SchemaState,
+) -> Update {
+    *lock(target.own_config) = None;
+    if let Levels { due: Some(level), step: Some(step), owner, .. } = &observed.settings.levels {
+        match levels::task(target, *level, None).apply(step, writer, &mut state.settings).await {
+            Ok(_) => {}
+            // The operator can enforce a declared level itself, but not the reset of a removed one.
+            Err(failure) if failure.is_denial() && *owner == Some(Declarer::Schema) => {
+                state.level_denial = Some(LevelDenial::now(schema));
+            }
+            Err(failure) => return Update::LevelFailed(failure),
+        }
+    }
+    levels::observe(schema, before, observed, target, state).await.unwrap_or_else(Update::LevelFailed)
+}

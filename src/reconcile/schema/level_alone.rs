@@ -1,0 +1,54 @@
+//! Reads and holds the level of a subject whose Schema has no usable text.
+
+use std::sync::{Arc, Mutex};
+
+use super::observe::levels;
+use super::observed::LevelRead;
+use super::plan::{duties, plan};
+use super::{LevelTarget, Observed, Plan, SchemaState, Update, apply};
+use crate::api::{Schema, SchemaStatus};
+use crate::reconcile::connection::session;
+use crate::reconcile::settings::task::MAX_WRITES;
+use crate::reconcile::{Env, ObjectState};
+use crate::registry::Priority;
+use crate::registry::settings::Settings;
+
+/// Whether the plan stops at the text or a reference of a Schema that has adopted its subject.
+pub fn is_due(observed: &Observed, env: &Env) -> bool {
+    env.run.stores_statuses && duties::needs_level_alone(observed)
+}
+
+/// Adds the level to `observed`, and writes it as far as the planner says so. Status reports no error of these requests,
+/// because the text has to be corrected first.
+pub async fn hold(
+    schema: &Schema,
+    before: &SchemaStatus,
+    observed: &mut Observed,
+    env: &Arc<Env>,
+    state: &mut ObjectState<SchemaState>,
+) {
+    let Ok(subject) = &observed.spec.subject.clone() else { return };
+    let opened = session::begin(env, schema, &before.conditions, subject, Priority::Drift, state).await;
+    let Ok((session, mut writer, _guard)) = opened else { return };
+    if session.connection.is_replica() {
+        return;
+    }
+    state.own.settings.begin(&session.connection, state.is_requested);
+    let state = &mut state.own;
+    let target = LevelTarget { session: &session, subject, own_config: &Mutex::default(), planned: &Settings::new() };
+
+    let read = async {
+        let in_force = levels::in_force(target).await?;
+        observed.update(Update::LevelAlone(LevelRead { in_force, management: session.connection.management }));
+        levels::observe(schema, before, observed, target, state).await
+    };
+    let update = read.await.unwrap_or_else(Update::LevelFailed);
+    observed.update(update);
+
+    for _ in 0..MAX_WRITES {
+        if !matches!(plan(observed), Plan::SetLevel(_)) || !session.may_write(schema, subject) {
+            return;
+        }
+        observed.update(apply::level::write(schema, before, observed, target, &mut writer, state).await);
+    }
+}
