@@ -719,7 +719,7 @@ spec:
                     - FORWARD
                     type: string
                   pendingLevel:
-                    description: A declared level that is about to be written.
+                    description: A declared level that is about to be written, or whose write may still arrive.
                     enum:
                     - NONE
                     - BACKWARD
@@ -925,6 +925,48 @@ spec:
                 description: The resolved subject.
                 maxLength: 1024
                 type: string
+              unansweredWrites:
+                description: >-
+                  The writes of the last hour that got no answer. If one arrives late, it is this
+                  resource's own.
+                items:
+                  description: >-
+                    A write that got no answer. Without a fingerprint and a level, it removed the
+                    level.
+                  properties:
+                    failedAt:
+                      description: When its last request failed.
+                      format: date-time
+                      maxLength: 64
+                      type: string
+                    fingerprint:
+                      description: The fingerprint of the schema that was sent.
+                      maxLength: 128
+                      type: string
+                    level:
+                      description: The level that was sent.
+                      enum:
+                      - NONE
+                      - BACKWARD
+                      - BACKWARD_TRANSITIVE
+                      - FORWARD
+                      - FORWARD_TRANSITIVE
+                      - FULL
+                      - FULL_TRANSITIVE
+                      type: string
+                    seen:
+                      description: Whether a read has shown it since. Another copy may still follow.
+                      type: boolean
+                    textFingerprint:
+                      description: The fingerprint without metadata and rules, if that differs.
+                      maxLength: 128
+                      type: string
+                  required:
+                  - failedAt
+                  - seen
+                  type: object
+                maxItems: 8
+                type: array
             type: object
         required:
         - spec

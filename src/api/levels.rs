@@ -55,6 +55,18 @@ pub struct LeftAlone {
     pub examples: Vec<String>,
 }
 
+/// A subject to which a Schema has given a weaker level.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct LoosenedSubject {
+    /// The subject.
+    #[schemars(length(max = 1024))]
+    pub subject: String,
+    /// The record in the Schema's status.
+    pub applied_settings: AppliedSettings,
+}
+
 /// The level and mode that a resource has applied. The operator needs them once their declaration is removed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
@@ -63,7 +75,7 @@ pub struct AppliedSettings {
     /// The declared level that the registry was last seen to have.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub level: Option<Level>,
-    /// A declared level that is about to be written.
+    /// A declared level that is about to be written, or whose write may still arrive.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub pending_level: Option<Level>,
     /// The level in force before the first write. Absent if the registry had the declared level already.

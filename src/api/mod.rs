@@ -21,6 +21,7 @@ mod rollout;
 mod schema;
 mod schema_registry;
 mod subject_config;
+mod unanswered;
 mod vocabulary;
 
 pub use access::{
@@ -41,7 +42,7 @@ pub(crate) use crds::{crd_of, kind_names};
 pub use crds::{crds, to_yaml};
 pub use credentials::{Auth, BasicAuth, BearerAuth, CaRef, ClientAuthentication, DataKind, Header, OAuth2, Tls};
 pub use enforcement::{BrokenConsumer, ConsumersStatus, Enforcement, WhenUnsure};
-pub use levels::{AppliedSettings, LeftAlone, LevelEntry, LevelEntryStatus};
+pub use levels::{AppliedSettings, LeftAlone, LevelEntry, LevelEntryStatus, LoosenedSubject};
 pub use lifecycle::{
     ConfigDeletionPolicy, DeletionPolicy, NamingStrategy, Override, OverrideStatus, RecordRole, SubjectNaming,
 };
@@ -64,4 +65,5 @@ pub use schema_registry::{
 pub use subject_config::{
     HistoryStatus, HistoryViolation, LevelStatus, SubjectConfig, SubjectConfigSpec, SubjectConfigStatus,
 };
+pub use unanswered::UnansweredWrite;
 pub use vocabulary::{Level, Mode, SchemaType, UnknownWord};

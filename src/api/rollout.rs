@@ -127,6 +127,6 @@ pub struct PodDeclaration {
     pub templates: Vec<String>,
 }
 
-fn time_schema(_: &mut SchemaGenerator) -> Schema {
+pub(super) fn time_schema(_: &mut SchemaGenerator) -> Schema {
     json_schema!({"type": "string", "format": "date-time", "maxLength": 64})
 }

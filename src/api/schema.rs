@@ -12,6 +12,7 @@ use super::levels::AppliedSettings;
 use super::lifecycle::{DeletionPolicy, Override, OverrideStatus, SubjectNaming};
 use super::recorded::ViolatedRule;
 use super::references::{BrokenDependent, ReferenceStatus, SchemaReference, SchemaSource};
+use super::unanswered::UnansweredWrite;
 use super::vocabulary::{Level, SchemaType};
 
 /// The desired latest version of one subject.
@@ -220,6 +221,11 @@ pub struct SchemaStatus {
     /// The level that this resource has applied, and the level before it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub applied_settings: Option<AppliedSettings>,
+
+    /// The writes of the last hour that got no answer. If one arrives late, it is this resource's own.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 8))]
+    pub unanswered_writes: Vec<UnansweredWrite>,
 
     /// Settings copied from the global or context config. Confluent stops inheriting them once a subject has its own level,
     /// so the operator keeps the copies equal to their source. Absent if it does not maintain copies for this subject.

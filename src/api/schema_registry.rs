@@ -9,10 +9,11 @@ use super::access::AccessRule;
 use super::backup::{BackupSpec, BackupStatus};
 use super::common::conditions_schema;
 use super::credentials::{Auth, Header, Tls};
-use super::levels::{AppliedSettings, LevelEntry, LevelEntryStatus};
+use super::levels::{AppliedSettings, LevelEntry, LevelEntryStatus, LoosenedSubject};
 use super::policy::SchemaPolicy;
 use super::recorded::LossStatus;
 use super::schema::AdviceStatus;
+use super::unanswered::UnansweredWrite;
 use super::vocabulary::{Level, Mode};
 
 /// A connection to one Kafka Schema Registry. Schemas and SubjectConfigs of the same namespace name it in registryRef.
@@ -359,10 +360,20 @@ pub struct SchemaRegistryStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub applied_settings: Option<AppliedSettings>,
 
+    /// The writes of the last hour that got no answer. If one arrives late, it is this resource's own.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 8))]
+    pub unanswered_writes: Vec<UnansweredWrite>,
+
     /// The entries of spec.levels with loosen. A removed one stays here while a subject keeps its looser level.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 128))]
     pub loosening_levels: Vec<LevelEntry>,
+
+    /// The first 128 subjects whose level a Schema has loosened, in case it is deleted while no operator runs.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 128))]
+    pub loosened_subjects: Vec<LoosenedSubject>,
 
     /// Warnings about the settings that outlive their declaration.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]

@@ -10,6 +10,7 @@ use super::contract::{Metadata, RuleSet};
 use super::levels::AppliedSettings;
 use super::lifecycle::ConfigDeletionPolicy;
 use super::schema::AdviceStatus;
+use super::unanswered::UnansweredWrite;
 use super::vocabulary::{Level, Mode};
 
 /// The configuration of one subject.
@@ -131,6 +132,11 @@ pub struct SubjectConfigStatus {
     /// The level and mode that this resource has applied, and the level before it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub applied_settings: Option<AppliedSettings>,
+
+    /// The writes of the last hour that got no answer. If one arrives late, it is this resource's own.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 8))]
+    pub unanswered_writes: Vec<UnansweredWrite>,
 
     /// Settings copied from the global or context config. Confluent stops inheriting them once a subject has its own level,
     /// so the operator keeps the copies equal to their source. Absent if it does not maintain copies for this subject.

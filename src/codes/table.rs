@@ -529,6 +529,11 @@ other_findings! {
         reporter: CommandLine, audience: Author,
         remedy: "restore the level, and use an override for one intended break",
     }
+    /// `apply` has reset a level that is no longer declared. It has no record of the level before that one, which may have been stricter.
+    LEVEL_RESET = "LevelReset" {
+        reporter: CommandLine, audience: Author,
+        remedy: "declare the earlier level, if somebody had set one in the registry",
+    }
     /// A changed text has `$$` or an unknown `${...}`, and Flux substitutes variables in it.
     TEXT_SUBSTITUTED = "TextSubstituted" {
         reporter: CommandLine, audience: Author,

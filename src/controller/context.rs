@@ -198,7 +198,7 @@ impl Context {
             self.enqueue_dependents(&governed);
         }
         // A ClusterSchemaRegistry also decides whether a SchemaRegistry may apply its `spec.global`.
-        self.queues.registries.enqueue_all(registries.keys_where(|registry| registry.spec.global.is_some()));
+        self.enqueue_global_sources();
 
         let is_denied = |conditions: &[_]| has_reason(conditions, Reason::AccessDenied);
         let denied_configs =
@@ -210,6 +210,13 @@ impl Context {
 
         self.enqueue_consumers_and_producers(consumers.keys_where(|_| true));
         self.enqueue_contested();
+    }
+
+    /// Enqueues the registry resources with `spec.global`, after a change that can move the right to apply it.
+    pub(crate) fn enqueue_global_sources(&self) {
+        self.queues
+            .registries
+            .enqueue_all(self.cluster.registries.keys_where(|registry| registry.spec.global.is_some()));
     }
 
     /// Enqueues every resource whose subject name is claimed more than once, after a change that can move ownership.
@@ -224,4 +231,6 @@ pub struct RegistryState {
     /// Tracks the writes of `spec.global`.
     pub(crate) settings: Tracker,
     pub(crate) written: Option<WrittenStatus<SchemaRegistryStatus>>,
+    /// Whether this process has looked for the Schemas that were deleted before it started.
+    pub(crate) has_followed_deletions: bool,
 }

@@ -25,6 +25,7 @@ pub mod schema;
 pub mod settings;
 pub mod subject_config;
 pub mod timings;
+pub(crate) mod unanswered;
 
 pub use bindings::request::Managed;
 pub use cached::{CachedConsumer, CachedSchema};

@@ -28,6 +28,7 @@ struct RetryEntry<T> {
     message: String,
     failed_at: Instant,
     retry_at: Instant,
+    is_outage: bool,
 }
 
 /// The last failure to write a value.
@@ -57,19 +58,27 @@ impl<T: PartialEq> Failures<T> {
 
     /// Records a failure. `jitter`, from 0 to 1, shortens the delay by up to a quarter.
     pub fn add(&mut self, value: T, message: String, now: Instant, jitter: f64) {
+        self.record(value, message, now, jitter, /* is_outage */ false);
+    }
+
+    /// Like [`add`](Self::add). An outage says nothing about the value, so it is retried soon, and never counts as
+    /// [`FAILURE_TRIES`] failures.
+    pub(crate) fn record(&mut self, value: T, message: String, now: Instant, jitter: f64, is_outage: bool) {
         let earlier_failures = match &self.last {
-            Some(entry) if entry.value == value => entry.times,
+            Some(entry) if entry.value == value && entry.is_outage == is_outage => entry.times,
             _ => 0,
         };
-        let retry_at = now + AFTER_FAILURE.delay(earlier_failures, jitter);
-        self.last = Some(RetryEntry { value, times: earlier_failures + 1, message, failed_at: now, retry_at });
+        let retry_at = now + if is_outage { WHILE_WAITING } else { AFTER_FAILURE }.delay(earlier_failures, jitter);
+        self.last =
+            Some(RetryEntry { value, times: earlier_failures + 1, message, failed_at: now, retry_at, is_outage });
     }
 
     /// The last failure, if it was for this value.
     pub fn of(&self, desired: &T, now: Instant) -> Option<FailedWrite> {
         let entry = self.last.as_ref().filter(|entry| entry.value == *desired)?;
         let rest = if now < entry.retry_at { Some(entry.retry_at - now) } else { None };
-        Some(FailedWrite { times: entry.times, message: entry.message.clone(), rest })
+        let times = if entry.is_outage { 1 } else { entry.times };
+        Some(FailedWrite { times, message: entry.message.clone(), rest })
     }
 
     /// The time since the last failure, if this value has failed at least `times` times.

@@ -23,7 +23,8 @@ pub struct Timings {
     pub missing_timeout: Duration,
     /// A write or a version that successful reads have not returned for this long counts as lost.
     pub readback_timeout: Duration,
-    /// For how long a proxy or a registry may still apply a request after it has failed or timed out.
+    /// For how long a proxy or a registry may still apply a request after it has failed or timed out. While Kafka is
+    /// down, Confluent queues writes for about a minute.
     pub late_write_window: Duration,
     /// How long versions must stay missing to count as a data loss. A lagging node catches up within this time.
     pub data_loss_confirmation: Duration,
@@ -69,7 +70,7 @@ impl Timings {
         missing_registry_grace: Duration::from_secs(5),
         missing_timeout: Duration::from_secs(30),
         readback_timeout: Duration::from_secs(10),
-        late_write_window: Duration::from_secs(30),
+        late_write_window: Duration::from_secs(90),
         data_loss_confirmation: Duration::from_secs(10),
         missing_holder: Duration::from_secs(600),
         wait_deadline: Duration::from_secs(600),

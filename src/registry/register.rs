@@ -42,8 +42,8 @@ pub enum Register {
 }
 
 impl Client {
-    /// Registers a schema. After [`RegistryError::OutcomeUnknown`], read back before retrying. Any other error means
-    /// that nothing was stored.
+    /// Registers a schema. After [`RegistryError::OutcomeUnknown`] or the error code 50003, read back before
+    /// retrying. Any other error means that nothing was stored.
     pub async fn register(
         &self,
         subject: &Subject,

@@ -11,7 +11,7 @@ use std::sync::{Arc, Mutex};
 use futures::{StreamExt, stream};
 use tokio::time::{Instant, sleep, sleep_until};
 
-use crate::api::{LevelStatus, ManagedKind, Schema, SubjectConfig};
+use crate::api::{LevelStatus, ManagedKind, Schema, SchemaRegistry, SubjectConfig};
 use crate::controller::context::Context;
 use crate::reconcile::bindings::levels::REGISTRY_LEVELS;
 use crate::reconcile::consumer::owner::needs_polling;
@@ -91,7 +91,11 @@ impl Sweep {
     async fn tick(&mut self, end: Instant) {
         self.ticks += 1;
         self.connection.is_swept.store(true, std::sync::atomic::Ordering::Relaxed);
-        if self.connection.resource.spec.global.is_some() {
+        let has_unanswered =
+            |registry: &SchemaRegistry| registry.status.iter().any(|status| !status.unanswered_writes.is_empty());
+        if self.connection.resource.spec.global.is_some()
+            || self.context.env.with_registry(&self.connection.registry, has_unanswered) == Some(true)
+        {
             self.context.queues.registries.enqueue(self.connection.registry.clone());
         }
         check_global(&self.connection, &self.context).await;
@@ -288,7 +292,10 @@ impl Sweep {
 
 /// A list of versions does not show a changed level or a newer referenced version.
 fn needs_reconcile(schema: &Schema) -> bool {
-    !schema_is_converged(schema) || tracks_latest(&schema.spec) || schema.spec.compatibility.is_some()
+    !schema_is_converged(schema)
+        || tracks_latest(&schema.spec)
+        || schema.spec.compatibility.is_some()
+        || schema.status.as_ref().is_some_and(|status| !status.unanswered_writes.is_empty())
 }
 
 fn hash_of(value: &impl Hash) -> u64 {

@@ -8,7 +8,7 @@ use std::time::Duration;
 use tokio::time::{sleep, sleep_until, timeout};
 
 use crate::api::{AdviceStatus, LevelEntry, Management, Reason, SchemaRegistry, condition, find_condition};
-use crate::codes::LEVEL_RETAINED;
+use crate::codes::{LEVEL_RESET, LEVEL_RETAINED};
 use crate::controller::context::Context;
 use crate::controller::report::events::Transition;
 use crate::controller::report::level_events;
@@ -101,7 +101,7 @@ async fn reset_removed_entries(connection: &Arc<Connection>, context: &Context) 
     {
         context.enqueue_claimants(result.resets.iter().map(|(subject, _)| subject.clone()));
         let note = format!("an entry was removed from spec.levels; reset the level of {subjects}");
-        context.events.publish(&Transition::normal("LevelReset", note), &event_target(&connection.resource)).await;
+        context.events.publish(&Transition::normal(LEVEL_RESET, note), &event_target(&connection.resource)).await;
     }
     let needs_retry = result.failure.as_ref().is_some_and(|failure| failure.is_transient());
     *lock(&connection.levels.removed_entries) = Some(result);

@@ -6,6 +6,7 @@ pub mod dispatch;
 pub mod invalid_object;
 pub mod kind;
 pub mod lanes;
+pub(super) mod loosened_subjects;
 pub mod recounts;
 pub mod triggers;
 pub mod watches;

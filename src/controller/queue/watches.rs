@@ -6,7 +6,7 @@
 use kube::runtime::watcher::Event;
 use kube::{Resource, ResourceExt};
 
-use super::{consumer_triggers, deleted_levels};
+use super::{consumer_triggers, deleted_levels, loosened_subjects};
 use crate::api::{ManagedKind, ReferenceStatus, Schema, SchemaRegistry, SubjectConfig};
 use crate::controller::context::{Context, KINDS, SeenRegistry, SpecRevision};
 use crate::reconcile::index::dependencies::Dependency;
@@ -21,6 +21,7 @@ pub fn on_schema(context: &Context, event: &Event<Guarded<CachedSchema>>) {
         Event::Delete(object) => {
             if let Ok(schema) = &object.0 {
                 deleted_levels::of_schema(context, schema);
+                loosened_subjects::on_schema(context, schema, /* is_deleted */ true);
             }
             schema_deleted(context, &key_of(object));
         }
@@ -40,7 +41,10 @@ fn schema_applied(context: &Context, object: &Guarded<CachedSchema>) {
         object.known_part().map(|schema| context.env.schema_claimant(schema)),
     );
     match decoded {
-        Some(schema) => update_dependencies(context, schema),
+        Some(schema) => {
+            update_dependencies(context, schema);
+            loosened_subjects::on_schema(context, schema, /* is_deleted */ false);
+        }
         None => remove_dependencies(context, &key),
     }
 
@@ -236,6 +240,9 @@ fn registry_applied(context: &Context, registry: &Guarded<SchemaRegistry>) {
         if key.is_cluster_scoped() {
             context.enqueue_governed();
         }
+        if before.as_ref().is_some_and(had_global) {
+            context.enqueue_global_sources();
+        }
         // spec.identity may have changed, and with it which resources compete for a subject.
         if before.is_some() {
             context.enqueue_contested();
@@ -243,8 +250,15 @@ fn registry_applied(context: &Context, registry: &Guarded<SchemaRegistry>) {
     }
 }
 
+fn had_global(seen: &SeenRegistry) -> bool {
+    seen.connection.as_ref().is_some_and(|spec| spec.global.is_some())
+}
+
 fn registry_deleted(context: &Context, registry: &ObjectKey) {
-    lock(&context.states.registry_specs).remove(registry);
+    let seen = lock(&context.states.registry_specs).remove(registry);
+    if seen.as_ref().is_some_and(had_global) {
+        context.enqueue_global_sources();
+    }
     context.env.connections.remove(registry);
     context.states.registries.forget(registry);
     context.metrics.forget_registry(&registry.namespace, &registry.name);

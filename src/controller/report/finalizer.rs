@@ -16,7 +16,7 @@ use tokio::time::{Instant, timeout};
 use super::events::Transition;
 use super::state_event::state_event;
 use super::status_write::{self, StatusError, with_timeout};
-use crate::api::Reason;
+use crate::api::{Reason, UnansweredWrite};
 use crate::controller::api_failures::log_failure;
 use crate::controller::context::Context;
 use crate::reconcile::common::deletion::DeletionError;
@@ -36,6 +36,8 @@ pub trait Finalized:
 
     /// The subject and the conditions in status.
     fn reported(&self) -> Option<(&str, &[Condition])>;
+
+    fn unanswered_writes(&self) -> &[UnansweredWrite];
 
     /// Carries out the policy. Returns the event message, unless the policy is Retain.
     fn clean_up(
@@ -105,8 +107,11 @@ pub async fn finalize<K: Finalized>(cached: &K, context: &Context, state: &mut O
     let (subject, old_conditions) = object.reported().unwrap_or((&key.name, &[]));
     let waited = since.elapsed();
     let may_wait = !is_terminating() || waited < timings.deletion_short_wait;
-    if matches!(result, Ok(Some(_))) && may_wait && context.env.late_writes.is_expected(subject) {
-        result = Err(DeletionError::waiting("a request failed and may still arrive; waiting up to 30 s for that"));
+    let is_recent = |write: &UnansweredWrite| write.age(&context.env.now()) < timings.late_write_window;
+    let has_unanswered = object.unanswered_writes().iter().any(is_recent);
+    let expects_late_write = has_unanswered || context.env.late_writes.is_expected(subject);
+    if may_wait && result.as_ref().is_ok_and(|done| has_unanswered || (done.is_some() && expects_late_write)) {
+        result = Err(DeletionError::waiting("a request failed and may still arrive; waiting up to 90 s for that"));
     }
 
     let event = match result {
@@ -120,7 +125,6 @@ pub async fn finalize<K: Finalized>(cached: &K, context: &Context, state: &mut O
         }),
         Err(obstacle) => {
             report_blocked(&object, subject, old_conditions, &obstacle, context).await;
-            let expects_late_write = context.env.late_writes.is_expected(subject);
             // The longer the deletion has been blocked, the less often it is retried.
             let backoff = (waited / 8).clamp(RETRY, LONGEST_RETRY);
             return Action::requeue(if expects_late_write { RETRY } else { backoff });

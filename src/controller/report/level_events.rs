@@ -2,7 +2,7 @@
 
 use super::events::Transition;
 use crate::api::AdviceStatus;
-use crate::codes::{LEVEL_RETAINED, MODE_RETAINED};
+use crate::codes::{LEVEL_RESET, LEVEL_RETAINED, MODE_RETAINED};
 use crate::reconcile::settings::LevelChange;
 use crate::reconcile::settings::task::RetainedSetting;
 use crate::reconcile::settings::tracker::{LevelWrite, WriteCause};
@@ -24,15 +24,22 @@ pub fn of_write(LevelWrite { change, cause }: LevelWrite, scope: &str, is_new_su
             format!("the level of {scope} had been changed to {from}; restored the declared level {to}"),
         )),
         WriteCause::Reset { earlier } => {
-            let mut note = format!("the level {from} is no longer declared, so {scope} has {to} again");
-            let lost = earlier.filter(|earlier| !to.implies(*earlier));
-            if let Some(lost) = lost {
-                note = format!(
-                    "the level {from} is no longer declared, so {scope} inherits {to}; to get its earlier level back, declare compatibility: {lost}"
-                );
-            }
-            Some(Transition { warning: lost.is_some(), reason: "LevelReset", note })
+            let warning = earlier.filter(|earlier| !to.implies(*earlier)).map(|lost| {
+                format!(
+                    "the level {from} is no longer declared, so {scope} inherits {to}; to get its earlier level back, \
+                     declare compatibility: {lost}"
+                )
+            });
+            Some(of_reset(change, scope, warning))
         }
+        WriteCause::ResetWithoutRecord => Some(of_reset(change, scope, change.warning_without_record(scope))),
+    }
+}
+
+fn of_reset(LevelChange { from, to, .. }: LevelChange, scope: &str, warning: Option<String>) -> Transition {
+    match warning {
+        Some(note) => Transition { warning: true, reason: LEVEL_RESET, note },
+        None => Transition::normal(LEVEL_RESET, format!("the level {from} is no longer declared, so {scope} has {to}")),
     }
 }
 

@@ -9,9 +9,14 @@ use kube::Api;
 use kube::runtime::controller::Action;
 
 use super::status_write::{self, Importance};
+use crate::api::UnansweredWrite;
 use crate::controller::api_failures::log_failure;
 use crate::controller::context::Context;
-use crate::reconcile::{WrittenStatus, backoff};
+use crate::reconcile::{Timings, WrittenStatus, backoff};
+
+const UNANSWERED_EVERY: Duration = Duration::from_secs(5);
+/// Keeps the backoff below that interval.
+const MAX_WAITS_WHILE_UNANSWERED: u32 = 2;
 
 /// Writes a status and remembers it in `written`. Returns false if the object was edited or deleted meanwhile.
 ///
@@ -38,6 +43,22 @@ pub async fn write<K: status_write::Object, S: serde::Serialize + Clone>(
             Err(with_backoff(waits))
         }
     }
+}
+
+/// Replaces a long pause while one of `writes`, or a copy of it, is likely to arrive. Later the drift check looks for it.
+pub fn while_unanswered(
+    action: Action,
+    writes: &[UnansweredWrite],
+    metadata: &ObjectMeta,
+    waits: &mut u32,
+    context: &Context,
+) -> Action {
+    let window = Timings::of(metadata).late_write_window;
+    if writes.iter().all(|write| write.age(&context.env.now()) >= window * 2) {
+        return action;
+    }
+    *waits = (*waits).min(MAX_WAITS_WHILE_UNANSWERED);
+    if action == Action::await_change() { Action::requeue(UNANSWERED_EVERY) } else { action }
 }
 
 pub fn with_backoff(waits: &mut u32) -> Action {

@@ -15,7 +15,7 @@ use super::context::Context;
 use super::queue::consumer_triggers;
 use super::report::finalizer::{self, Finalized};
 use super::report::{outcome, termination};
-use crate::api::{DeletionPolicy, Reason, Schema};
+use crate::api::{DeletionPolicy, Reason, Schema, UnansweredWrite};
 use crate::reconcile::common::deletion::DeletionError;
 use crate::reconcile::schema::drive::drive;
 use crate::reconcile::schema::{ConfigView, Plan, SchemaState, Wait, bulk, deletion, overrides};
@@ -86,7 +86,10 @@ async fn converge(schema: &Schema, context: &Arc<Context>, state: &mut ObjectSta
         _ if overrides::in_progress(&outcome.before).is_some() && !needs_finalizer(schema, &state.own) => {
             Action::requeue(finalizer::RETRY)
         }
-        _ => action,
+        _ => {
+            let writes = state.own.settings.unanswered.all();
+            outcome::while_unanswered(action, writes, &schema.metadata, &mut state.waits, context)
+        }
     }
 }
 
@@ -103,6 +106,10 @@ impl Finalized for Schema {
     fn reported(&self) -> Option<(&str, &[Condition])> {
         let status = self.status.as_ref()?;
         Some((status.subject.as_deref()?, &status.conditions))
+    }
+
+    fn unanswered_writes(&self) -> &[UnansweredWrite] {
+        self.status.as_ref().map_or(&[], |status| &status.unanswered_writes)
     }
 
     async fn clean_up(

@@ -47,18 +47,22 @@ pub async fn report(
     let is_new_subject = state.own.is_subject_new || outcome.registered == Some(Change::First);
     state.own.is_subject_new = is_new_subject && !matches!(plan, Plan::InSync(_));
     // Undoing another client's change of the level leaves the status as it was.
-    if let Some(write) = state.own.settings.take_level_write()
-        && let Ok(subject) = &observed.spec.subject
-        && let Some(event) = level_events::of_write(write, &SettingsScope::Subject(subject).to_string(), is_new_subject)
-    {
-        context.events.publish(&event, &schema.object_ref(&())).await;
+    while let Some(write) = state.own.settings.take_level_write() {
+        if let Ok(subject) = &observed.spec.subject
+            && let Some(event) =
+                level_events::of_write(write, &SettingsScope::Subject(subject).to_string(), is_new_subject)
+        {
+            context.events.publish(&event, &schema.object_ref(&())).await;
+        }
     }
     let Some(next) = status::status(observed, plan, before).filter(|next| next != before) else {
         return next_action(observed, plan, state);
     };
 
     // Compare the statuses now, but publish the events only once the new one is written.
-    let transition = transition(outcome, &next);
+    // A status without a new result only records an unanswered write.
+    let has_result = next.conditions != before.conditions || next.unanswered_writes == before.unanswered_writes;
+    let transition = transition(outcome, &next).filter(|_| has_result);
     let is_new_result =
         next.candidate != before.candidate || !has_reason(&before.conditions, status::verdict(observed, plan).reason);
     let audit = overridden(before, &next);
@@ -136,6 +140,7 @@ async fn write(
     let has_write = outcome.registered.is_some()
         || own.unreported.is_some()
         || !own.reverts.is_empty()
+        || status.unanswered_writes != outcome.before.unanswered_writes
         || status.applied_settings != outcome.before.applied_settings;
     let importance = if has_write { Importance::ReportsWrite } else { Importance::Current };
     let is_written =

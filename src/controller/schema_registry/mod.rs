@@ -14,6 +14,8 @@ pub(super) use report::event_target;
 use status::{GlobalRecord, Observed};
 
 use super::context::Context;
+use super::queue::loosened_subjects;
+use super::report::outcome::while_unanswered;
 use crate::api::{Reason, SchemaRegistry, SchemaRegistryStatus};
 use crate::controller::context::RegistryState;
 use crate::controller::monitor::ids::can_check;
@@ -36,10 +38,17 @@ pub async fn reconcile(registry: &SchemaRegistry, context: &Arc<Context>) -> Act
         if before.advice.is_empty() {
             before.advice.clone_from(&written.advice);
         }
+        if before.unanswered_writes.is_empty() && before.loosened_subjects.is_empty() {
+            before.unanswered_writes.clone_from(&written.unanswered_writes);
+            before.loosened_subjects.clone_from(&written.loosened_subjects);
+        }
     }
+    state.own.settings.resume(before.applied_settings, &before.unanswered_writes, &context.env.now());
 
     let observed = connect(registry, &mut before, context, &mut state).await.unwrap_or_else(Observed::Failed);
     let action = report::report(registry, &before, &observed, context, &mut state).await;
+    let writes = state.own.settings.unanswered.all();
+    let action = while_unanswered(action, writes, &registry.metadata, &mut state.waits, context);
     context.states.registries.put(key, state, |key| context.cluster.registries.get(key).is_some());
     action
 }
@@ -114,6 +123,9 @@ async fn connect(
         return Ok(Observed::Paused);
     }
     let connection = context.env.connect(registry)?;
+    if !std::mem::replace(&mut state.own.has_followed_deletions, true) {
+        loosened_subjects::follow_deletions(&status.loosened_subjects, &connection, context);
+    }
     // A user has changed the reconcile annotation.
     if state.is_requested {
         connection.reconnect.notify_one();

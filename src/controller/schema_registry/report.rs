@@ -11,6 +11,7 @@ use super::status::{Observed, status, verdict};
 use super::{backup, ids, levels};
 use crate::api::{ClusterSchemaRegistry, Reason, SchemaRegistry, SchemaRegistryStatus, condition, find_condition};
 use crate::controller::context::{Context, RegistryState};
+use crate::controller::queue::loosened_subjects;
 use crate::controller::report::events::Transition;
 use crate::controller::report::status_write::Importance;
 use crate::controller::report::{level_events, outcome};
@@ -18,7 +19,7 @@ use crate::reconcile::connection::id_check::evidence::is_disposable;
 use crate::reconcile::connection::id_messages::without_last_resort;
 use crate::reconcile::settings::global::scope_of;
 use crate::reconcile::settings::task::RetainedSetting;
-use crate::reconcile::{ConditionStatus, ObjectState, Verdict};
+use crate::reconcile::{ConditionStatus, ObjectState, Verdict, key_of};
 use crate::sync::lock;
 
 /// The CRD's limit.
@@ -33,13 +34,17 @@ pub async fn report(
 ) -> Action {
     let target = event_target(registry);
     let is_new_subject = false;
-    if let Some(write) = state.own.settings.take_level_write()
-        && let Some(event) = level_events::of_write(write, &scope_of(&registry.spec).to_string(), is_new_subject)
-    {
-        context.events.publish(&event, &target).await;
+    while let Some(write) = state.own.settings.take_level_write() {
+        if let Some(event) = level_events::of_write(write, &scope_of(&registry.spec).to_string(), is_new_subject) {
+            context.events.publish(&event, &target).await;
+        }
     }
 
-    let (next, retained) = next_status(registry, before, observed, context);
+    let (mut next, retained) = next_status(registry, before, observed, context);
+    next.unanswered_writes = state.own.settings.unanswered.all().to_vec();
+    if state.own.has_followed_deletions {
+        next.loosened_subjects = loosened_subjects::of_registry(&key_of(registry), context);
+    }
     if next != *before {
         let retained = level_events::of_retained(&retained, &before.advice);
         let transitions = [

@@ -57,6 +57,8 @@ pub fn status(
             inherited_settings: before.inherited_settings.clone(),
             applied_settings: global.as_ref().map_or(before.applied_settings, |global| global.applied.for_status()),
             loosening_levels: before.loosening_levels.clone(),
+            loosened_subjects: before.loosened_subjects.clone(),
+            unanswered_writes: before.unanswered_writes.clone(),
             advice: before.advice.clone(),
             backup: before.backup.clone(),
             loss: before.loss.clone(),

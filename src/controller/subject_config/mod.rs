@@ -9,9 +9,10 @@ use kube::runtime::controller::Action;
 
 use super::context::Context;
 use super::report::finalizer::{self, Finalized};
+use super::report::outcome::while_unanswered;
 use super::report::{level_events, termination};
 use super::schema_registry::event_target;
-use crate::api::{ConfigDeletionPolicy, SubjectConfig};
+use crate::api::{ConfigDeletionPolicy, SubjectConfig, UnansweredWrite};
 use crate::reconcile::common::deletion::DeletionError;
 use crate::reconcile::settings::tracker::{LevelWrite, WriteCause};
 use crate::reconcile::subject_config::drive::drive;
@@ -28,7 +29,9 @@ pub async fn reconcile(config: &SubjectConfig, context: &Arc<Context>) -> Action
     let mut state = context.states.configs.take(&key, &config.metadata);
     let action = if config.metadata.deletion_timestamp.is_some() {
         let action = finalizer::finalize(config, context, &mut state).await;
-        report_loosening_by_deletion(config, context, &mut state.own).await;
+        while let Some(write) = state.own.settings.take_level_write() {
+            warn_during_deletion(config, write, context).await;
+        }
         action
     } else if finalizer::set(config, needs_finalizer(config, &state.own, context), context).await {
         let is_deleted = || context.cluster.configs.is_deleting(&key);
@@ -50,7 +53,7 @@ async fn converge(config: &SubjectConfig, context: &Context, state: &mut ObjectS
     if needs_finalizer(config, &state.own, context) != had_finalizer {
         context.queues.configs.enqueue(key_of(config));
     }
-    action
+    while_unanswered(action, &outcome.unanswered_writes, &config.metadata, &mut state.waits, context)
 }
 
 fn needs_finalizer(config: &SubjectConfig, state: &ConfigState, context: &Context) -> bool {
@@ -62,14 +65,16 @@ fn needs_finalizer(config: &SubjectConfig, state: &ConfigState, context: &Contex
     resets_on_deletion(config) || (may_hold && reset::has_level_to_restore(config, applied, &context.env))
 }
 
-/// The resource is about to go, so its registry resource gets the warning for `deletionPolicy: Reset`.
-async fn report_loosening_by_deletion(config: &SubjectConfig, context: &Context, state: &mut ConfigState) {
-    let Some(write) = state.settings.take_level_write().filter(|write| write.change.is_loosening()) else { return };
+/// The resource is about to go, so its registry resource gets the warning about a level.
+async fn warn_during_deletion(config: &SubjectConfig, mut write: LevelWrite, context: &Context) {
     let Some((subject, _)) = config.reported() else { return };
-    let write = LevelWrite { cause: WriteCause::Reset { earlier: None }, ..write };
+    if resets_on_deletion(config) {
+        write.cause = WriteCause::Reset { earlier: None };
+    }
     let registry = key_of(config).registry(&config.spec.registry_ref);
     let is_new_subject = false;
-    let Some(event) = level_events::of_write(write, &format!("subject {subject:?}"), is_new_subject) else { return };
+    let event = level_events::of_write(write, &format!("subject {subject:?}"), is_new_subject);
+    let Some(event) = event.filter(|event| event.warning) else { return };
     match context.env.with_registry(&registry, event_target) {
         Some(target) if !context.env.is_terminating(&registry.namespace) => {
             context.events.publish(&event, &target).await
@@ -90,12 +95,17 @@ impl Finalized for SubjectConfig {
         Some((status.subject.as_deref()?, &status.conditions))
     }
 
+    fn unanswered_writes(&self) -> &[UnansweredWrite] {
+        self.status.as_ref().map_or(&[], |status| &status.unanswered_writes)
+    }
+
     async fn clean_up(
         &self,
         context: &Context,
         state: &mut ObjectState<ConfigState>,
     ) -> Result<Option<String>, DeletionError> {
         let applied = self.status.as_ref().and_then(|status| status.applied_settings);
+        state.own.settings.resume(applied, self.unanswered_writes(), &context.env.now());
         if resets_on_deletion(self) {
             reset::drive(self, &context.env, state).await.map(Some)
         } else if reset::has_level_to_restore(self, applied, &context.env) {

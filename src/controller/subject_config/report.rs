@@ -26,11 +26,11 @@ pub async fn report(
     state: &mut ObjectState<ConfigState>,
 ) -> Action {
     // `transition` reports a stricter level that was put back.
-    if let Some(write) = state.own.settings.take_level_write()
-        && (write.cause != WriteCause::PutBack || write.change.is_loosening())
-    {
+    while let Some(write) = state.own.settings.take_level_write() {
         let scope = format!("subject {}", outcome.observed.name());
-        if let Some(event) = level_events::of_write(write, &scope, outcome.is_for_new_subject()) {
+        if (write.cause != WriteCause::PutBack || write.change.is_loosening())
+            && let Some(event) = level_events::of_write(write, &scope, outcome.is_for_new_subject())
+        {
             context.events.publish(&event, &config.object_ref(&())).await;
         }
     }
@@ -47,6 +47,7 @@ pub async fn report(
             let api = Api::<SubjectConfig>::namespaced(context.cluster.client.clone(), &namespace);
             let has_write = outcome.level_set.is_some()
                 || next.inherited_settings != outcome.before.inherited_settings
+                || next.unanswered_writes != outcome.before.unanswered_writes
                 || next.applied_settings != outcome.before.applied_settings;
             let importance = if has_write { Importance::ReportsWrite } else { Importance::Current };
             let written = &mut state.own.written;
@@ -128,6 +129,7 @@ mod tests {
             level_set: None,
             copies: None,
             applied: None,
+            unanswered_writes: Vec::new(),
             obstacles: None,
         }
     }

@@ -13,6 +13,7 @@ use crate::reconcile::dry_run::loaded::connect_only;
 use crate::reconcile::levels::removed::{reset, reset_entries};
 use crate::reconcile::settings::{Removal, only_level};
 use crate::reconcile::{RegistryFailure, RunSettings};
+use crate::registry::admin::SettingsScope;
 use crate::registry::settings::Settings;
 use crate::repository::coverage::other_rules::declarations_for;
 use crate::repository::past::removed_settings::{RemovedFrom, RemovedSetting};
@@ -30,6 +31,8 @@ struct Effect {
     /// The same as lines of a diff.
     changes: Vec<String>,
     warnings: Vec<AdviceStatus>,
+    /// Not part of the plan, where `--fail-on` would keep the looser level in force.
+    warning_once_written: Option<AdviceStatus>,
     /// Whether the registry was read, so that the warnings replace those that were predicted.
     is_certain: bool,
 }
@@ -90,7 +93,7 @@ impl Resets {
             }
             let Some((_, entry)) = checked.iter_mut().chain(&mut *removed).find(|pair| is_same(pair)) else { continue };
             entry.findings.retain(|finding| !(effect.is_certain && finding.code == codes::LEVEL_RETAINED));
-            for warning in &effect.warnings {
+            for warning in effect.warnings.iter().chain(effect.warning_once_written.iter().filter(|_| is_written)) {
                 let hint = if *needs_global_flag { ", or run apply with --global" } else { "" };
                 entry.warn(&warning.code, warning.message.clone() + hint, resource.document.locate_field("/spec"));
             }
@@ -144,6 +147,10 @@ async fn carry_out(
     let subject = setting.subject();
     let result = reset(&connection, &env, subject.as_ref(), setting.record.clone()).await?;
     let scope = subject.as_ref().map_or("global", Subject::as_str);
+    effect.warning_once_written = subject.as_ref().zip(result.level_change).and_then(|(subject, change)| {
+        let message = change.warning_without_record(&SettingsScope::Subject(subject).to_string())?;
+        Some(AdviceStatus { code: codes::LEVEL_RESET.to_owned(), message, path: None })
+    });
     effect.changes = result
         .settings
         .iter()

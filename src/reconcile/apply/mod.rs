@@ -19,15 +19,16 @@ use crate::reconcile::dry_run::loaded::{Duplicate, LoadedResources, load};
 use crate::reconcile::dry_run::manifests::{Manifests, MemoryStore, store};
 use crate::reconcile::dry_run::one_shot::{CONCURRENCY, Planned};
 use crate::reconcile::dry_run::prediction::ExpectedAction;
-use crate::reconcile::schema::SchemaState;
+use crate::reconcile::schema::{SchemaState, overrides};
 use crate::reconcile::settings::{Tracker, global};
 use crate::reconcile::subject_config::state::ConfigState;
-use crate::reconcile::{Env, RegistryFailure, RunSettings, key_of};
+use crate::reconcile::{Env, RegistryFailure, RunSettings, Timings, key_of};
 use crate::registry::credentials::Objects;
 
-/// How long errors are retried after a resource has last settled. It outlasts the 30 s in which an override's timed-out
-/// request may still reach the registry.
+/// How long errors are retried after a resource has last settled.
 const RETRY_TIMEOUT: Duration = Duration::from_secs(45);
+/// The same during an override. It outlasts the time in which a timed-out request for NONE may still arrive.
+const OVERRIDE_TIMEOUT: Duration = Timings::REAL.late_write_window.saturating_add(RETRY_TIMEOUT);
 const FIRST_PAUSE: Duration = Duration::from_millis(10);
 const LONGEST_PAUSE: Duration = Duration::from_secs(1);
 /// How many passes in a row may settle nothing. A Schema can need one to adopt an existing version, and another to move
@@ -130,7 +131,10 @@ impl Run {
             idle_passes += 1;
             let is_done = self.stages().all(|stage| !stage.is_due(has_failed.get()));
             let is_stuck = idle_passes >= MAX_IDLE_PASSES && self.stages().all(|stage| stage != Stage::Retrying);
-            if is_done || is_stuck || last_progress.elapsed() > RETRY_TIMEOUT {
+            let mut statuses = self.schemas.iter().filter_map(|job| job.object.status.as_ref());
+            let is_overriding = statuses.any(|status| overrides::in_progress(status).is_some());
+            let timeout = if is_overriding { OVERRIDE_TIMEOUT } else { RETRY_TIMEOUT };
+            if is_done || is_stuck || last_progress.elapsed() > timeout {
                 return;
             }
 

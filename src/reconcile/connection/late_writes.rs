@@ -32,10 +32,10 @@ mod tests {
     use crate::reconcile::Timings;
 
     #[tokio::test(start_paused = true)]
-    async fn late_write_is_expected_for_thirty_seconds() {
+    async fn late_write_is_expected_for_ninety_seconds() {
         let late = LateWrites::default();
         late.expect("orders", Timings::REAL.late_write_window);
-        tokio::time::advance(Duration::from_secs(29)).await;
+        tokio::time::advance(Duration::from_secs(89)).await;
         assert!(late.is_expected("orders") && !late.is_expected("payments"));
         tokio::time::advance(Duration::from_secs(1)).await;
         assert!(!late.is_expected("orders"));

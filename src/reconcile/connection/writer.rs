@@ -16,7 +16,7 @@ use crate::registry::admin::{Section, SettingsScope, WriteResult};
 use crate::registry::archive::model::{GLOBAL, id_space};
 use crate::registry::import::write::{Answer, Write};
 use crate::registry::settings::Settings;
-use crate::registry::{Placement, Register, RegistryError, Submission};
+use crate::registry::{Placement, Register, RegistryError, Submission, Unknown};
 use crate::schema::Subject;
 use crate::sync::lock;
 
@@ -82,7 +82,7 @@ impl Writer {
         self.check_write(Guard::Required, Some(subject)).await?;
         let result = self.connection.client.register_submission(subject, submission, placement).await;
         self.connection.record(&result);
-        Ok(result)
+        Ok(result.map_err(unknown_if_forwarded))
     }
 
     /// Merges `settings` into a section, or removes the section if there are none.
@@ -155,7 +155,7 @@ impl Writer {
         result: Result<WriteResult, RegistryError>,
     ) -> Result<WriteResult> {
         self.connection.record(&result);
-        let written = match result {
+        let written = match result.map_err(unknown_if_forwarded) {
             Err(RegistryError::OutcomeUnknown { why, .. }) => WriteResult::Failed(why.to_string()),
             result => result.map_err(|error| self.connection.describe(&error))?,
         };
@@ -163,5 +163,15 @@ impl Writer {
             self.env.late_writes.expect(subject.as_str(), self.connection.timings.late_write_window);
         }
         Ok(written)
+    }
+}
+
+/// A Confluent node answers 50003 if it cannot reach the leader, but also if the leader took the write and never answered.
+fn unknown_if_forwarded(error: RegistryError) -> RegistryError {
+    match error {
+        RegistryError::Failing { host, status, code: code @ Some(50003), message } => {
+            RegistryError::OutcomeUnknown { host, why: Unknown::Failed { status, code, message } }
+        }
+        other => other,
     }
 }

@@ -25,7 +25,8 @@ pub fn of_resource(
     if has_removal || object.meta().deletion_timestamp.is_some() {
         return for_removal(object, subject, registry, applied, copies, env);
     }
-    Record { applied, resets: registry.spec.resets_removed_settings(), ..Record::default() }
+    let copies = copies.unwrap_or_default().to_vec();
+    Record { applied, resets: registry.spec.resets_removed_settings(), copies, ..Record::default() }
 }
 
 /// A record with everything that a reset depends on.

@@ -5,13 +5,14 @@ use std::sync::Arc;
 use super::listing::all_subjects;
 use super::owner;
 use super::state::RemovedEntries;
-use crate::api::{AdviceStatus, AppliedSettings, LevelEntry, Management, SchemaRegistry};
+use crate::api::{AdviceStatus, AppliedSettings, LevelEntry, Management, Reason, SchemaRegistry};
 use crate::codes::LEVEL_RETAINED;
 use crate::reconcile::bindings::entries::MatchedEntry;
 use crate::reconcile::settings::task::RetainedSetting;
 use crate::reconcile::settings::tracker::LevelWrite;
 use crate::reconcile::settings::{Decision, LevelChange, Record, Removal, Task, Tracker, global};
-use crate::reconcile::{Connection, Env, Result, Session, one_line};
+use crate::reconcile::unanswered::MAY_ARRIVE;
+use crate::reconcile::{Connection, Env, RegistryFailure, Result, Session, one_line};
 use crate::registry::Priority;
 use crate::registry::admin::SettingsScope;
 use crate::registry::settings::Settings;
@@ -86,7 +87,9 @@ pub async fn reset_entries(
         let record = Record { applied, removal: Removal::Deletion, resets, ..Record::default() };
 
         let mut keeping = Vec::new();
+        let mut awaits_write = false;
         for subject in matching.filter_map(|name| Subject::parse(name).ok()) {
+            awaits_write |= env.late_writes.is_expected(subject.as_str());
             // One read rules out most subjects.
             let in_force = connection.level(&subject, &global).await;
             if in_force.is_ok_and(|in_force| in_force.and_then(|in_force| in_force.own) != applied.level) {
@@ -109,8 +112,13 @@ pub async fn reset_entries(
                 }
             }
         }
-        if !keeping.is_empty() {
+        if awaits_write {
+            result.failure.get_or_insert(RegistryFailure::transient(Reason::AwaitingReadback, MAY_ARRIVE.to_owned()));
+        }
+        if awaits_write || !keeping.is_empty() {
             result.remaining.push(entry.clone());
+        }
+        if !keeping.is_empty() {
             result.advice.push(retained_advice(entry, &keeping, connection, env));
         }
     }
@@ -123,7 +131,10 @@ fn retained_advice(entry: &LevelEntry, subjects: &[String], connection: &Connect
         1 => format!("subject {first:?} keeps"),
         count => format!("{count} subjects, such as {first:?}, keep"),
     };
-    let remedy = if !connection.resource.spec.resets_removed_settings() && env.run.stores_statuses {
+    let inherited = connection.cached_server().and_then(|server| server.global.level);
+    let remedy = if inherited.is_some_and(|inherited| !inherited.implies(entry.compatibility)) {
+        "give them the earlier level through an entry with loosen: true, because it accepts other changes"
+    } else if !connection.resource.spec.resets_removed_settings() && env.run.stores_statuses {
         "set resetRemovedSettings: true, or add an entry with a stricter level"
     } else if connection.resource.spec.resets_removed_settings()
         && env.run.stores_statuses

@@ -1,6 +1,6 @@
 //! What a connection's background task shares with reconciles about levels.
 
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::{BTreeSet, HashMap, VecDeque};
 use std::sync::Mutex;
 
 use tokio::sync::Notify;
@@ -21,6 +21,8 @@ pub struct LevelsState {
     pub removed_entries: Mutex<Option<RemovedEntries>>,
     /// Notified to start a sweep before the next drift check.
     pub sweep_requested: Notify,
+    /// By subject, the writes of `spec.levels` that got no answer. They are reported once a read shows them.
+    pub unanswered: Mutex<HashMap<String, LevelChange>>,
     requested_subjects: Mutex<BTreeSet<String>>,
     subject_requested: Notify,
     deleted: Mutex<VecDeque<DeletedResource>>,
@@ -62,9 +64,10 @@ impl LevelsState {
         self.resource_deleted.notify_one();
     }
 
-    /// Takes over the deletions that the connection of an earlier spec has not settled.
+    /// Takes over the deletions and writes that the connection of an earlier spec has not settled.
     pub fn inherit(&self, earlier: &LevelsState) {
         *lock(&self.deleted) = lock(&earlier.deleted).clone();
+        *lock(&self.unanswered) = lock(&earlier.unanswered).clone();
     }
 
     /// Removes the result of [`next_deleted`](Self::next_deleted) from the queue.

@@ -137,6 +137,7 @@ impl Sweep {
         drop(permit);
 
         let own = read.and_then(|read| read.own);
+        self.report_late_write(subject, own);
         let in_force = own.or(self.planned_global).or(read.map(|read| read.level));
         if let Err(cause) = replaceable(entry, in_force) {
             return Ok(SubjectOutcome::LeftAlone(cause));
@@ -194,10 +195,21 @@ impl Sweep {
         let is_accepted = task.apply(step, &mut writer, &mut tracker).await?;
         let read_back = task.assess(&mut tracker).await;
         // A later sweep would find the level in place, so a write that reads do not show yet is reported now.
+        let unanswered = &self.connection.levels.unanswered;
         if is_accepted || tracker.take_level_write().is_some() {
+            lock(unanswered).remove(subject.as_str());
             lock(&self.written).push((subject.to_string(), change));
+        } else {
+            lock(unanswered).insert(subject.to_string(), change);
         }
         Ok(task.obstacle(&read_back?).map_or(SubjectOutcome::InSync, SubjectOutcome::Failed))
+    }
+
+    fn report_late_write(&self, subject: &Subject, own_level: Option<Level>) {
+        let mut unanswered = lock(&self.connection.levels.unanswered);
+        if unanswered.get(subject.as_str()).is_some_and(|change| Some(change.to) == own_level) {
+            lock(&self.written).extend(unanswered.remove_entry(subject.as_str()));
+        }
     }
 
     /// Says if another resource controls the subject's level.

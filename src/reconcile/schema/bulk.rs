@@ -125,6 +125,7 @@ fn verifiable_status(schema: &Schema) -> Option<&SchemaStatus> {
         || schema.spec.references.iter().any(|reference| reference.follow == Follow::Always)
         || status.last_override.is_some()
         || status.earlier_version.is_some()
+        || !status.unanswered_writes.is_empty()
         || !status.missing_versions.is_empty()
         || !status.broken_dependents.is_empty()
         || names_consumers(status)

@@ -113,6 +113,8 @@ pub enum Wait {
     FollowedEdit { schema: String },
     /// The registry returned an error for the candidate; a retry is scheduled.
     RegistryFailed { message: String },
+    /// Another write to the subject got no answer, and may still arrive.
+    Unanswered,
 }
 
 /// Why the candidate cannot be registered.

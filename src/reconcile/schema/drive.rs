@@ -54,11 +54,17 @@ pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<Sche
     // The CRDs of earlier releases drop these fields.
     if let Some(written) = state.own.written.as_ref().map(WrittenStatus::status) {
         before.applied_settings = before.applied_settings.or(written.applied_settings);
+        if before.unanswered_writes.is_empty() {
+            before.unanswered_writes.clone_from(&written.unanswered_writes);
+        }
         if before.earlier_schema.is_none() && before.earlier_version == written.earlier_version {
             before.earlier_schema.clone_from(&written.earlier_schema);
         }
     }
     state.own.record_rejection(&before);
+    // The writes in a restored status are another object's.
+    let own = if before.observed_uid == schema.metadata.uid { &before } else { &SchemaStatus::default() };
+    state.own.settings.resume(own.applied_settings, &own.unanswered_writes, &env.now());
 
     let restore_error = overrides::recover(schema, &before, env, &mut state.own).await.err();
     let (mut observed, mut opened) = observe::observe(schema, &before, restore_error, env, state).await;
@@ -68,6 +74,7 @@ pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<Sche
         Box::pin(level_alone::hold(schema, &before, &mut observed, env, state)).await;
     }
     let Some((target, mut writer)) = opened else {
+        observed.update(Update::Unanswered(state.own.settings.unanswered.all().to_vec()));
         start_or_continue_wait(&before, &mut observed, env, &mut state.own);
         return SchemaOutcome {
             before,
@@ -150,6 +157,7 @@ async fn run_steps(
     loop {
         let last_failure = state.failed(observed, Instant::now());
         observed.update(Update::Attempts { last_failure, has_unread_write: state.unread_write.is_some() });
+        observed.update(Update::Unanswered(state.settings.unanswered.all().to_vec()));
         let plan = plan_and_log(schema, observed);
 
         // Write a registered version to status before registering another one.

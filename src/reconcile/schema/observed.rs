@@ -9,7 +9,7 @@ use super::references::DeclaredReference;
 use crate::api::{
     Acknowledgement, Adoption, AdviceStatus, AppliedSettings, BrokenDependent, DriftPolicy, EarlierSchema,
     EarlierVersion, Follow, Level, LevelVerdicts, Management, Mode, Override, OverrideStatus, ReadyWhen, Reason,
-    ReferenceStatus, SchemaType,
+    ReferenceStatus, SchemaType, UnansweredWrite,
 };
 use crate::compat::advice::Advice;
 use crate::compat::diff::Changes;
@@ -23,6 +23,7 @@ use crate::reconcile::producer::obstacle::LookupProblem;
 use crate::reconcile::settings::Inheritance;
 use crate::reconcile::settings::LevelChange;
 use crate::reconcile::settings::task::RetainedSetting;
+use crate::reconcile::unanswered::{Content, is_awaited};
 use crate::reconcile::{Claim, FailedWrite, InputError, RegistryFailure, Timings};
 use crate::registry::{LevelInForce, LevelSource, Rejection};
 use crate::schema::{Fingerprint, SchemaId, Subject, SubjectError, TextError, Version};
@@ -173,6 +174,8 @@ pub struct Provenance {
     pub(crate) regressed_for: Option<Duration>,
     /// The candidate's fingerprint, if the stored status was written while a change was in progress.
     pub(crate) interrupted: Option<Fingerprint>,
+    /// The next `status.unansweredWrites`.
+    pub(crate) unanswered_writes: Vec<UnansweredWrite>,
     pub(crate) former: FormerFingerprints,
     /// In the `apply` command, the latest version at the time of planning. 0 if the subject had none.
     pub(crate) planned_on: Option<i64>,
@@ -613,6 +616,11 @@ impl Observed {
 
     pub(crate) fn missing_earlier(&self) -> Option<Version> {
         self.reading()?.missing_earlier
+    }
+
+    /// Whether a write that got no answer is still likely to arrive. One with the content `repeated` does not count.
+    pub(crate) fn awaits_write(&self, repeated: Option<Content<'_>>) -> bool {
+        is_awaited(&self.provenance.unanswered_writes, repeated, &self.timings, &self.now)
     }
 
     /// Whether status is Stalled for this reason already. A restart resets the timers that lead to it.

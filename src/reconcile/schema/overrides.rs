@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 use super::SchemaState;
 use super::state::Journal;
-use crate::api::{Level, OverrideStatus, Reason, Schema, SchemaStatus};
+use crate::api::{AppliedSettings, Level, OverrideStatus, Reason, Schema, SchemaStatus};
 use crate::reconcile::bindings::registries::{Access, may_override};
 use crate::reconcile::bindings::request::Request;
 use crate::reconcile::common::deletion;
@@ -22,6 +22,17 @@ use crate::schema::Subject;
 /// The record of an override that may have lowered the level.
 pub fn in_progress(status: &SchemaStatus) -> Option<&OverrideStatus> {
     status.last_override.as_ref().filter(|record| record.restore_level.is_some())
+}
+
+/// The record with which a NONE that arrives after its override has ended is treated like a removed declaration.
+pub fn late_level_record(status: &SchemaStatus, tracker: &Tracker) -> Option<AppliedSettings> {
+    let record = in_progress(status)?;
+    Some(AppliedSettings {
+        pending_level: Some(tracker.unanswered.levels().find(|level| *level == Level::None)?),
+        earlier_level: record.restore_level,
+        was_inherited: record.inherited,
+        ..AppliedSettings::default()
+    })
 }
 
 pub const FOREIGN_LEVEL: &str =
@@ -112,7 +123,7 @@ pub async fn restore(
         };
         result.await.map_err(|failure| not_restored(level, &failure.message))?;
         if late_writes.is_expected(subject.as_str()) {
-            let message = format!("spec.override was interrupted; confirming for 30 s that the level stays {level}");
+            let message = format!("spec.override was interrupted; confirming for 90 s that the level stays {level}");
             return Err(RegistryFailure::transient(Reason::AwaitingReadback, message));
         }
     }

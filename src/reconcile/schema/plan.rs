@@ -2,7 +2,7 @@
 //!
 //! A total function of [`Observed`], without IO or clock. A rule returns None if it does not apply, and the first one
 //! that applies wins. [`RULES`] compare the spec with the subject. If a version has to be registered, the rules in [`change`]
-//! look for an obstacle. Whichever rule applies, [`duties`] keeps the level in force.
+//! look for an obstacle. Whichever rule applies, [`duties`] keeps the level in force, and the writes in order.
 //!
 //! "The same apply" is one `kubectl apply` or GitOps sync, whose resources arrive in any order.
 
@@ -38,9 +38,14 @@ pub(super) fn plan_with_rule(observed: &Observed) -> (&'static str, Plan) {
     if let Some(for_level) = duties::hold_level(observed, &for_text) {
         return ("hold_level", for_level);
     }
-    match normalize(observed) {
+    let (rule, plan) = match normalize(observed) {
         Some(plan) if matches!(for_text, Plan::InSync(_)) => ("normalize", plan),
         _ => (rule, for_text),
+    };
+    if duties::has_to_wait(observed, &plan) {
+        ("awaits_unanswered_write", Plan::Wait(Wait::Unanswered))
+    } else {
+        (rule, plan)
     }
 }
 

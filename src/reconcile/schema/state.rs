@@ -199,9 +199,13 @@ impl SchemaState {
 
     /// Records a registry error for the current spec.
     pub fn fail(&mut self, observed: &Observed, message: String, now: Instant) {
+        self.record_failure(observed, message, now, /* is_outage */ false);
+    }
+
+    pub(crate) fn record_failure(&mut self, observed: &Observed, message: String, now: Instant, is_outage: bool) {
         if let Some(key) = failure_key(observed) {
             let jitter = fastrand::f64();
-            self.failures.add(key, message, now, jitter);
+            self.failures.record(key, message, now, jitter, is_outage);
         }
     }
 

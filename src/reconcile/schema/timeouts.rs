@@ -14,7 +14,7 @@ use crate::registry::{Cause, RegistryError};
 const MAX_TIMEOUTS: u32 = 2;
 const PAUSE: Duration = Duration::from_secs(300);
 
-/// Whether a lookup or check of this reconcile timed out, or a write that timed out was never stored.
+/// Whether a lookup or check of this reconcile timed out, or a write that may have frozen the registry.
 #[derive(Debug, Default)]
 pub struct TimedOut(AtomicBool);
 
@@ -37,8 +37,12 @@ pub fn observe(observed: &Observed, quirks: Quirks, state: &SchemaState) -> (boo
     let key = (state.text_digest, observed.generation);
     // The time since the last timeout. None until there have been `MAX_TIMEOUTS`.
     let since_last = state.timeouts.elapsed(&key, MAX_TIMEOUTS, Instant::now());
-    let may_freeze = quirks.may_freeze_on_protobuf && observed.spec.schema_type == SchemaType::Protobuf;
-    pause(since_last, may_freeze)
+    pause(since_last, may_freeze(observed, quirks))
+}
+
+/// Whether a request with the spec can block the whole registry.
+pub fn may_freeze(observed: &Observed, quirks: Quirks) -> bool {
+    quirks.may_freeze_on_protobuf && observed.spec.schema_type == SchemaType::Protobuf
 }
 
 /// Whether to stop sending a text, and for how long. A text that may freeze Karapace is never sent again. On other

@@ -10,6 +10,7 @@ use super::references::DeclaredReference;
 use super::{Answer, Applied, ConfigView, Declarer, Evaluation, Observed, RegistryView};
 use crate::api::{
     AdviceStatus, BrokenDependent, DriftPolicy, Level, Management, Mode, Reason, ReferenceStatus, SchemaType,
+    UnansweredWrite,
 };
 use crate::policy::PolicyReview;
 use crate::reconcile::common::deadline::Deadline;
@@ -62,6 +63,7 @@ pub enum Update {
         last_failure: Option<FailedWrite>,
         has_unread_write: bool,
     },
+    Unanswered(Vec<UnansweredWrite>),
     /// A revert was sent.
     Reverted,
     /// An override was tried.
@@ -212,6 +214,7 @@ impl Observed {
                     self.unread_write = None;
                 }
             }
+            Update::Unanswered(writes) => self.provenance.unanswered_writes = writes,
             Update::Reverted => self.reverts.push(self.now.clone()),
             Update::Overridden { was_rejected, restore_error } => {
                 self.settings.override_failed = was_rejected;

@@ -29,6 +29,16 @@ pub struct CopyRecord {
     pub reserved: Settings,
 }
 
+impl CopyRecord {
+    /// The entry of a copied level that the subject's Schema is about to replace. It tells that Schema that the level
+    /// was inherited.
+    fn replaced_level(&self, found: &FoundSettings) -> Option<String> {
+        let own = found.own.as_ref()?.get(LEVEL)?;
+        let is_replaced = self.reserved.get(LEVEL)? != own && is_unchanged_copy(self.recorded.as_ref()?, LEVEL, own);
+        is_replaced.then(|| entry(LEVEL, own))
+    }
+}
+
 /// The state of a subject's copies of inherited settings.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Inheritance {
@@ -79,7 +89,8 @@ impl Inheritance {
         }
 
         let changes = configs.updates_of(&copied);
-        let copies = configs.status_entries(&copied, &changes);
+        let mut copies = configs.status_entries(&copied, &changes);
+        copies.extend(copying.replaced_level(found).filter(|_| copies.len() < MAX_COPIES));
         let pinned = if copied.contains(LEVEL) { None } else { configs.differing_levels() };
         Inheritance { copies: Some(copies), changes, is_first, lost: Vec::new(), pinned }
     }

@@ -21,6 +21,17 @@ impl LevelChange {
         let only_turns = is_new_subject && self.was_inherited && !self.from.implies(self.to);
         self.is_loosening() && !only_turns
     }
+
+    /// The warning for a reset whose earlier level is unknown. None if that cannot have been stricter.
+    pub(crate) fn warning_without_record(self, scope: &str) -> Option<String> {
+        let LevelChange { from, to, .. } = self;
+        (from != to && to != Level::FullTransitive).then(|| {
+            format!(
+                "the level {from} is no longer declared, so {scope} gets {to}; its level before {from} is not \
+                 recorded, so declare that if it was stricter"
+            )
+        })
+    }
 }
 
 /// As in a diff.

@@ -32,6 +32,8 @@ pub enum Decision {
     Planned,
     /// The next write would loosen the level, which has to wait.
     Wait(ReasonToWait),
+    /// The next write waits for another one, which got no answer.
+    Unanswered,
     /// The effective mode forbids changing the config.
     ReadOnly(Mode),
     /// A write was accepted, and reads do not show it yet.
@@ -50,6 +52,7 @@ impl Decision {
             Decision::Write(_) => "write",
             Decision::Planned => "observed_only",
             Decision::Wait(_) => "loosening_waits",
+            Decision::Unanswered => "awaits_unanswered_write",
             Decision::ReadOnly(_) => "read_only",
             Decision::Readback => "awaiting_readback",
             Decision::Failing(_) => "failing",

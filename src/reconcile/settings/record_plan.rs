@@ -1,7 +1,7 @@
 //! Plans the next record of a resource, and what happens to a setting that it no longer declares. Pure.
 
 use super::goal::{Changes, SettingsGoal, Step};
-use super::inheritance::entry;
+use super::inheritance::{entry, is_unchanged_copy};
 use super::record::{Record, Removal, SettingLeftBehind, is_read_only};
 use super::{FoundSettings, only_level};
 use crate::api::{AppliedSettings, Level, Mode};
@@ -25,7 +25,7 @@ impl Record {
     pub fn plan(&self, declared: &Settings, found: &FoundSettings) -> RecordPlan {
         let mut plan = RecordPlan::default();
         match level_of(declared) {
-            Some(level) => plan.applied = with_declared_level(self.applied, level, found),
+            Some(level) => plan.applied = with_declared_level(self.applied, level, &self.copies, found),
             None => self.plan_removed_level(declared, found, &mut plan),
         }
         plan.applied.mode = None;
@@ -37,7 +37,43 @@ impl Record {
         plan
     }
 
+    /// The record as it would be if the write of `level`, which has arrived late, had been answered in time. None if
+    /// it knows that level already, or has given the level up.
+    pub(super) fn with_late_level(&self, level: Level) -> Option<Record> {
+        let is_news = self.applied.levels().next().is_some() && self.applied.levels().all(|known| known != level);
+        let applied = AppliedSettings { pending_level: Some(level), ..self.applied };
+        is_news.then(|| Record { applied, ..self.clone() })
+    }
+
+    /// The `next` record, while the write of `level` may still arrive. That needs the earlier level.
+    pub(super) fn expecting(&self, level: Level, next: AppliedSettings) -> AppliedSettings {
+        let is_dropped = self.applied.levels().next().is_some() && next.levels().next().is_none();
+        if !is_dropped || self.others.sets_level {
+            return next;
+        }
+        AppliedSettings { level: None, pending_level: Some(level), mode: next.mode, ..self.applied }
+    }
+
+    /// The parent's level, if a reset had to copy it because the subject has other settings. A SubjectConfig that
+    /// declares those lists the copy in `status.inheritedSettings` instead.
+    fn copied_level(&self, declared: &Settings, found: &FoundSettings) -> Option<Level> {
+        let level = level_of(found.own.as_ref()?)?;
+        let inherits = self.resets
+            && self.removal == Removal::Edit
+            && self.applied.was_inherited == Some(true)
+            && declared.is_empty()
+            && !self.others.sets_level
+            && self.others.minimum.is_none();
+        let reset = || SettingsGoal::Reset(only_level(level), self.removable_settings(declared, found)).changes(found);
+        (inherits && reset().config.is_none()).then_some(level)
+    }
+
     fn plan_removed_level(&self, declared: &Settings, found: &FoundSettings, plan: &mut RecordPlan) {
+        // The record stays, so that the copy is reset again whenever the parent's level changes.
+        if let copy @ Some(_) = self.copied_level(declared, found) {
+            plan.applied = AppliedSettings { level: copy, pending_level: None, earlier_level: copy, ..self.applied };
+            return;
+        }
         let Some(level) = self.level_in_registry(found) else { return };
         if self.others.sets_level {
             return;
@@ -128,7 +164,12 @@ impl Record {
 }
 
 /// The record while a resource declares `level`.
-fn with_declared_level(mut applied: AppliedSettings, level: Level, found: &FoundSettings) -> AppliedSettings {
+fn with_declared_level(
+    mut applied: AppliedSettings,
+    level: Level,
+    copies: &[String],
+    found: &FoundSettings,
+) -> AppliedSettings {
     let own = found.own.as_ref().and_then(level_of);
     if own == Some(level) || (own.is_some() && own == applied.pending_level) {
         applied.level = own;
@@ -141,7 +182,8 @@ fn with_declared_level(mut applied: AppliedSettings, level: Level, found: &Found
     applied.pending_level = Some(level);
     if applied.level.is_none() || applied.earlier_level.is_none() {
         applied.earlier_level = found.level().map(|in_force| in_force.level);
-        applied.was_inherited = applied.earlier_level.map(|_| own.is_none());
+        let is_inherited = own.is_none_or(|own| is_unchanged_copy(copies, LEVEL, &own.to_string().into()));
+        applied.was_inherited = applied.earlier_level.map(|_| is_inherited);
     }
     applied
 }

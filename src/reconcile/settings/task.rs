@@ -6,10 +6,11 @@ use super::level::{LevelPlan, ReasonToWait, plan_level};
 use super::plan::plan;
 use super::record::SettingLeftBehind;
 use super::record_plan::RecordPlan;
-use super::tracker::{LevelWrite, WriteCause};
+use super::tracker::LevelWrite;
 use super::{Decision, FoundSettings, LevelChange, Record, Removal, SettingsGoal, Step, Tracker, doubts, found};
 use crate::api::{AdviceStatus, AppliedSettings, Management, Mode, Reason};
 use crate::reconcile::connection::writer::Guard;
+use crate::reconcile::unanswered::{Content, MAY_ARRIVE, is_awaited};
 use crate::reconcile::{FAILURE_TRIES, FailedWrite, RegistryFailure, Result, Session, Writer, context_of, one_line};
 use crate::registry::LevelInForce;
 use crate::registry::admin::{LEVEL, Section, SettingsScope, WriteResult, level_of};
@@ -44,6 +45,8 @@ pub struct Assessment {
     pub applied: AppliedSettings,
     /// Whether status must have `applied` before the write.
     pub needs_record: bool,
+    /// Whether one of the resource's unanswered writes explains the scope's level.
+    pub is_own_level: bool,
     pub retained: Vec<RetainedSetting>,
 }
 
@@ -73,7 +76,11 @@ impl<'a> Task<'a> {
     pub async fn assess(&self, tracker: &mut Tracker) -> Result<Assessment> {
         let connection = &self.session.connection;
         let found = self.read().await?;
-        let (mut changes, of_record) = self.changes(&found);
+        let own_level = found.own.as_ref().and_then(level_of);
+        let is_own_level = tracker.unanswered.mark_seen(Content::Level(own_level));
+        let late = own_level.filter(|_| is_own_level).and_then(|level| self.record.as_ref()?.with_late_level(level));
+        let record = late.as_ref().or(self.record.as_ref());
+        let (mut changes, of_record) = self.changes(&found, record);
         tracker.confirm(&changes);
         let attempt = |step: &Step| tracker.attempt(step, connection.timings.readback_timeout);
         let mut decision = plan(&changes, &found, connection.management, attempt);
@@ -101,18 +108,22 @@ impl<'a> Task<'a> {
         {
             decision = Decision::Wait(doubt.clone());
         }
+        if matches!(&decision, Decision::Write(step) if self.has_to_wait(step, tracker)) {
+            decision = Decision::Unanswered;
+        }
         tracing::debug!(scope = %self.scope, rule = decision.name(), "plan: settings");
-        let was_inherited = found.own.as_ref().and_then(level_of).is_none();
+        let was_inherited = own_level.is_none();
         let level_change = in_force.zip(next_level).map(|(from, to)| LevelChange { from, to, was_inherited });
         // An override has an event of its own.
         if !self.goal.is_of_override() {
             let change = level_change.filter(|change| change.from != change.to);
-            tracker.observe_level(in_force, change.map(|change| self.level_write(change, is_reset)));
+            let applied = record.map(|record| record.applied).unwrap_or_default();
+            tracker.observe_level(in_force, change.map(|change| LevelWrite::of(change, applied, is_reset)));
         }
 
         let mut applied = of_record.applied;
         let mut needs_record = false;
-        if let Some(record) = &self.record {
+        if let Some(record) = record {
             if connection.management == Management::Observe {
                 applied = record.applied;
             } else if is_reset && matches!(decision, Decision::InSync(_)) {
@@ -122,11 +133,22 @@ impl<'a> Task<'a> {
             needs_record = self.session.env.run.stores_statuses
                 && matches!(decision, Decision::Write(_))
                 && (record.resets || level_plan == LevelPlan::Loosen)
+                && late.is_none()
                 && applied.pending_level.is_some_and(|level| record.applied.pending_level != Some(level));
+            if let Some(level) = tracker.unanswered.levels().find(|level| Some(*level) != own_level) {
+                applied = record.expecting(level, applied);
+            }
         }
         let retained =
             of_record.retained.iter().map(|retained| self.report(*retained, of_record.is_resettable)).collect();
-        Ok(Assessment { found, changes, decision, level_change, applied, needs_record, retained })
+        Ok(Assessment { found, changes, decision, level_change, applied, needs_record, is_own_level, retained })
+    }
+
+    /// Whether another write may still arrive. The level that an override has replaced returns regardless.
+    fn has_to_wait(&self, step: &Step, tracker: &Tracker) -> bool {
+        let Session { connection, env, .. } = self.session;
+        !matches!(self.goal, SettingsGoal::Restored { .. })
+            && is_awaited(tracker.unanswered.all(), step.content(), &connection.timings, &env.now())
     }
 
     async fn read(&self) -> Result<FoundSettings> {
@@ -136,7 +158,7 @@ impl<'a> Task<'a> {
         let manages_mode =
             self.goal.has_mode() || self.record.as_ref().is_some_and(|record| record.applied.mode.is_some());
         // A read-only mode would forbid a write of the config.
-        let needs_mode = self.known_mode.is_none() && self.changes(&found).0.config.is_some();
+        let needs_mode = self.known_mode.is_none() && self.changes(&found, self.record.as_ref()).0.config.is_some();
         if found.has_modes && (manages_mode || needs_mode) {
             found = found::with_modes(&self.session.connection, self.scope, found, manages_mode).await?;
         }
@@ -145,9 +167,9 @@ impl<'a> Task<'a> {
     }
 
     /// The writes for the goal, after those that reset removed declarations.
-    fn changes(&self, found: &FoundSettings) -> (Changes, RecordPlan) {
+    fn changes(&self, found: &FoundSettings, record: Option<&Record>) -> (Changes, RecordPlan) {
         let mut changes = self.goal.changes(found);
-        let (Some(record), SettingsGoal::Declared(declared, _)) = (&self.record, &self.goal) else {
+        let (Some(record), SettingsGoal::Declared(declared, _)) = (record, &self.goal) else {
             return (changes, RecordPlan::default());
         };
         let of_record = record.plan(declared, found);
@@ -180,18 +202,6 @@ impl<'a> Task<'a> {
             doubts.push(ReasonToWait { level: None, message, is_brief: true });
         }
         doubts
-    }
-
-    fn level_write(&self, change: LevelChange, is_reset: bool) -> LevelWrite {
-        let applied = self.record.as_ref().map(|record| record.applied).unwrap_or_default();
-        let cause = if is_reset {
-            WriteCause::Reset { earlier: applied.earlier_own_level() }
-        } else if applied.level == Some(change.to) && applied.pending_level.is_none() {
-            WriteCause::PutBack
-        } else {
-            WriteCause::Declared
-        };
-        LevelWrite { change, cause }
     }
 
     fn report(&self, retained: SettingLeftBehind, is_level_resettable: bool) -> RetainedSetting {
@@ -240,7 +250,13 @@ impl<'a> Task<'a> {
                 Ok(true)
             }
             WriteResult::Failed(why) => {
-                tracker.fail(step, why);
+                let env = &self.session.env;
+                if let Some(Content::Level(level)) = step.content() {
+                    tracker.unanswered.add_level(level, &env.now());
+                }
+                // A command cannot outlast an outage.
+                let is_outage = env.run.watches_resources;
+                tracker.fail(step, format!("{why}; the write may still arrive"), is_outage);
                 Ok(false)
             }
             WriteResult::ReadOnly(why) => Err(self.read_only(&one_line(&why, 300))),
@@ -295,6 +311,10 @@ impl<'a> Task<'a> {
                 );
                 let reason = if doubt.is_brief { Reason::Progressing } else { Reason::WaitingForConfig };
                 RegistryFailure::transient(reason, message)
+            }
+            Decision::Unanswered => {
+                let message = format!("waiting to set {what} of {scope}, because {MAY_ARRIVE}");
+                RegistryFailure::transient(Reason::AwaitingReadback, message)
             }
             Decision::ReadOnly(mode) => self.read_only(&format!("the mode is {mode}")),
             Decision::Planned => {

@@ -2,15 +2,18 @@
 //!
 //! A registry may accept a write and show it late, or never.
 
+use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::Duration;
 
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use tokio::time::Instant;
 
 use super::goal::Changes;
 use super::plan::Attempt;
 use super::{LevelChange, Step};
-use crate::api::Level;
+use crate::api::{AppliedSettings, Level, UnansweredWrite};
+use crate::reconcile::unanswered::UnansweredWrites;
 use crate::reconcile::{Connection, Failures};
 use crate::registry::admin::LEVEL;
 
@@ -22,14 +25,33 @@ pub struct Tracker {
     planned_write: Option<LevelWrite>,
     /// One that was sent, and has not been read back.
     sent_write: Option<LevelWrite>,
-    /// One that was read back, and has not been reported.
-    confirmed_write: Option<LevelWrite>,
+    /// Those that were read back, and have not been reported.
+    confirmed_writes: VecDeque<LevelWrite>,
+    /// Includes the versions of a Schema, because each kind of write waits for the other.
+    pub(crate) unanswered: UnansweredWrites,
+    has_resumed: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LevelWrite {
     pub change: LevelChange,
     pub cause: WriteCause,
+}
+
+impl LevelWrite {
+    /// `applied` is the resource's record before the change.
+    pub(super) fn of(change: LevelChange, applied: AppliedSettings, is_reset: bool) -> LevelWrite {
+        let cause = if is_reset && applied.earlier_level.is_none() {
+            WriteCause::ResetWithoutRecord
+        } else if is_reset {
+            WriteCause::Reset { earlier: applied.earlier_own_level() }
+        } else if applied.level == Some(change.to) && applied.pending_level.is_none() {
+            WriteCause::PutBack
+        } else {
+            WriteCause::Declared
+        };
+        LevelWrite { change, cause }
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -41,6 +63,8 @@ pub enum WriteCause {
     Reset {
         earlier: Option<Level>,
     },
+    /// The level is no longer declared, and the one before it is unknown.
+    ResetWithoutRecord,
 }
 
 /// A step that the registry has accepted, but that reads do not show yet.
@@ -60,6 +84,15 @@ impl Tracker {
         }
     }
 
+    /// Continues from the records in a status, which an earlier process may have written.
+    pub(crate) fn resume(&mut self, applied: Option<AppliedSettings>, unanswered: &[UnansweredWrite], now: &Time) {
+        if !std::mem::replace(&mut self.has_resumed, true) {
+            self.unanswered = UnansweredWrites::from_status(unanswered);
+            self.sent_write = applied.and_then(pending_write);
+        }
+        self.unanswered.forget_old(now);
+    }
+
     /// Forgets the writes that a read has confirmed, or that are no longer wanted.
     pub fn confirm(&mut self, pending: &Changes) {
         self.accepted.retain(|write| pending.config.iter().chain(&pending.mode).any(|step| covers(&write.step, step)));
@@ -71,9 +104,9 @@ impl Tracker {
     /// Takes in a read of the level, and the change that it calls for.
     pub fn observe_level(&mut self, in_force: Option<Level>, planned: Option<LevelWrite>) {
         if let Some(write) = self.sent_write.take_if(|write| Some(write.change.to) == in_force) {
-            self.confirmed_write = Some(write);
+            self.confirmed_writes.push_back(write);
         } else if planned.is_none() {
-            self.sent_write = None;
+            self.sent_write.take_if(|write| self.unanswered.levels().all(|level| level != write.change.to));
         }
         self.planned_write = planned;
     }
@@ -83,9 +116,13 @@ impl Tracker {
         self.sent_write = self.planned_write.take().or(self.sent_write);
     }
 
-    /// The change of the level that has been read back since the last call.
+    /// Removes the oldest change of the level that has been read back.
     pub fn take_level_write(&mut self) -> Option<LevelWrite> {
-        self.confirmed_write.take()
+        self.confirmed_writes.pop_front()
+    }
+
+    pub(crate) fn last_level_write(&self) -> Option<LevelWrite> {
+        self.confirmed_writes.back().copied()
     }
 
     pub fn has_unread(&self) -> bool {
@@ -117,10 +154,18 @@ impl Tracker {
         }
     }
 
-    pub fn fail(&mut self, step: &Step, message: String) {
+    pub fn fail(&mut self, step: &Step, message: String, is_outage: bool) {
         let jitter = fastrand::f64();
-        self.failures.add(step.clone(), message, Instant::now(), jitter);
+        self.failures.record(step.clone(), message, Instant::now(), jitter, is_outage);
     }
+}
+
+/// The write that a record announces.
+fn pending_write(applied: AppliedSettings) -> Option<LevelWrite> {
+    let was_inherited = applied.level.is_none() && applied.was_inherited == Some(true);
+    let change =
+        LevelChange { from: applied.level.or(applied.earlier_level)?, to: applied.pending_level?, was_inherited };
+    Some(LevelWrite { change, cause: WriteCause::Declared })
 }
 
 /// Whether `sent` contained everything in `step`.
@@ -186,7 +231,7 @@ mod tests {
         let mut tracker = Tracker::default();
         let level = step(json!({LEVEL: "FULL"}));
         for (times, seconds) in [(1, 1), (2, 2), (3, 4)] {
-            tracker.fail(&level, "500".into());
+            tracker.fail(&level, "500".into(), false);
             advance(Duration::from_millis(seconds * 700)).await;
             assert!(
                 matches!(tracker.attempt(&level, READBACK_TIMEOUT), Attempt::Failed(failed) if failed.times == times)

@@ -9,13 +9,13 @@ use super::hidden_versions;
 use super::observe::{self, observed};
 use super::plan::{Observed, Plan, plan};
 use super::state::{ConfigState, LevelSet};
-use crate::api::{AppliedSettings, SubjectConfig, SubjectConfigStatus};
+use crate::api::{AppliedSettings, SubjectConfig, SubjectConfigStatus, UnansweredWrite};
 use crate::reconcile::connection::session;
 use crate::reconcile::levels::owner::request_level;
 use crate::reconcile::producer::obstacle::LookupProblem;
 use crate::reconcile::settings::task::MAX_WRITES;
 use crate::reconcile::settings::{Step, Task};
-use crate::reconcile::{Claim, Env, NoSession, ObjectState, Result, Writer, newest, within_the_hour};
+use crate::reconcile::{Claim, Env, NoSession, ObjectState, Result, Writer, WrittenStatus, newest, within_the_hour};
 use crate::registry::Priority;
 use crate::registry::admin::Section;
 
@@ -32,6 +32,7 @@ pub struct ConfigOutcome {
     pub copies: Option<Vec<String>>,
     /// The next `status.appliedSettings`.
     pub applied: Option<AppliedSettings>,
+    pub unanswered_writes: Vec<UnansweredWrite>,
     /// What the settings do to producers. None if that is not known.
     pub(crate) obstacles: Option<Vec<LookupProblem>>,
 }
@@ -48,8 +49,14 @@ pub async fn drive(config: &SubjectConfig, env: &Arc<Env>, state: &mut ObjectSta
     let before =
         newest(config.status.as_ref(), config.metadata.resource_version.as_deref(), state.own.written.as_ref());
     let mut before = before.cloned().unwrap_or_default();
-    // The CRDs of earlier releases drop this field.
-    before.applied_settings = before.applied_settings.or_else(|| state.own.written.as_ref()?.status().applied_settings);
+    // The CRDs of earlier releases drop these fields.
+    if let Some(written) = state.own.written.as_ref().map(WrittenStatus::status) {
+        before.applied_settings = before.applied_settings.or(written.applied_settings);
+        if before.unanswered_writes.is_empty() {
+            before.unanswered_writes.clone_from(&written.unanswered_writes);
+        }
+    }
+    state.own.settings.resume(before.applied_settings, &before.unanswered_writes, &env.now());
     // An edit or a requested reconcile resets the count.
     let counts = !state.is_requested && before.observed_generation == config.metadata.generation;
     state.own.put_backs =
@@ -69,6 +76,7 @@ pub async fn drive(config: &SubjectConfig, env: &Arc<Env>, state: &mut ObjectSta
             return ConfigOutcome {
                 copies: before.inherited_settings.clone(),
                 applied: before.applied_settings,
+                unanswered_writes: state.own.settings.unanswered.all().to_vec(),
                 before,
                 plan: plan_and_log(config, &observed),
                 observed,
@@ -129,7 +137,8 @@ pub async fn drive(config: &SubjectConfig, env: &Arc<Env>, state: &mut ObjectSta
         Some(_) => hidden_versions::observe(&observed, subject, &session, state).await.ok(),
         None => None,
     };
-    ConfigOutcome { before, observed, plan, audit, level_set, copies, applied: record.applied.for_status(), obstacles }
+    let (applied, unanswered_writes) = (record.applied.for_status(), state.settings.unanswered.all().to_vec());
+    ConfigOutcome { before, observed, plan, audit, level_set, copies, applied, unanswered_writes, obstacles }
 }
 
 async fn apply(

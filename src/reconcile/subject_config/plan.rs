@@ -105,7 +105,8 @@ impl Observed {
     /// Whether writing the level would undo another client's change. A config deleted with its subject does not count.
     pub fn is_put_back(&self) -> bool {
         let was_deleted = self.snapshot().is_some_and(|snapshot| snapshot.has_versions == Some(false));
-        (self.was_in_sync || self.was_held || !self.put_backs.is_empty()) && !was_deleted
+        let is_own = self.snapshot().is_some_and(|snapshot| snapshot.settings.is_own_level);
+        (self.was_in_sync || self.was_held || !self.put_backs.is_empty()) && !was_deleted && !is_own
     }
 
     /// The quoted subject.

@@ -20,8 +20,16 @@ fn given(declared: Settings, own: Settings) -> Observed {
     let changes = SettingsGoal::Declared(declared.clone(), None).changes(&found);
     let (level, decision) = (found.level(), plan::plan(&changes, &found, Management::Full, |_| Attempt::Due));
     let applied = Default::default();
-    let settings =
-        Assessment { found, changes, decision, level_change: None, applied, needs_record: false, retained: Vec::new() };
+    let settings = Assessment {
+        found,
+        changes,
+        decision,
+        level_change: None,
+        applied,
+        needs_record: false,
+        is_own_level: false,
+        retained: Vec::new(),
+    };
     Observed {
         timings: Default::default(),
         generation: 1,

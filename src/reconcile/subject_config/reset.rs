@@ -10,7 +10,7 @@ use crate::api::{
     AppliedSettings, Level, Management, Reason, SchemaRegistry, SubjectConfig, condition, find_condition,
 };
 use crate::reconcile::common::deletion::{DeletionError, open_as_owner};
-use crate::reconcile::settings::{Record, Removal, SettingsGoal, Step, Task, declared};
+use crate::reconcile::settings::{LevelChange, Record, Removal, SettingsGoal, Step, Task, declared};
 use crate::reconcile::{Env, ObjectState, Timings, key_of};
 use crate::registry::admin::SettingsScope;
 use crate::schema::Subject;
@@ -108,6 +108,9 @@ pub async fn restore_level(
         }
         Err(failure) => return Err(failure.into()),
     }
-    let change = tracker.take_level_write().map(|write| write.change);
-    Ok(change.map(|change| format!("reset the level of {} from {} to {}", task.scope, change.from, change.to)))
+    // The finalizer may go on waiting for a late write, and reports this afterwards.
+    state.own.restored_level = tracker.last_level_write().map(|write| write.change).or(state.own.restored_level);
+    let describe =
+        |change: LevelChange| format!("reset the level of {} from {} to {}", task.scope, change.from, change.to);
+    Ok(state.own.restored_level.map(describe))
 }

@@ -6,7 +6,7 @@ use tokio::time::Instant;
 use crate::api::{Level, SubjectConfigStatus};
 use crate::reconcile::WrittenStatus;
 use crate::reconcile::producer::obstacle::LookupProblem;
-use crate::reconcile::settings::Tracker;
+use crate::reconcile::settings::{LevelChange, Tracker};
 use crate::schema::Version;
 
 /// The in-memory state of one SubjectConfig between reconciles.
@@ -22,6 +22,8 @@ pub struct ConfigState {
     pub(crate) put_backs: Vec<Time>,
     /// The settings that the deletion policy has begun to reset.
     pub(crate) resetting: Option<String>,
+    /// The earlier level, once the finalizer has restored it.
+    pub(crate) restored_level: Option<LevelChange>,
     /// Since when the deletion policy has found no config.
     pub(crate) absent_since: Option<Instant>,
     /// The versions that were last looked up with normalization, and the result.

@@ -14,6 +14,7 @@ use crate::reconcile::common::missing_registry;
 use crate::reconcile::producer::obstacle::LookupProblem;
 use crate::reconcile::settings::Inheritance;
 use crate::reconcile::settings::record::is_about_retained;
+use crate::reconcile::unanswered::{MAY_ARRIVE, is_awaited};
 use crate::reconcile::{ConditionStatus, Progress, Verdict, conditions, frozen, one_line};
 use crate::registry::LevelInForce;
 
@@ -72,6 +73,7 @@ pub fn status(outcome: &ConfigOutcome) -> Option<SubjectConfigStatus> {
             _ => copies.clone(),
         },
         applied_settings: outcome.applied,
+        unanswered_writes: outcome.unanswered_writes.clone(),
         plan: planned,
         owned_elsewhere: observed.claim.is_owned_elsewhere(),
         advice,
@@ -118,7 +120,11 @@ pub fn verdict(outcome: &ConfigOutcome) -> Verdict {
             paused_message(observed.paused_by.as_deref()),
         ),
         Plan::InSync => {
-            Verdict::new(ConditionStatus::True, Progress::Settled, Reason::InSync, in_sync(observed, audit))
+            let mut message = in_sync(observed, audit);
+            if is_awaited(&outcome.unanswered_writes, None, &observed.timings, &observed.now) {
+                message = format!("{message}; {MAY_ARRIVE}");
+            }
+            Verdict::new(ConditionStatus::True, Progress::Settled, Reason::InSync, message)
         }
         Plan::Write(_) => Verdict::new(
             ConditionStatus::False,

@@ -2,11 +2,12 @@
 
 use std::sync::Arc;
 
-use serde_json::Value;
+use serde_json::{Value, json};
 use test_support::fake::{Fake, Flavour};
 use test_support::harness::TIMEOUT;
 use test_support::harness::workspace::{Workspace, record};
 
+use super::support::flags;
 use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::Stage;
 use crate::fixture::world::World;
@@ -100,4 +101,27 @@ pub async fn accept(stage: &Stage<'_>, registry: &Snapshot) {
     let advice = Workspace::new().expect(explain, 0, annotation).await;
     assert!(advice.contains("--field-manager=flux-client-side-apply"), "{advice}");
     stage.kubectl(&format!("annotate --overwrite rregistry default {annotation}=1767000001")).await;
+}
+
+#[tokio::test]
+async fn id_of_an_earlier_version_is_reported_and_restored() {
+    let world = World::lease("restore-earlier").await;
+    let (stage, fake, workspace) = connected(&world, "restore-earlier", json!({"driftCheckSeconds": 5})).await;
+    let subject = stage.subject("orders");
+    for fields in ["id:int", "id:int a:int=0"] {
+        stage.registry.register(&subject, "AVRO", &record("Order", fields)).await.ok();
+    }
+    stage.apply_schema("orders", &record("Order", "id:int"), json!({"readyWhen": "Registered"})).await;
+    stage.until_schema_is("orders", "True", "EarlierVersion").await;
+    stage.register("other", &text("other"), 1).await;
+
+    for query in ["", "?permanent=true"] {
+        fake.behind("DELETE", &format!("/subjects/{subject}{query}"), Value::Null);
+    }
+
+    stage.until_message("Schema", "orders", "its id may be lost").await;
+    stage.until("SchemaRegistry", "default", "missing ids", TIMEOUT, |it| it.state("IdsIntact") == "False").await;
+    workspace.expect(&format!("restore --cluster --apply {}", flags(&fake.url())), 0, "Restored 1 version").await;
+    assert_eq!(stage.until_version("orders", 1).await.object["status"]["id"], 1);
+    stage.end_without_vetting().await;
 }

@@ -2,6 +2,7 @@
 
 use serde_json::{Value, json};
 use test_support::fake::Flavour;
+use test_support::harness::TIMEOUT;
 use test_support::harness::workspace::record;
 
 use crate::behaviour::consumers::reading;
@@ -223,10 +224,43 @@ async fn rejected_edit_does_not_let_a_new_resource_roll_its_subject_back() {
     let edit = record("Order", "id:int");
     for (text, reason) in [(V1, "EarlierVersion"), (&edit, "OverwritesForeign"), (V1, "EarlierVersion")] {
         stage.apply_schema("orders", text, json!({"readyWhen": "Registered", "driftPolicy": "Revert"})).await;
-        assert_eq!(stage.until_decided("Schema", "orders").await.reason(), reason);
+        let decided = stage.until_decided("Schema", "orders").await;
+        assert!(decided.reason() == reason && !decided.message().contains("another client"), "{decided}");
     }
     assert_eq!(stage.writes().await, 0);
     stage.end().await;
+}
+
+#[tokio::test]
+async fn accepted_version_becomes_the_latest_only_through_an_edit() {
+    let (stage, _fake) = confluent("revert-settled").await;
+    for symbols in [&["PAID"][..], &["PAID", "REFUNDED"], &["PAID"]] {
+        stage.apply_schema("status", &status_enum(symbols), json!({"readyWhen": "Registered"})).await;
+        stage.until_decided("Schema", "status").await;
+    }
+
+    stage.registry.set_level(&stage.subject("status"), "NONE").await;
+
+    let read =
+        stage.until("Schema", "status", "at NONE", TIMEOUT, |it| it.text("/status/compatibility/level") == "NONE");
+    assert_eq!(read.await.reason(), "EarlierVersion");
+    assert_eq!(stage.recheck("status").await.latest(), Some(3));
+    stage.end().await;
+}
+
+#[tokio::test]
+async fn deleted_earlier_version_returns_as_its_message_says() {
+    let (stage, _fake) = confluent("revert-deleted").await;
+    release(&stage, "status", &status_enum(&["PAID"]), 1).await;
+    release(&stage, "status", &status_enum(&["PAID", "REFUNDED"]), 2).await;
+    let id = revert(&stage, "status", &status_enum(&["PAID"]), 1).await["earlierVersion"]["id"].take();
+    stage.registry.delete(&stage.subject("status")).await;
+    stage.until_message("Schema", "status", "set driftPolicy: Revert").await;
+
+    stage.patch("Schema", "status", json!({"spec": {"driftPolicy": "Revert"}})).await;
+
+    assert_eq!(stage.until_version("status", 3).await.object["status"]["id"], id);
+    stage.end_without_vetting().await;
 }
 
 #[tokio::test]

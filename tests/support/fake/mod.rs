@@ -73,6 +73,8 @@ pub enum Fault {
     Reply(Answer),
     /// Applies the request, then sends this response.
     DoneReply(Answer),
+    /// Answers with a timeout and keeps the request for [`Fake::store_queued`], as Confluent does while Kafka is down.
+    Queue,
     /// An endless response with this content type.
     Endless,
     /// A response that ends mid-body.
@@ -113,6 +115,7 @@ struct Inner {
     replaying: Option<Store>,
     judge: Judge,
     faults: Vec<(String, usize, Fault)>,
+    queued: Vec<Request>,
     /// By user name. Any other user may do everything.
     accounts: HashMap<String, Account>,
     log: Vec<Logged>,
@@ -133,6 +136,7 @@ impl Fake {
             replaying: None,
             judge: Arc::new(simple),
             faults: Vec::new(),
+            queued: Vec::new(),
             accounts: HashMap::new(),
             log: Vec::new(),
             connections: Vec::new(),
@@ -166,6 +170,24 @@ impl Fake {
     /// Lets the requests continue that [`Fault::Hold`] has stopped.
     pub fn release(&self) {
         self.shared.released.notify_waiters();
+    }
+
+    /// Injects [`Fault::Queue`] into every write of a version or a config, until [`Fake::heal`].
+    pub fn queue_writes(&self) {
+        for route in ["POST /subjects/{}/versions", "PUT /config", "PUT /config/{}", "DELETE /config/{}"] {
+            self.fail(route, usize::MAX, Fault::Queue);
+        }
+    }
+
+    /// Applies the queued requests, after `reorder` has changed their order. Returns them.
+    pub fn store_queued(&self, reorder: impl FnOnce(&mut [Request])) -> Vec<Request> {
+        let mut inner = self.inner();
+        let mut queued = std::mem::take(&mut inner.queued);
+        reorder(&mut queued);
+        for request in &queued {
+            inner.handle(self.flavour, request);
+        }
+        queued
     }
 
     /// Waits until a route, written as in [`Fake::fail`], has had at least this many requests.
@@ -456,6 +478,10 @@ async fn answer(
         Some(Fault::DoneReply(answer)) => {
             handle();
             response(answer)
+        }
+        Some(Fault::Queue) => {
+            state().queued.push(request.clone());
+            response(Answer::error(500, 50002, "Register operation timed out"))
         }
         Some(Fault::Endless) => streamed(futures::stream::repeat_with(|| Ok(Bytes::from_static(&[b' '; 8192])))),
         Some(Fault::Truncated) => {

@@ -45,6 +45,8 @@ pub struct Deployment {
     pub is_shadow: bool,
     /// The `Server` header of a proxy in front of Redpanda.
     pub proxy: Option<&'static str>,
+    /// Confluent removes the subjects with this prefix from a page that it has already cut, as its access control may.
+    pub filtered_prefix: Option<&'static str>,
 }
 
 impl Deployment {

@@ -1088,7 +1088,7 @@ spec:
                     - FORWARD
                     type: string
                   pendingLevel:
-                    description: A declared level that is about to be written.
+                    description: A declared level that is about to be written, or whose write may still arrive.
                     enum:
                     - NONE
                     - BACKWARD
@@ -1293,6 +1293,74 @@ spec:
                   type: object
                 maxItems: 64
                 type: array
+              loosenedSubjects:
+                description: >-
+                  The first 128 subjects whose level a Schema has loosened, in case it is deleted
+                  while no operator runs.
+                items:
+                  description: A subject to which a Schema has given a weaker level.
+                  properties:
+                    appliedSettings:
+                      description: The record in the Schema's status.
+                      properties:
+                        earlierLevel:
+                          description: >-
+                            The level in force before the first write. Absent if the registry had the
+                            declared level already.
+                          enum:
+                          - NONE
+                          - BACKWARD
+                          - BACKWARD_TRANSITIVE
+                          - FORWARD
+                          - FORWARD_TRANSITIVE
+                          - FULL
+                          - FULL_TRANSITIVE
+                          type: string
+                        level:
+                          description: The declared level that the registry was last seen to have.
+                          enum:
+                          - NONE
+                          - BACKWARD
+                          - BACKWARD_TRANSITIVE
+                          - FORWARD
+                          - FORWARD_TRANSITIVE
+                          - FULL
+                          - FULL_TRANSITIVE
+                          type: string
+                        mode:
+                          description: The declared mode, if it is read-only.
+                          enum:
+                          - READWRITE
+                          - READONLY
+                          - READONLY_OVERRIDE
+                          - IMPORT
+                          - FORWARD
+                          type: string
+                        pendingLevel:
+                          description: A declared level that is about to be written, or whose write may still arrive.
+                          enum:
+                          - NONE
+                          - BACKWARD
+                          - BACKWARD_TRANSITIVE
+                          - FORWARD
+                          - FORWARD_TRANSITIVE
+                          - FULL
+                          - FULL_TRANSITIVE
+                          type: string
+                        wasInherited:
+                          description: Whether earlierLevel was inherited.
+                          type: boolean
+                      type: object
+                    subject:
+                      description: The subject.
+                      maxLength: 1024
+                      type: string
+                  required:
+                  - appliedSettings
+                  - subject
+                  type: object
+                maxItems: 128
+                type: array
               looseningLevels:
                 description: >-
                   The entries of spec.levels with loosen. A removed one stays here while a
@@ -1360,6 +1428,48 @@ spec:
                 description: The generation that the status describes; -1 before the first reconcile.
                 format: int64
                 type: integer
+              unansweredWrites:
+                description: >-
+                  The writes of the last hour that got no answer. If one arrives late, it is this
+                  resource's own.
+                items:
+                  description: >-
+                    A write that got no answer. Without a fingerprint and a level, it removed the
+                    level.
+                  properties:
+                    failedAt:
+                      description: When its last request failed.
+                      format: date-time
+                      maxLength: 64
+                      type: string
+                    fingerprint:
+                      description: The fingerprint of the schema that was sent.
+                      maxLength: 128
+                      type: string
+                    level:
+                      description: The level that was sent.
+                      enum:
+                      - NONE
+                      - BACKWARD
+                      - BACKWARD_TRANSITIVE
+                      - FORWARD
+                      - FORWARD_TRANSITIVE
+                      - FULL
+                      - FULL_TRANSITIVE
+                      type: string
+                    seen:
+                      description: Whether a read has shown it since. Another copy may still follow.
+                      type: boolean
+                    textFingerprint:
+                      description: The fingerprint without metadata and rules, if that differs.
+                      maxLength: 128
+                      type: string
+                  required:
+                  - failedAt
+                  - seen
+                  type: object
+                maxItems: 8
+                type: array
             type: object
         required:
         - spec

@@ -660,7 +660,7 @@ spec:
                     - FORWARD
                     type: string
                   pendingLevel:
-                    description: A declared level that is about to be written.
+                    description: A declared level that is about to be written, or whose write may still arrive.
                     enum:
                     - NONE
                     - BACKWARD
@@ -963,6 +963,56 @@ spec:
                   others are kept.
                 maxLength: 65536
                 type: string
+              earlierSchema:
+                description: What earlierVersion stands for, so that its id can be checked and restored.
+                properties:
+                  fingerprint:
+                    description: A hash of the schema that ignores formatting.
+                    maxLength: 128
+                    type: string
+                  generation:
+                    description: >-
+                      The generation at which it was accepted. Only a later one may make it the
+                      latest version.
+                    format: int64
+                    type: integer
+                  references:
+                    description: Its references.
+                    items:
+                      description: A reference, resolved to a version.
+                      properties:
+                        id:
+                          description: The registry's id of that version.
+                          format: int64
+                          type: integer
+                        name:
+                          description: The name used in the schema text.
+                          maxLength: 1024
+                          type: string
+                        subject:
+                          description: The referenced subject.
+                          maxLength: 2048
+                          type: string
+                        version:
+                          description: The referenced version.
+                          format: int64
+                          type: integer
+                      required:
+                      - id
+                      - name
+                      - subject
+                      - version
+                      type: object
+                    maxItems: 100
+                    type: array
+                  stored:
+                    description: The fingerprint of the text that the registry stored, if that differs.
+                    maxLength: 128
+                    type: string
+                required:
+                - fingerprint
+                - generation
+                type: object
               earlierVersion:
                 description: "The earlier version that readyWhen: Registered accepted. It is the one that schema-registrar lookup returns, and is kept while a later edit is not registered."
                 properties:
@@ -1207,6 +1257,48 @@ spec:
                 description: The resolved subject.
                 maxLength: 1024
                 type: string
+              unansweredWrites:
+                description: >-
+                  The writes of the last hour that got no answer. If one arrives late, it is this
+                  resource's own.
+                items:
+                  description: >-
+                    A write that got no answer. Without a fingerprint and a level, it removed the
+                    level.
+                  properties:
+                    failedAt:
+                      description: When its last request failed.
+                      format: date-time
+                      maxLength: 64
+                      type: string
+                    fingerprint:
+                      description: The fingerprint of the schema that was sent.
+                      maxLength: 128
+                      type: string
+                    level:
+                      description: The level that was sent.
+                      enum:
+                      - NONE
+                      - BACKWARD
+                      - BACKWARD_TRANSITIVE
+                      - FORWARD
+                      - FORWARD_TRANSITIVE
+                      - FULL
+                      - FULL_TRANSITIVE
+                      type: string
+                    seen:
+                      description: Whether a read has shown it since. Another copy may still follow.
+                      type: boolean
+                    textFingerprint:
+                      description: The fingerprint without metadata and rules, if that differs.
+                      maxLength: 128
+                      type: string
+                  required:
+                  - failedAt
+                  - seen
+                  type: object
+                maxItems: 8
+                type: array
               violatedRules:
                 description: "During a PolicyViolation: the first rules that reject the spec."
                 items:

@@ -7,7 +7,7 @@ use super::{Application, ReadBack};
 use crate::reconcile::Result;
 use crate::reconcile::schema::rejection::CachedRejection;
 use crate::reconcile::schema::state::UnreadWrite;
-use crate::reconcile::schema::{Answer, Change, Target, Update};
+use crate::reconcile::schema::{Answer, Change, Target, Update, timeouts};
 use crate::registry::{Cause, Register, RegistryError, Stored, Submission, Unknown};
 use crate::schema::SchemaId;
 
@@ -20,14 +20,16 @@ impl Application<'_> {
         // With an unconfirmed write, the planner chooses this step only after the read-back has timed out. That write
         // counts as failed, and is retried with backoff.
         if let Some(write) = self.state.unread_write.take() {
-            if write.timed_out {
+            if write.timed_out && timeouts::may_freeze(observed, target.session.quirks()) {
                 target.timed_out.set();
+            } else if write.timed_out {
+                // The check needs no Kafka, so it times out only if the text is the cause.
+                Box::pin(self.check(change, &mut Vec::new())).await?;
             }
-            let message = match write.said {
-                Some(error) => format!("{error}; the version was not stored"),
-                None => "it accepts the schema but does not return it".to_owned(),
-            };
-            self.state.fail(observed, message, Instant::now());
+            // A command cannot outlast an outage.
+            let is_outage = write.said.is_some() && target.session.env.run.watches_resources;
+            let message = write.said.unwrap_or_else(|| "it accepts the schema but does not return it".to_owned());
+            self.state.record_failure(observed, message, Instant::now(), is_outage);
             return Ok(ReadBack::NotNeeded);
         }
         if let Some(rejection) = &self.state.rejection
@@ -92,6 +94,10 @@ impl Application<'_> {
         let said = answer.err().map(|why| why.to_string());
         if let Some(id) = id {
             self.state.taken_as = Some((fingerprint.clone(), id));
+        } else {
+            let Target { form, spelling, session, .. } = self.target;
+            let text = spelling.get().unwrap_or(form).clone().with_contract(Default::default()).fingerprint();
+            self.state.settings.unanswered.add_version(fingerprint.as_str(), text.as_str(), &session.env.now());
         }
         self.state.unread_write = Some(UnreadWrite { fingerprint, id, said, timed_out, change, absent_since: None });
     }

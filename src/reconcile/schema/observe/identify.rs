@@ -11,7 +11,7 @@ use crate::reconcile::schema::references::satisfies;
 use crate::reconcile::schema::state::{MatchingVersions, SearchKey};
 use crate::reconcile::schema::{Applied, SchemaState, Target, form_in};
 use crate::registry::Stored;
-use crate::schema::{CanonicalForm, Version};
+use crate::schema::Version;
 
 /// Searches the versions before the latest for the spec. Lookups miss versions with other metadata or comments.
 pub async fn find_in_history(
@@ -64,29 +64,6 @@ pub async fn find_in_history(
     }
     state.search = Some((key, found));
     Ok(found)
-}
-
-/// Recognises a version that an earlier process registered, but did not record, before the spec was edited again.
-pub async fn recover_interrupted(
-    baseline: &Baseline<'_>,
-    latest: &Stored,
-    form: &CanonicalForm,
-) -> Result<Option<Applied>> {
-    // `interrupted` is the fingerprint of the schema that was being registered when status was last written.
-    let Some(fingerprint) = baseline.observed.provenance.interrupted.clone() else { return Ok(None) };
-    let is_newer = baseline.applied.as_ref().is_none_or(|applied| latest.version > applied.version);
-    let is_current_spec = baseline.observed.spec.fingerprint.as_ref() == Ok(&fingerprint);
-    if !is_newer || is_current_spec {
-        return Ok(None);
-    }
-
-    let is_ours = form.clone().with_contract(baseline.target.contract.clone()).has_fingerprint(fingerprint.as_str())
-        && equality::compare_contract(baseline, latest.version).await?.holds();
-    if !is_ours {
-        return Ok(None);
-    }
-    let stored = Some(form.fingerprint()).filter(|stored| *stored != fingerprint);
-    Ok(Some(Applied { fingerprint, version: latest.version, id: latest.id, stored }))
 }
 
 /// Determines the last applied version if status may be lost or restored from a backup. Called if the spec is not the

@@ -282,6 +282,7 @@ fn provenance(schema: &Schema, before: &SchemaStatus, env: &Env, state: &SchemaS
         last_read: before.latest_version.and_then(Version::new),
         regressed_for: None,
         interrupted,
+        unanswered_writes: Vec::new(),
         former: Default::default(),
         takeover: None,
         other_version: None,

@@ -13,10 +13,11 @@ use crate::reconcile::bindings::levels::{ConfigLevel, ConfigRole, declared_level
 use crate::reconcile::levels::owner::{entry_for, request_level};
 use crate::reconcile::levels::records;
 use crate::reconcile::schema::observed::Levels;
-use crate::reconcile::schema::{ConfigView, Declarer, LevelTarget, Observed, SchemaState, Update};
+use crate::reconcile::schema::{ConfigView, Declarer, LevelTarget, Observed, SchemaState, Update, overrides};
 use crate::reconcile::settings::task::Assessment;
 use crate::reconcile::settings::{CopyRecord, Decision, SettingsGoal, Task, declared, only_level};
 use crate::reconcile::subject_config::readiness::{declared_level, is_converged, is_unsettled, sets_its_level};
+use crate::reconcile::unanswered::is_awaited;
 use crate::reconcile::{ObjectKey, RegistryFailure, Result, key_of};
 use crate::registry::admin::{SettingsScope, mode_of};
 use crate::registry::{LevelInForce, LevelSource};
@@ -80,7 +81,11 @@ pub async fn observe(
     let mut levels = Levels { required: declarations.required, global, ..Levels::default() };
     // After a write, the status no longer has the newest record.
     let applied = observed.settings.levels.applied.or(before.applied_settings);
-    let copies = before.inherited_settings.as_deref();
+    let applied = applied.or_else(|| overrides::late_level_record(before, &state.settings));
+    // The level that a first declaration replaces may be a copy that the SubjectConfig keeps.
+    let copies_of_config = || config.as_ref()?.status.as_ref()?.inherited_settings.as_deref();
+    let has_written = applied.is_some_and(|applied| applied.level.is_some());
+    let copies = copies_of_config().filter(|_| !has_written).or(before.inherited_settings.as_deref());
     let record = || records::of_resource(schema, target.subject, registry, applied, copies, env);
     let own_task = match declarations.written {
         _ if observed.settings.is_replica => None,
@@ -244,7 +249,8 @@ async fn observe_config(
     target: LevelTarget<'_>,
 ) -> Result<(ConfigView, Option<LevelInForce>)> {
     let env = &target.session.env;
-    if is_unsettled(config, env) {
+    let unanswered = config.status.as_ref().map_or(&[][..], |status| &status.unanswered_writes);
+    if is_unsettled(config, env) || is_awaited(unanswered, None, &observed.timings, &observed.now) {
         return Ok((ConfigView::Unsettled, level));
     }
     let Some(declared) =

@@ -13,6 +13,7 @@ pub mod inputs;
 pub mod levels;
 pub mod migrate;
 pub mod normalize;
+mod own_versions;
 pub mod planned;
 mod policies;
 mod precedents;

@@ -6,7 +6,7 @@ use tokio::time::Instant;
 
 use super::equality::{self, Baseline, ContractMatch, is_lookup_reliable};
 use super::review::{Review, review};
-use super::{earlier, identify, levels, migrate, spelling, type_clash};
+use super::{earlier, identify, levels, migrate, own_versions, spelling, type_clash};
 use crate::api::{Adoption, Level, Management, Mode, VerdictChoice};
 use crate::reconcile::Result;
 use crate::reconcile::connection::id_check::guard;
@@ -16,6 +16,7 @@ use crate::reconcile::schema::observed::{Latest, Sameness, SubjectSnapshot};
 use crate::reconcile::schema::state::MatchingVersions;
 use crate::reconcile::schema::update::SubjectRead;
 use crate::reconcile::schema::{Applied, Observed, SchemaState, Target, Update, evaluate, form_in};
+use crate::reconcile::unanswered::Content;
 use crate::registry::{LevelInForce, LevelSource, Placement, Stored};
 use crate::schema::spelling::is_spelled_alike;
 use crate::schema::{CanonicalForm, Fingerprint, Version};
@@ -131,7 +132,8 @@ pub async fn read(
 
     let now = Instant::now();
     // This needs the pending write, which `unread` clears.
-    let last_applied = own_write(observed, &snapshot, state).or(baseline.applied);
+    let last_applied = own_write(&baseline, &snapshot, state).or(baseline.applied);
+    mark_seen(observed, &snapshot, last_applied.as_ref(), state);
     let unread_write = state.unread(observed, &snapshot, now);
     let regressed_for = state.regressed_for(&snapshot, observed.provenance.last_read, now);
     let missing_for = state.missing_for(&snapshot, now);
@@ -149,6 +151,17 @@ pub async fn read(
         type_clash,
         undefined,
     })))
+}
+
+/// Notes the unanswered versions that have arrived since the last read.
+fn mark_seen(observed: &Observed, snapshot: &SubjectSnapshot, applied: Option<&Applied>, state: &mut SchemaState) {
+    let known = observed.last_applied.as_ref().map(|applied| applied.version);
+    let has_spec = snapshot.latest.as_ref().is_some_and(Latest::is_spec) || snapshot.spec_at > known;
+    let spec = observed.spec.fingerprint.as_ref().ok().filter(|_| has_spec);
+    let earlier_spec = applied.filter(|applied| Some(applied.version) > known).map(|applied| &applied.fingerprint);
+    for fingerprint in spec.into_iter().chain(earlier_spec) {
+        state.settings.unanswered.mark_seen(Content::Version(fingerprint.as_str()));
+    }
 }
 
 /// Corrects the last applied version for writes that status does not record, and for old fingerprint algorithms.
@@ -170,7 +183,7 @@ async fn correct_last_applied<'a>(
         baseline.applied = Some(migrated);
     }
     if let (Some(latest), Some(form)) = (latest, latest_form)
-        && let Some(recovered) = identify::recover_interrupted(&baseline, latest, form).await?
+        && let Some(recovered) = own_versions::recognise(&baseline, latest, form, &state.settings.unanswered).await?
     {
         state.unreported = Some(recovered.clone());
         baseline.applied = Some(recovered);
@@ -211,9 +224,9 @@ async fn level_and_mode(
 }
 
 /// Records and returns the version that an accepted write of the spec became, if this read shows it.
-fn own_write(observed: &Observed, snapshot: &SubjectSnapshot, state: &mut SchemaState) -> Option<Applied> {
+fn own_write(baseline: &Baseline<'_>, snapshot: &SubjectSnapshot, state: &mut SchemaState) -> Option<Applied> {
     let write = state.unread_write.as_ref()?;
-    if observed.spec.fingerprint.as_ref() != Ok(&write.fingerprint) {
+    if baseline.observed.spec.fingerprint.as_ref() != Ok(&write.fingerprint) {
         return None;
     }
     let id = write.id?;
@@ -221,6 +234,12 @@ fn own_write(observed: &Observed, snapshot: &SubjectSnapshot, state: &mut Schema
 
     let applied = match &snapshot.latest {
         Some(latest) if latest.is_spec() => latest.applied(fingerprint),
+        // An earlier write of this resource has overtaken it.
+        Some(latest)
+            if baseline.applied.as_ref().is_some_and(|applied| applied.version == latest.version) && !snapshot.lags =>
+        {
+            return None;
+        }
         // Another client may have registered a newer version immediately after ours.
         _ if write.change.placement() == Placement::Append => {
             Applied { fingerprint, version: snapshot.spec_at?, id, stored: None }

@@ -5,7 +5,9 @@
 
 use super::change::set_level;
 use super::{PRECONDITIONS, first_match};
-use crate::reconcile::schema::{Blocked, InSync, Observed, Plan, Refused, Wait};
+use crate::reconcile::schema::{Blocked, InSync, Observed, Plan, Refused, Step, Wait};
+use crate::reconcile::unanswered::Content;
+use crate::registry::Placement;
 
 /// How far a Schema may change its subject's level.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -50,6 +52,7 @@ fn level_right(observed: &Observed, for_text: &Plan) -> LevelRight {
             Wait::Level(_)
             | Wait::Grace { .. }
             | Wait::NewText
+            | Wait::Unanswered
             | Wait::FollowedEdit { .. }
             | Wait::RegistryFailed { .. },
         ) => LevelRight::Nothing,
@@ -75,6 +78,19 @@ fn is_tightening(observed: &Observed) -> bool {
     let may_pin =
         observed.reading().is_some() && observed.last_applied.is_some() && !observed.has_only_earlier_version();
     !change.is_loosening() && (may_pin || change.from != change.to)
+}
+
+/// Whether `plan` writes a version that a write without an answer could overtake.
+pub fn has_to_wait(observed: &Observed, plan: &Plan) -> bool {
+    let repeated = match plan {
+        // A second copy of this request adds no version.
+        Plan::Act(Step::Register(change)) if change.placement() == Placement::Append => {
+            observed.spec.fingerprint.as_ref().ok().map(|fingerprint| Content::Version(fingerprint.as_str()))
+        }
+        Plan::Act(Step::Register(_)) | Plan::RecordOverride | Plan::Override(_) | Plan::Normalize => None,
+        _ => return false,
+    };
+    observed.awaits_write(repeated)
 }
 
 /// Whether the level has to be read by itself, because the text or a reference keeps the versions from being read.

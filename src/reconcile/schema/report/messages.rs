@@ -13,6 +13,7 @@ use crate::reconcile::connection::CHECK_ACCESS;
 use crate::reconcile::consumer::fault::hidden_consumers;
 use crate::reconcile::one_line;
 use crate::reconcile::schema::{Blocked, Change, InSync, Observed, Plan, Refused, Step, Wait};
+use crate::reconcile::unanswered::MAY_ARRIVE;
 use crate::schema::{Subject, Version};
 
 const OBSERVE: &str = "management is Observe, nothing was written";
@@ -27,6 +28,9 @@ fn explanation(observed: &Observed, plan: &Plan) -> String {
     let subject = &names.subject;
     match plan {
         Plan::Paused | Plan::Keep => paused_message(observed.paused_by.as_deref()),
+        Plan::InSync(why) if why.is_latest() && observed.awaits_write(None) => {
+            format!("{}; {MAY_ARRIVE}", in_sync(observed, names, *why))
+        }
         Plan::InSync(why) => in_sync(observed, names, *why),
         Plan::Act(Step::Judge(_) | Step::Check(_)) => format!("checking the change to subject {subject}"),
         Plan::Act(Step::Register(_)) => format!("registering the change to subject {subject}"),
@@ -134,13 +138,22 @@ fn in_sync(observed: &Observed, names: &MessageNames, why: InSync) -> String {
     }
 }
 
-fn waiting(observed: &Observed, MessageNames { registry, subject, .. }: &MessageNames, wait: &Wait) -> String {
+fn unconfirmed(MessageNames { registry, subject, .. }: &MessageNames, error: &str) -> String {
+    format!("registry {registry} did not confirm the new version of subject {subject} ({error}); it may still arrive")
+}
+
+fn waiting(observed: &Observed, names: &MessageNames, wait: &Wait) -> String {
+    let MessageNames { registry, subject, .. } = names;
     match wait {
         Wait::RegistryNotFound => registry_not_found(observed),
         Wait::Level(failure) if matches!(failure.reason, Reason::AwaitingReadback | Reason::WaitingForConfig) => {
             failure.message.clone()
         }
         Wait::Level(failure) => format!("{}; retrying", failure.message),
+        Wait::Unanswered => format!("waiting up to 90 s to change subject {subject}, because {MAY_ARRIVE}"),
+        Wait::RegistryAway(failure) if observed.awaits_write(None) => {
+            format!("{}; {MAY_ARRIVE}; retrying", failure.message)
+        }
         Wait::RegistryAway(failure) => format!("{}; nothing was written, retrying", failure.message),
         Wait::Readback if observed.missing.is_some() => {
             format!("the registry does not return the last applied version of subject {subject}; retrying")
@@ -149,10 +162,7 @@ fn waiting(observed: &Observed, MessageNames { registry, subject, .. }: &Message
         Wait::Readback => match observed.unread_write.as_ref().map(|unread| &unread.said) {
             None => format!("registry {registry} returned a stale latest version of subject {subject}; retrying"),
             Some(None) => format!("a new version of subject {subject} was sent; waiting for the registry to return it"),
-            Some(Some(error)) => format!(
-                "registry {registry} did not confirm the new version of subject {subject} ({error}); checking whether \
-                 it was stored"
-            ),
+            Some(Some(error)) => unconfirmed(names, error),
         },
         Wait::Input(error) => error.to_string(),
         Wait::Replication => {
@@ -169,6 +179,7 @@ fn waiting(observed: &Observed, MessageNames { registry, subject, .. }: &Message
         Wait::FollowedEdit { schema } => {
             format!("waiting for the edit of Schema {schema:?}, which this one follows with follow: Always")
         }
+        Wait::RegistryFailed { message } if observed.awaits_write(None) => unconfirmed(names, message),
         Wait::RegistryFailed { message } => {
             format!("registry {registry} failed to process this schema ({message}); retrying")
         }
@@ -265,6 +276,9 @@ fn blocked(observed: &Observed, names: &MessageNames, blocked: &Blocked) -> Stri
              the operator cannot check this change itself; see the SubjectConfig"
         ),
         Blocked::ReadOnly(why) => read_only(observed, names, why),
+        Blocked::RegistryFails { message } if observed.awaits_write(None) => {
+            format!("{}, so wait 90 s before you apply another text", unconfirmed(names, message))
+        }
         Blocked::RegistryFails { message } if is_compared(observed) => format!(
             "registry {registry} repeatedly fails to compare this schema with version {latest} ({message}); see the \
              registry's log, change the schema, or set NONE for this one change"
@@ -326,7 +340,7 @@ fn times_out(observed: &Observed, MessageNames { registry, .. }: &MessageNames) 
         None => "it is not sent again; remove any escaped quote from its options, on which Karapace hangs",
     };
     format!(
-        "registry {registry} timed out twice on this schema and stored nothing, so {consequence}, or set the \
+        "registry {registry} timed out twice on this schema, so {consequence}, or set the \
          annotation schemaregistrar.dev/reconcile-requested-at to retry now"
     )
 }

@@ -20,6 +20,15 @@ const MAX_PLAN: usize = 1024;
 
 /// The status to write, or None to keep the current one.
 pub fn status(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> Option<SchemaStatus> {
+    let unanswered_writes = observed.provenance.unanswered_writes.clone();
+    let next = match status_of_plan(observed, plan, before) {
+        None if unanswered_writes != before.unanswered_writes => before.clone(),
+        next => next?,
+    };
+    Some(SchemaStatus { unanswered_writes, ..next })
+}
+
+fn status_of_plan(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> Option<SchemaStatus> {
     match (plan, &observed.registry) {
         (Plan::Keep | Plan::Wait(Wait::Grace { .. }), _) => None,
         // A registry resource that has only just gone missing may be part of a namespace deletion or of the same apply.
@@ -99,6 +108,7 @@ fn new_status(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> Schema
             Some(settings) if has_version || matches!(plan, Plan::RecordLevel(_)) => settings.for_status(),
             _ => before.applied_settings,
         },
+        unanswered_writes: observed.provenance.unanswered_writes.clone(),
         declared_entries: if is_spec_applied {
             declared_entries(observed, applied.as_ref())
         } else {
@@ -441,7 +451,7 @@ fn wait_reason(wait: &Wait) -> Reason {
         Wait::RegistryNotFound => Reason::RegistryNotFound,
         Wait::RegistryAway(failure) | Wait::Level(failure) => failure.reason,
         Wait::Input(error) => error.reason(),
-        Wait::Confirmation | Wait::Readback => Reason::AwaitingReadback,
+        Wait::Confirmation | Wait::Readback | Wait::Unanswered => Reason::AwaitingReadback,
         Wait::Replication => Reason::AwaitingReplication,
         Wait::Config => Reason::WaitingForConfig,
         Wait::Consumers => Reason::WaitingForConsumers,

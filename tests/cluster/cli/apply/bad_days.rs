@@ -57,6 +57,19 @@ async fn write_without_a_response_is_read_back_and_not_repeated() {
     assert_eq!(setting.fake.count(REGISTER), 1);
 }
 
+#[rstest]
+#[case::version("", "it may still arrive")]
+#[case::level("compatibility: FULL\n", "the write may still arrive")]
+#[tokio::test]
+async fn write_that_may_still_arrive_is_named(#[case] project: &str, #[case] message: &str) {
+    let setting = Setting::with_history(&[A]).await;
+    setting.workspace.write("registrar.yaml", format!("include: [schemas]\n{project}"));
+    setting.commit_orders(B);
+    setting.fake.queue_writes();
+
+    setting.apply("", 2, message).await;
+}
+
 #[tokio::test]
 async fn sigterm_waits_until_an_override_has_restored_the_level() {
     let setting = Setting::with_history(&[A]).await;

@@ -78,7 +78,10 @@ async fn revert_of_a_loosening_is_reset_or_reported(
     if field.is_empty() {
         setting.apply_without_writes("--global", 0, "[LevelRetained]").await;
     } else {
-        assert!(!setting.apply("--global", 0, "BACKWARD").await.contains("warning["));
+        let output = setting.apply("--global", 0, "BACKWARD").await;
+        let is_of_subject = matches!(place, "schema" | "config");
+        assert_eq!(output.contains("warning[LevelReset]"), is_of_subject, "{output}");
+        assert_eq!(output.matches("warning[").count(), usize::from(is_of_subject), "{output}");
         assert_eq!((setting.level(SUBJECT), setting.level_in_force()), (None, "BACKWARD".to_owned()));
         setting.apply_without_writes("--global", 0, "").await;
     }

@@ -22,6 +22,8 @@ use crate::fixture::world::World;
 const LONG_TIMEOUT: u64 = 120;
 /// The client timeout during recovery. The operator's wait after an unconfirmed write includes it.
 pub const SHORT_TIMEOUT: u64 = 5;
+/// Shorter than the real one, and still far longer than any write is late here.
+const LATE_WRITE_WINDOW: Duration = Duration::from_secs(30);
 /// An outcome must last for two drift checks.
 const STABLE_FOR: Duration = Duration::from_secs(12);
 /// The polling interval, which is long because a hundred cases run at once.
@@ -44,6 +46,7 @@ impl<'world> Case<'world> {
         // Random, because a real registry keeps the subjects of earlier runs.
         let namespace = format!("{PREFIX}{:012x}", fastrand::u64(..1 << 48));
         let stage = Stage::bare(world, &namespace, &backend.url()).await.with_real_timings();
+        stage.set_timings(|timings| timings.late_write_window = LATE_WRITE_WINDOW);
         let case = Case {
             proxy: Proxy::start(&backend.url(), &stage.subject(NAME)),
             title: format!("{}: {fault}", scenario.name),

@@ -25,6 +25,7 @@ impl Scenario {
 pub fn selected() -> Vec<Scenario> {
     let only = std::env::var("INTERRUPT_ONLY").unwrap_or_default();
     let mut all = [
+        vec![edit()],
         overrides(),
         resets(),
         removed_settings(),
@@ -42,6 +43,11 @@ pub fn selected() -> Vec<Scenario> {
 
 fn ready() -> Value {
     json!({"observed": true, "ready": true, "hasJournal": false})
+}
+
+fn edit() -> Scenario {
+    let result = json!({"versions": [1, 2], "ownConfig": {"compatibilityLevel": "FULL"}, "resource": ready()});
+    Scenario { name: "edit", kind: "Schema", setup: vec![Schema(json!({}))], change: Edit, results: vec![result] }
 }
 
 /// The pattern of a Schema whose override has registered version 2.

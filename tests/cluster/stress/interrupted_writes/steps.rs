@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use test_support::harness::TIMEOUT;
 
 use crate::behaviour::overrides::offered;
-use crate::fixture::orders::{V1, WITH_CURRENCY};
+use crate::fixture::orders::{V1, WITH_COUPON, WITH_CURRENCY};
 use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::{Stage, with_spec};
 
@@ -26,6 +26,8 @@ pub enum Step {
     ResetRemovedSettings,
     /// Removes this field from the SchemaRegistry's spec.
     RemoveField(&'static str),
+    /// Applies a compatible version with a stricter level.
+    Edit,
     /// Applies an incompatible version, which is rejected.
     Incompatible,
     /// Adds the override that the rejection offers.
@@ -62,6 +64,7 @@ impl Step {
                 stage.patch("SchemaRegistry", "default", json!({"spec": {"resetRemovedSettings": true}})).await;
             }
             Step::RemoveField(field) => stage.patch("SchemaRegistry", "default", json!({"spec": {field: null}})).await,
+            Step::Edit => stage.apply_schema(NAME, WITH_COUPON, json!({"compatibility": "FULL"})).await,
             Step::Incompatible => stage.apply(&stage.schema(NAME, WITH_CURRENCY)).await,
             Step::Override => stage.apply_schema(NAME, WITH_CURRENCY, offered(stage).await).await,
             Step::Delete(kind) => {

@@ -14,7 +14,9 @@ pub fn subjects(store: &Store, request: &Request) -> Answer {
         (true, false) => true,
         (false, false) => store.is_live(name),
     });
-    Answer::ok(json!(page(request, names.iter())))
+    let mut page = page(request, names.iter());
+    page.retain(|name| store.deployment.filtered_prefix.is_none_or(|prefix| !name.starts_with(prefix)));
+    Answer::ok(json!(page))
 }
 
 pub fn versions(store: &Store, request: &Request, subject: &str) -> Answered {

@@ -56,6 +56,8 @@ impl<'world> Runner<'world> {
         let subjects = registry.get("/subjects?deleted=true").await;
         assert!(subjects == json!([]), "a history needs an empty registry that nobody uses; this one has {subjects}");
         let stage = Stage::bare(world, "histories", url).await.with_real_timings();
+        // No write arrives late here, so a round need not sit out the real wait for one.
+        stage.set_timings(|timings| timings.late_write_window = timings.readback_timeout);
         let gateway = Gateway::start(registry).await;
         let (journal, model, state) = (Journal::new(seed), Model::new(seed), gateway.take_writes().await.1);
         let (settings, statuses, round) = Default::default();

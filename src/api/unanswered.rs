@@ -1,0 +1,31 @@
+//! The record of a write that the registry may still store.
+
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::rollout::time_schema;
+use super::vocabulary::Level;
+
+/// A write that got no answer. Without a fingerprint and a level, it removed the level.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct UnansweredWrite {
+    /// When its last request failed.
+    #[schemars(schema_with = "time_schema")]
+    pub failed_at: Time,
+    /// The fingerprint of the schema that was sent.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 128))]
+    pub fingerprint: Option<String>,
+    /// The level that was sent.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub level: Option<Level>,
+    /// Whether a read has shown it since. Another copy may still follow.
+    pub seen: bool,
+    /// The fingerprint without metadata and rules, if that differs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 128))]
+    pub text_fingerprint: Option<String>,
+}

@@ -1,0 +1,227 @@
+//! A write that got no answer may be stored later. It is then the resource's own, and the spec wins.
+
+use rstest::rstest;
+use serde_json::json;
+use test_support::fake::{Answer, Fault, Flavour};
+use test_support::harness::workspace::record;
+use test_support::harness::{TIMEOUT, chart, until};
+
+use super::removed_settings::Levels;
+use crate::behaviour::overrides::offered;
+use crate::fixture::orders::{V1, WITH_COUPON, WITH_CURRENCY};
+use crate::fixture::stage::Stage;
+use crate::fixture::timings::NEVER;
+use crate::fixture::world::{World, shared};
+
+const REGISTER: &str = "POST /subjects/{}/versions";
+const SET_LEVEL: &str = "PUT /config/{}";
+
+/// A subject with one version and `resetRemovedSettings`.
+async fn start<'a>(world: &'a World, namespace: &str) -> Levels<'a> {
+    Levels::new(world, namespace, Flavour::Confluent, true).await
+}
+
+/// Makes other writes wait for an unanswered one until it is seen.
+async fn outlast_late_writes(levels: &Levels<'_>) {
+    levels.stage.set_timings(|timings| timings.late_write_window = NEVER);
+    levels.connect(json!({"limits": {"requestsPerSecond": 999, "timeoutSeconds": 120}})).await;
+}
+
+/// The registry works again, and stores the queued writes, the oldest last.
+fn recover(levels: &Levels<'_>) {
+    levels.fake.heal();
+    assert!(!levels.fake.store_queued(<[_]>::reverse).is_empty());
+}
+
+/// The revert was applied, and so nothing is sent again.
+async fn until_reverted(stage: &Stage<'_>) {
+    stage.until_schema_is("orders", "True", "InSync").await;
+}
+
+async fn end_without_blame(stage: Stage<'_>) {
+    for snapshot in stage.record.all() {
+        assert!(!snapshot.message().contains("another client"), "{snapshot}");
+    }
+    let events = stage.all_events().await;
+    assert!(events.iter().all(|event| !event.contains("another client")), "{events:#?}");
+    stage.end().await;
+}
+
+#[rstest]
+#[tokio::test]
+async fn level_that_arrives_after_its_revert_is_reset(#[values("schema", "config", "entry", "global")] place: &str) {
+    let levels = start(shared().await, &format!("late-none-{place}")).await;
+    let stage = &levels.stage;
+    outlast_late_writes(&levels).await;
+    levels.fake.queue_writes();
+    levels.declare(place, Some("NONE")).await;
+    levels.fake.until_count(if place == "global" { "PUT /config" } else { SET_LEVEL }, 2).await;
+    match place {
+        "config" => stage.start_deleting("SubjectConfig", "orders").await,
+        _ => levels.declare(place, None).await,
+    }
+    until_reverted(stage).await;
+    stage.pass_drift_checks().await;
+
+    recover(&levels);
+
+    levels.until_level("BACKWARD").await;
+    if matches!(place, "schema" | "global") {
+        levels.until_loosened(place, "from BACKWARD to NONE").await;
+    }
+    end_without_blame(levels.stage).await;
+}
+
+#[rstest]
+#[tokio::test]
+async fn declared_level_returns_after_a_late_one(#[values("schema", "config")] place: &str) {
+    let levels = start(shared().await, &format!("late-declared-{place}")).await;
+    let kind = if place == "schema" { "Schema" } else { "SubjectConfig" };
+    levels.fake.queue_writes();
+    levels.declare(place, Some("NONE")).await;
+    levels.stage.until_message(kind, "orders", "may still arrive").await;
+    levels.declare(place, Some("FULL")).await;
+    levels.fake.heal();
+    levels.stage.until(kind, "orders", "Ready", TIMEOUT, |it| it.is("Ready")).await;
+
+    recover(&levels);
+
+    levels.until_level("FULL").await;
+    levels.stage.pass_drift_checks().await;
+    end_without_blame(levels.stage).await;
+}
+
+#[tokio::test]
+async fn late_loosening_of_an_entry_gets_its_warning() {
+    let levels = start(shared().await, "late-entry-warning").await;
+    levels.fake.queue_writes();
+    levels.declare("entry", Some("NONE")).await;
+    levels.fake.until_count(SET_LEVEL, 2).await;
+    levels.stage.pass_drift_checks().await;
+
+    levels.fake.store_queued(|_| ());
+
+    levels.until_loosened("entry", "from BACKWARD to NONE").await;
+    levels.stage.end().await;
+}
+
+#[tokio::test]
+async fn none_that_arrives_after_its_override_is_reset() {
+    let levels = start(shared().await, "late-override").await;
+    levels.stage.registry.set_level(&levels.subject, "FULL").await;
+    let block = offered(&levels.stage).await;
+    levels.fake.fail(SET_LEVEL, 1, Fault::Queue);
+    levels.stage.apply_schema("orders", WITH_CURRENCY, block).await;
+    levels.stage.until_version("orders", 2).await;
+
+    recover(&levels);
+
+    levels.until_level("FULL").await;
+    end_without_blame(levels.stage).await;
+}
+
+#[tokio::test]
+async fn next_version_waits_for_an_unanswered_one() {
+    let levels = start(shared().await, "late-order").await;
+    let stage = &levels.stage;
+    outlast_late_writes(&levels).await;
+    levels.fake.queue_writes();
+    stage.apply(&stage.schema("orders", &record("Order", "id:string a:int=0"))).await;
+    stage.until_message("Schema", "orders", "it may still arrive").await;
+
+    stage.apply(&stage.schema("orders", &record("Order", "id:string a:int=0 b:int=0"))).await;
+
+    stage.until_message("Schema", "orders", "waiting up to").await;
+    recover(&levels);
+    assert_eq!(stage.until_version("orders", 3).await.applied(), Some(3));
+    end_without_blame(levels.stage).await;
+}
+
+/// A version and a level are unanswered, and reverted.
+async fn revert_during_an_outage(levels: &Levels<'_>) {
+    let stage = &levels.stage;
+    levels.fake.queue_writes();
+    stage.apply(&stage.schema("orders", WITH_COUPON)).await;
+    levels.fake.until_count(REGISTER, 2).await;
+    levels.declare("schema", Some("NONE")).await;
+    levels.fake.until_count(SET_LEVEL, 1).await;
+    levels.declare("schema", None).await;
+    until_reverted(stage).await;
+}
+
+#[tokio::test]
+async fn writes_that_arrive_while_no_operator_runs_are_undone() {
+    let world = World::lease("late-restart").await;
+    let levels = start(&world, "late-restart").await;
+    revert_during_an_outage(&levels).await;
+    world.kill_operator().await;
+
+    recover(&levels);
+    world.start_operator_again().await;
+
+    levels.stage.until_version("orders", 3).await;
+    assert_eq!(levels.stage.registry.level(&levels.subject).await, None);
+    levels.until_loosened("schema", "from BACKWARD to NONE").await;
+    end_without_blame(levels.stage).await;
+}
+
+#[tokio::test]
+async fn late_writes_are_undone_with_crds_that_cannot_record_them() {
+    let world = World::lease_and_discard("late-old-crds").await;
+    let released = format!("{}/tests/cluster/chart/released/0176c93d.tgz", env!("CARGO_MANIFEST_DIR"));
+    world.server.helm(&["upgrade", chart::NAME, &released, "--namespace", chart::NAME, "--reuse-values"]).await.ok();
+    world.restart_operator_with(&[], &[]).await;
+    let levels = start(&world, "late-old-crds").await;
+    revert_during_an_outage(&levels).await;
+
+    recover(&levels);
+
+    let repaired = levels.stage.until_version("orders", 3).await;
+    assert!(repaired.object["status"]["unansweredWrites"].is_null(), "{repaired}");
+    assert_eq!(levels.stage.registry.level(&levels.subject).await, None);
+    end_without_blame(levels.stage).await;
+}
+
+#[rstest]
+#[case::kafka_is_down("kafka", Fault::Queue)]
+#[case::leader_does_not_answer("leader", Fault::Reply(Answer::error(500, 50003, "Error while forwarding")))]
+#[tokio::test]
+async fn unanswered_writes_do_not_stall_a_schema(#[case] name: &str, #[case] fault: Fault) {
+    let levels = start(shared().await, &format!("late-outage-{name}")).await;
+    levels.fake.fail(REGISTER, 3, fault);
+
+    levels.stage.register("orders", WITH_COUPON, 2).await;
+
+    let history = levels.stage.record.history("Schema", "orders");
+    assert!(history.iter().any(|it| it.message().contains("may still arrive")));
+    assert!(history.iter().all(|it| !it.is("Stalled") && !it.message().contains("nothing was written")));
+    levels.stage.end().await;
+}
+
+#[tokio::test]
+async fn follower_goes_on_after_a_crash_during_its_write() {
+    let world = World::lease("late-follower").await;
+    let levels = start(&world, "late-follower").await;
+    let stage = &levels.stage;
+    let money = stage.subject("money");
+    let publish = |fields| {
+        let body = json!({"schema": record("Money", fields)});
+        assert_eq!(levels.fake.behind("POST", &format!("/subjects/{money}/versions"), body).status, 200);
+    };
+    publish("cents:long");
+    let references = json!([{"name": "Money", "subject": money, "version": "latest", "follow": "Always"}]);
+    stage.apply_schema("bills", &record("Bill", "total:Money"), json!({"references": references})).await;
+    stage.until_version("bills", 1).await;
+    levels.fake.fail(REGISTER, 1, Fault::DoneNeverAnswer);
+    publish("cents:long a:int=0");
+    let is_stored =
+        async || (stage.registry.versions(&stage.subject("bills")).await == [1, 2]).then_some(()).ok_or("no");
+    until("version 2", TIMEOUT, is_stored).await;
+
+    world.kill_operator().await;
+    publish("cents:long a:int=0 b:int=0");
+    world.start_operator_again().await;
+
+    stage.until_version("bills", 3).await;
+    end_without_blame(levels.stage).await;
+}
