@@ -370,7 +370,7 @@ pub struct SchemaRegistryStatus {
     #[schemars(length(max = 128))]
     pub loosening_levels: Vec<LevelEntry>,
 
-    /// The first 128 subjects whose level a Schema has loosened, in case it is deleted while no operator runs.
+    /// The first 128 subjects whose level a Schema has loosened. It may be deleted while no operator runs.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 128))]
     pub loosened_subjects: Vec<LoosenedSubject>,

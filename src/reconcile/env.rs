@@ -61,6 +61,7 @@ pub struct Env {
     pub(crate) index: Mutex<Index>,
     pub subject_locks: SubjectLocks,
     pub late_writes: LateWrites,
+    pub(crate) started: tokio::time::Instant,
     /// Read-locked while an override has lowered a level. Shutdown takes the write lock, and so waits for the restore.
     pub lowered: tokio::sync::RwLock<()>,
     /// Permits for parsing and comparing on blocking threads.
@@ -86,6 +87,7 @@ impl Env {
             index: Mutex::default(),
             subject_locks: SubjectLocks::default(),
             late_writes: LateWrites::default(),
+            started: tokio::time::Instant::now(),
             lowered: Default::default(),
             parsers: Semaphore::new(PARSERS),
         }

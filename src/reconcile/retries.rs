@@ -10,6 +10,8 @@ use crate::backoff::Backoff;
 
 /// The number of consecutive failures after which a resource is Stalled.
 pub const FAILURE_TRIES: u32 = 3;
+/// After this many writes without an answer, which take over ten minutes, the value itself may be the cause.
+const OUTAGE_TRIES: u32 = 45;
 /// The backoff for one failing write. The circuit breaker handles outages.
 const AFTER_FAILURE: Backoff =
     Backoff { first: Duration::from_secs(1), longest: Duration::from_secs(600), jitter: 0.25 };
@@ -61,14 +63,16 @@ impl<T: PartialEq> Failures<T> {
         self.record(value, message, now, jitter, /* is_outage */ false);
     }
 
-    /// Like [`add`](Self::add). An outage says nothing about the value, so it is retried soon, and never counts as
-    /// [`FAILURE_TRIES`] failures.
+    /// Like [`add`](Self::add). An outage says nothing about the value, so it is retried soon, and counts as one
+    /// failure.
     pub(crate) fn record(&mut self, value: T, message: String, now: Instant, jitter: f64, is_outage: bool) {
         let earlier_failures = match &self.last {
             Some(entry) if entry.value == value && entry.is_outage == is_outage => entry.times,
             _ => 0,
         };
-        let retry_at = now + if is_outage { WHILE_WAITING } else { AFTER_FAILURE }.delay(earlier_failures, jitter);
+        let retry_at = now
+            + if is_outage && earlier_failures < OUTAGE_TRIES { WHILE_WAITING } else { AFTER_FAILURE }
+                .delay(earlier_failures, jitter);
         self.last =
             Some(RetryEntry { value, times: earlier_failures + 1, message, failed_at: now, retry_at, is_outage });
     }
@@ -77,7 +81,7 @@ impl<T: PartialEq> Failures<T> {
     pub fn of(&self, desired: &T, now: Instant) -> Option<FailedWrite> {
         let entry = self.last.as_ref().filter(|entry| entry.value == *desired)?;
         let rest = if now < entry.retry_at { Some(entry.retry_at - now) } else { None };
-        let times = if entry.is_outage { 1 } else { entry.times };
+        let times = if entry.is_outage && entry.times <= OUTAGE_TRIES { 1 } else { entry.times };
         Some(FailedWrite { times, message: entry.message.clone(), rest })
     }
 

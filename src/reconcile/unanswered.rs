@@ -11,7 +11,7 @@ use k8s_openapi::jiff::Timestamp;
 use super::Timings;
 use crate::api::{Level, UnansweredWrite};
 
-const KEPT_FOR: Duration = Duration::from_secs(3600);
+pub const KEPT_FOR: Duration = Duration::from_secs(3600);
 /// The CRDs' limit.
 const MAX_WRITES: usize = 8;
 
@@ -87,9 +87,13 @@ impl UnansweredWrites {
         self.0.iter().rev().filter_map(|write| write.level)
     }
 
-    /// The fingerprint of the last schema that was sent with this text and these references.
-    pub fn sent_with(&self, text_fingerprint: &str) -> Option<&str> {
-        self.0.iter().rev().find_map(|write| {
+    pub fn has_version(&self, fingerprint: &str) -> bool {
+        self.0.iter().any(|write| write.content() == Content::Version(fingerprint))
+    }
+
+    /// The fingerprints of the schemas that were sent with this text and these references, newest first.
+    pub fn sent_with(&self, text_fingerprint: &str) -> impl Iterator<Item = &str> {
+        self.0.iter().rev().filter_map(move |write| {
             let sent = write.fingerprint.as_deref()?;
             (write.text_fingerprint.as_deref().unwrap_or(sent) == text_fingerprint).then_some(sent)
         })
@@ -139,7 +143,7 @@ mod tests {
             let number = second / 2;
             writes.add_version(&format!("spec {number}"), &format!("text {number}"), &at(second));
         }
-        assert_eq!((writes.sent_with("text 1"), writes.sent_with("text 2")), (None, Some("spec 2")));
+        assert_eq!((writes.sent_with("text 1").next(), writes.sent_with("text 2").next()), (None, Some("spec 2")));
 
         writes.forget_old(&at(3617));
         assert_eq!(writes.all().len(), 1);

@@ -59,8 +59,10 @@ pub enum WriteResult {
     Referenced,
     ReadOnly(String),
     Rejected(String),
-    /// The write failed, and may or may not have been applied.
+    /// The registry has answered with an internal error, and may or may not have applied the write.
     Failed(String),
+    /// The write got no answer, and may still be applied.
+    Unanswered(String),
 }
 
 pub fn level_of(settings: &Settings) -> Option<Level> {

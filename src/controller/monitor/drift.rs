@@ -11,7 +11,7 @@ use std::sync::{Arc, Mutex};
 use futures::{StreamExt, stream};
 use tokio::time::{Instant, sleep, sleep_until};
 
-use crate::api::{LevelStatus, ManagedKind, Schema, SchemaRegistry, SubjectConfig};
+use crate::api::{AppliedSettings, LevelStatus, ManagedKind, Schema, SchemaRegistry, SubjectConfig, UnansweredWrite};
 use crate::controller::context::Context;
 use crate::reconcile::bindings::levels::REGISTRY_LEVELS;
 use crate::reconcile::consumer::owner::needs_polling;
@@ -91,8 +91,9 @@ impl Sweep {
     async fn tick(&mut self, end: Instant) {
         self.ticks += 1;
         self.connection.is_swept.store(true, std::sync::atomic::Ordering::Relaxed);
-        let has_unanswered =
-            |registry: &SchemaRegistry| registry.status.iter().any(|status| !status.unanswered_writes.is_empty());
+        let has_unanswered = |registry: &SchemaRegistry| {
+            registry.status.iter().any(|status| may_change(&status.unanswered_writes, status.applied_settings))
+        };
         if self.connection.resource.spec.global.is_some()
             || self.context.env.with_registry(&self.connection.registry, has_unanswered) == Some(true)
         {
@@ -295,7 +296,12 @@ fn needs_reconcile(schema: &Schema) -> bool {
     !schema_is_converged(schema)
         || tracks_latest(&schema.spec)
         || schema.spec.compatibility.is_some()
-        || schema.status.as_ref().is_some_and(|status| !status.unanswered_writes.is_empty())
+        || schema.status.as_ref().is_some_and(|status| may_change(&status.unanswered_writes, status.applied_settings))
+}
+
+/// Whether a write of a resource may still arrive.
+fn may_change(unanswered: &[UnansweredWrite], applied: Option<AppliedSettings>) -> bool {
+    !unanswered.is_empty() || applied.is_some_and(|applied| applied.pending_level.is_some())
 }
 
 fn hash_of(value: &impl Hash) -> u64 {

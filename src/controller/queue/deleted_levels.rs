@@ -2,7 +2,7 @@
 
 use tokio::time::Instant;
 
-use crate::api::{AppliedSettings, Level, Schema, SubjectConfig};
+use crate::api::{AppliedSettings, Level, Schema, SubjectConfig, UnansweredWrite};
 use crate::controller::context::Context;
 use crate::reconcile::levels::records;
 use crate::reconcile::levels::state::DeletedResource;
@@ -16,6 +16,7 @@ use crate::sync::lock;
 struct LastStatus<'a> {
     subject: Option<&'a str>,
     applied: Option<AppliedSettings>,
+    unanswered: &'a [UnansweredWrite],
     copies: Option<&'a [String]>,
     /// The declared level, if it was in force.
     level: Option<Level>,
@@ -27,6 +28,7 @@ pub fn of_schema(context: &Context, schema: &Schema) {
     let last = LastStatus {
         subject: status.subject.as_deref(),
         applied: status.applied_settings,
+        unanswered: &status.unanswered_writes,
         copies: status.inherited_settings.as_deref(),
         level: schema.spec.compatibility.filter(|level| status.last_applied.is_some() && in_force == Some(*level)),
     };
@@ -40,6 +42,7 @@ pub fn of_config(context: &Context, config: &SubjectConfig) {
     let last = LastStatus {
         subject: status.subject.as_deref(),
         applied: status.applied_settings,
+        unanswered: &status.unanswered_writes,
         copies: status.inherited_settings.as_deref(),
         level: config.spec.compatibility.filter(|level| in_force == Some(*level)),
     };
@@ -84,6 +87,10 @@ fn follow_up(context: &Context, object: &impl Managed, last: LastStatus<'_>, may
         }
         let record = records::for_removal(object, &subject, registry, applied, last.copies, env);
         let record = Record { removal: Removal::Deletion, resets: record.resets && may_reset, ..record };
+        // The level is read only once, so that waits for a write which may still arrive.
+        let window = Timings::of(object.meta()).late_write_window;
+        let wait = last.unanswered.iter().map(|write| window.saturating_sub(write.age(&env.now()))).max();
+        let grace_until = grace_until + wait.unwrap_or_default();
         connection.levels.report_deleted(DeletedResource { subject, record, grace_until });
     });
 }

@@ -156,10 +156,10 @@ impl Writer {
     ) -> Result<WriteResult> {
         self.connection.record(&result);
         let written = match result.map_err(unknown_if_forwarded) {
-            Err(RegistryError::OutcomeUnknown { why, .. }) => WriteResult::Failed(why.to_string()),
+            Err(RegistryError::OutcomeUnknown { why, .. }) => WriteResult::Unanswered(why.to_string()),
             result => result.map_err(|error| self.connection.describe(&error))?,
         };
-        if let (WriteResult::Failed(_), Some(subject)) = (&written, subject) {
+        if let (WriteResult::Failed(_) | WriteResult::Unanswered(_), Some(subject)) = (&written, subject) {
             self.env.late_writes.expect(subject.as_str(), self.connection.timings.late_write_window);
         }
         Ok(written)

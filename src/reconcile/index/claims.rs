@@ -22,7 +22,7 @@ impl Env {
         let key = key_of(schema);
         let reference = &schema.spec.registry_ref;
         let in_status = schema.status.as_ref().and_then(|status| status.subject.clone());
-        let is_registered = schema.status.as_ref().is_some_and(|status| status.last_applied.is_some());
+        let is_registered = schema.status.as_ref().is_some_and(|status| status.version_in_use().is_some());
         if let Some(subject) = &in_status
             && is_registered
         {

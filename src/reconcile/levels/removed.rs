@@ -11,12 +11,13 @@ use crate::reconcile::bindings::entries::MatchedEntry;
 use crate::reconcile::settings::task::RetainedSetting;
 use crate::reconcile::settings::tracker::LevelWrite;
 use crate::reconcile::settings::{Decision, LevelChange, Record, Removal, Task, Tracker, global};
-use crate::reconcile::unanswered::MAY_ARRIVE;
+use crate::reconcile::unanswered::{KEPT_FOR, MAY_ARRIVE};
 use crate::reconcile::{Connection, Env, RegistryFailure, Result, Session, one_line};
 use crate::registry::Priority;
 use crate::registry::admin::SettingsScope;
 use crate::registry::settings::Settings;
 use crate::schema::Subject;
+use crate::sync::lock;
 
 /// What became of the settings of one scope that are no longer declared.
 #[derive(Default)]
@@ -79,6 +80,7 @@ pub async fn reset_entries(
     let global = connection.server().await?.global;
     let resets = connection.resource.spec.resets_removed_settings();
     let mut result = RemovedEntries::default();
+    lock(&connection.levels.unanswered).retain(|_, (_, failed_at)| failed_at.elapsed() < KEPT_FOR);
     for entry in entries {
         let mut former = connection.resource.clone();
         former.spec.levels = vec![entry.clone()];
@@ -87,9 +89,13 @@ pub async fn reset_entries(
         let record = Record { applied, removal: Removal::Deletion, resets, ..Record::default() };
 
         let mut keeping = Vec::new();
-        let mut awaits_write = false;
+        // The writes of an earlier process are unknown.
+        let mut awaits_write =
+            env.run.watches_resources && env.started.elapsed() < connection.timings.late_write_window;
+        let mut has_unanswered = false;
         for subject in matching.filter_map(|name| Subject::parse(name).ok()) {
             awaits_write |= env.late_writes.is_expected(subject.as_str());
+            has_unanswered |= lock(&connection.levels.unanswered).contains_key(subject.as_str());
             // One read rules out most subjects.
             let in_force = connection.level(&subject, &global).await;
             if in_force.is_ok_and(|in_force| in_force.and_then(|in_force| in_force.own) != applied.level) {
@@ -115,7 +121,7 @@ pub async fn reset_entries(
         if awaits_write {
             result.failure.get_or_insert(RegistryFailure::transient(Reason::AwaitingReadback, MAY_ARRIVE.to_owned()));
         }
-        if awaits_write || !keeping.is_empty() {
+        if awaits_write || has_unanswered || !keeping.is_empty() {
             result.remaining.push(entry.clone());
         }
         if !keeping.is_empty() {

@@ -21,8 +21,8 @@ pub struct LevelsState {
     pub removed_entries: Mutex<Option<RemovedEntries>>,
     /// Notified to start a sweep before the next drift check.
     pub sweep_requested: Notify,
-    /// By subject, the writes of `spec.levels` that got no answer. They are reported once a read shows them.
-    pub unanswered: Mutex<HashMap<String, LevelChange>>,
+    /// By subject, the writes of `spec.levels` that got no answer, and their times. They are reported once a read shows them.
+    pub unanswered: Mutex<HashMap<String, (LevelChange, Instant)>>,
     requested_subjects: Mutex<BTreeSet<String>>,
     subject_requested: Notify,
     deleted: Mutex<VecDeque<DeletedResource>>,

@@ -1,12 +1,13 @@
 //! Visits the subjects that `spec.levels` matches, and sets their levels.
 //!
 //! One read shows whether a subject needs a write. If so, it is locked and read again, and only that read decides.
-//! Nothing is remembered about a subject, so an interrupted sweep can simply start again.
+//! No decision rests on an earlier sweep, so an interrupted sweep can simply start again.
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
 
 use futures::{StreamExt, stream};
+use tokio::time::Instant;
 
 use super::copies::CopiedSettings;
 use super::listing::all_subjects;
@@ -200,15 +201,18 @@ impl Sweep {
             lock(unanswered).remove(subject.as_str());
             lock(&self.written).push((subject.to_string(), change));
         } else {
-            lock(unanswered).insert(subject.to_string(), change);
+            lock(unanswered).insert(subject.to_string(), (change, Instant::now()));
         }
         Ok(task.obstacle(&read_back?).map_or(SubjectOutcome::InSync, SubjectOutcome::Failed))
     }
 
     fn report_late_write(&self, subject: &Subject, own_level: Option<Level>) {
         let mut unanswered = lock(&self.connection.levels.unanswered);
-        if unanswered.get(subject.as_str()).is_some_and(|change| Some(change.to) == own_level) {
-            lock(&self.written).extend(unanswered.remove_entry(subject.as_str()));
+        if let Some(&(change, _)) = unanswered.get(subject.as_str())
+            && Some(change.to) == own_level
+        {
+            unanswered.remove(subject.as_str());
+            lock(&self.written).push((subject.to_string(), change));
         }
     }
 

@@ -197,9 +197,10 @@ async fn send(
         WriteResult::Referenced => {
             Err(DeletionError::Unable(cannot("another schema references it, possibly a soft-deleted one")))
         }
-        WriteResult::ReadOnly(why) | WriteResult::Rejected(why) | WriteResult::Failed(why) => {
-            Err(RegistryFailure::transient(Reason::RegistryError, cannot(&why)).into())
-        }
+        WriteResult::ReadOnly(why)
+        | WriteResult::Rejected(why)
+        | WriteResult::Failed(why)
+        | WriteResult::Unanswered(why) => Err(RegistryFailure::transient(Reason::RegistryError, cannot(&why)).into()),
     }
 }
 

@@ -68,7 +68,7 @@ pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<Sche
 
     let restore_error = overrides::recover(schema, &before, env, &mut state.own).await.err();
     let (mut observed, mut opened) = observe::observe(schema, &before, restore_error, env, state).await;
-    if level_alone::is_due(&observed, env) {
+    if env.run.stores_statuses && super::plan::needs_level_alone(&observed) {
         // Releases the subject's lock.
         opened = None;
         Box::pin(level_alone::hold(schema, &before, &mut observed, env, state)).await;

@@ -4,7 +4,7 @@ use std::sync::{Arc, Mutex};
 
 use super::observe::levels;
 use super::observed::LevelRead;
-use super::plan::{duties, plan};
+use super::plan::plan;
 use super::{LevelTarget, Observed, Plan, SchemaState, Update, apply};
 use crate::api::{Schema, SchemaStatus};
 use crate::reconcile::connection::session;
@@ -12,11 +12,6 @@ use crate::reconcile::settings::task::MAX_WRITES;
 use crate::reconcile::{Env, ObjectState};
 use crate::registry::Priority;
 use crate::registry::settings::Settings;
-
-/// Whether the plan stops at the text or a reference of a Schema that has adopted its subject.
-pub fn is_due(observed: &Observed, env: &Env) -> bool {
-    env.run.stores_statuses && duties::needs_level_alone(observed)
-}
 
 /// Adds the level to `observed`, and writes it as far as the planner says so. Status reports no error of these requests,
 /// because the text has to be corrected first.

@@ -164,6 +164,8 @@ pub struct Provenance {
     pub(crate) uid: Option<String>,
     /// Whether the operator did not write the stored status for this object.
     pub(crate) is_restored: bool,
+    /// Whether the stored status is about another generation.
+    pub(crate) is_edited: bool,
     /// The registry resource's accept-identity annotation, with which a user accepts a replaced or wiped registry.
     pub(crate) epoch: Option<String>,
     /// None if the ids in the stored status were not checked.

@@ -7,7 +7,7 @@
 //! "The same apply" is one `kubectl apply` or GitOps sync, whose resources arrive in any order.
 
 mod change;
-pub(super) mod duties;
+mod duties;
 pub(super) mod earlier_version;
 
 use self::change::{failed, plan_change, plan_change_with_rule, read_only, unavailable, waiting_for_config};
@@ -47,6 +47,15 @@ pub(super) fn plan_with_rule(observed: &Observed) -> (&'static str, Plan) {
     } else {
         (rule, plan)
     }
+}
+
+/// Whether the level has to be read by itself, because the text or a reference keeps the versions from being read.
+pub(super) fn needs_level_alone(observed: &Observed) -> bool {
+    let is_unusable = matches!(
+        first_match(PRECONDITIONS, observed),
+        Some((_, Plan::Refused(Refused::Text(_)) | Plan::Blocked(Blocked::Input(_)) | Plan::Wait(Wait::Input(_))))
+    );
+    is_unusable && observed.has_version() && !observed.provenance.is_restored
 }
 
 type Rule = (&'static str, fn(&Observed) -> Option<Plan>);
@@ -247,7 +256,7 @@ fn version_missing(observed: &Observed) -> Option<Plan> {
     }
     let deleted = observed.missing_earlier().or_else(|| Some(observed.last_applied.as_ref()?.version))?;
     let is_recent = observed.missing.is_some_and(|missing| missing < observed.timings.readback_timeout);
-    if is_recent && !observed.is_stalled_for(Reason::VersionMissing) {
+    if is_recent && !has_verdict_on_these_versions(observed) {
         return Some(Plan::Wait(Wait::Readback));
     }
 
@@ -259,6 +268,15 @@ fn version_missing(observed: &Observed) -> Option<Plan> {
         return None;
     }
     Some(Plan::Blocked(Blocked::VersionMissing { applied: deleted }))
+}
+
+/// Whether status has a result for this latest version that does not rest on the missing one, as after a restart.
+fn has_verdict_on_these_versions(observed: &Observed) -> bool {
+    let provenance = &observed.provenance;
+    let is_ready_without_it = provenance.is_ready_at_earlier && observed.missing_earlier().is_none();
+    !observed.unsettled_before
+        && (provenance.stalled_for.is_some() || is_ready_without_it)
+        && provenance.last_read == observed.latest().map(|latest| latest.version)
 }
 
 /// Returns the change that would replace the deleted version, if there is one.

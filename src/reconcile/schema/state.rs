@@ -14,14 +14,15 @@ use super::level_denial::LevelDenial;
 use super::observed::{ConsumerVerdicts, Sameness, SubjectSnapshot, Unread};
 use super::override_pause::OverridePause;
 use super::{Applied, Change, Evaluation, Observed};
-use crate::api::{Level, SchemaStatus};
+use crate::api::{Level, ReferenceStatus, SchemaStatus};
 use crate::compat::model::profile::Policy;
 use crate::reconcile::consumer::impact::Consumer;
 use crate::reconcile::history::Texts;
 use crate::reconcile::producer::running_builds::ComparedVersion;
 use crate::reconcile::settings::Tracker;
 use crate::reconcile::{FailedWrite, Failures, InputError, RunSettings, WrittenStatus};
-use crate::registry::{Placement, Stored};
+use crate::registry::contract::Contract;
+use crate::registry::{Candidate, Placement, Stored};
 use crate::schema::{CanonicalForm, Fingerprint, SchemaId, Subject, TextError, Version};
 
 /// The canonical form and fingerprint of a spec, or its parse error.
@@ -76,6 +77,8 @@ pub struct SchemaState {
     pub(crate) absent_since: Option<Instant>,
     /// A write that has not been read back.
     pub unread_write: Option<UnreadWrite>,
+    /// The requests behind `status.unansweredWrites`, because the registry may store a text in another spelling.
+    pub(crate) unanswered_requests: Vec<SentSchema>,
     /// A write of the current spec that has just been read back.
     pub shown: Option<Change>,
     /// Since when the last applied version has been missing.
@@ -100,6 +103,15 @@ pub struct SchemaState {
     pub(crate) level_denial: Option<LevelDenial>,
     /// Reverts that may not be in status yet.
     pub reverts: Vec<Time>,
+}
+
+/// The content of a register request.
+#[derive(Debug)]
+pub(crate) struct SentSchema {
+    pub fingerprint: Fingerprint,
+    pub candidate: Candidate,
+    pub references: Vec<ReferenceStatus>,
+    pub contract: Contract,
 }
 
 /// The newest versions of a subject as they were last read.

@@ -181,8 +181,11 @@ fn with_declared_level(
     }
     applied.pending_level = Some(level);
     if applied.level.is_none() || applied.earlier_level.is_none() {
+        // Status stops listing a copied level as soon as it has this record.
+        let is_recorded_copy = applied.was_inherited == Some(true) && applied.earlier_level == own;
         applied.earlier_level = found.level().map(|in_force| in_force.level);
-        let is_inherited = own.is_none_or(|own| is_unchanged_copy(copies, LEVEL, &own.to_string().into()));
+        let is_inherited =
+            is_recorded_copy || own.is_none_or(|own| is_unchanged_copy(copies, LEVEL, &own.to_string().into()));
         applied.was_inherited = applied.earlier_level.map(|_| is_inherited);
     }
     applied

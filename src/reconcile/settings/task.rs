@@ -118,7 +118,8 @@ impl<'a> Task<'a> {
         if !self.goal.is_of_override() {
             let change = level_change.filter(|change| change.from != change.to);
             let applied = record.map(|record| record.applied).unwrap_or_default();
-            tracker.observe_level(in_force, change.map(|change| LevelWrite::of(change, applied, is_reset)));
+            tracker
+                .observe_level(in_force, change.map(|change| LevelWrite::of(change, applied, is_reset, is_own_level)));
         }
 
         let mut applied = of_record.applied;
@@ -135,7 +136,7 @@ impl<'a> Task<'a> {
                 && (record.resets || level_plan == LevelPlan::Loosen)
                 && late.is_none()
                 && applied.pending_level.is_some_and(|level| record.applied.pending_level != Some(level));
-            if let Some(level) = tracker.unanswered.levels().find(|level| Some(*level) != own_level) {
+            if let Some(level) = tracker.expected_level(own_level, connection.timings.late_write_window) {
                 applied = record.expecting(level, applied);
             }
         }
@@ -250,6 +251,10 @@ impl<'a> Task<'a> {
                 Ok(true)
             }
             WriteResult::Failed(why) => {
+                tracker.fail(step, why, /* is_outage */ false);
+                Ok(false)
+            }
+            WriteResult::Unanswered(why) => {
                 let env = &self.session.env;
                 if let Some(Content::Level(level)) = step.content() {
                     tracker.unanswered.add_level(level, &env.now());

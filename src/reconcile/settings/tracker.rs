@@ -29,6 +29,8 @@ pub struct Tracker {
     confirmed_writes: VecDeque<LevelWrite>,
     /// Includes the versions of a Schema, because each kind of write waits for the other.
     pub(crate) unanswered: UnansweredWrites,
+    /// The pending level of an earlier process, which may have been sent, and when this one took over.
+    interrupted: Option<(Level, Instant)>,
     has_resumed: bool,
 }
 
@@ -39,13 +41,13 @@ pub struct LevelWrite {
 }
 
 impl LevelWrite {
-    /// `applied` is the resource's record before the change.
-    pub(super) fn of(change: LevelChange, applied: AppliedSettings, is_reset: bool) -> LevelWrite {
+    /// `applied` is the resource's record before the change. `replaces_own` is true if a late write of it is replaced.
+    pub(super) fn of(change: LevelChange, applied: AppliedSettings, is_reset: bool, replaces_own: bool) -> LevelWrite {
         let cause = if is_reset && applied.earlier_level.is_none() {
             WriteCause::ResetWithoutRecord
         } else if is_reset {
             WriteCause::Reset { earlier: applied.earlier_own_level() }
-        } else if applied.level == Some(change.to) && applied.pending_level.is_none() {
+        } else if applied.level == Some(change.to) && applied.pending_level.is_none() && !replaces_own {
             WriteCause::PutBack
         } else {
             WriteCause::Declared
@@ -89,8 +91,16 @@ impl Tracker {
         if !std::mem::replace(&mut self.has_resumed, true) {
             self.unanswered = UnansweredWrites::from_status(unanswered);
             self.sent_write = applied.and_then(pending_write);
+            self.interrupted = applied.and_then(|applied| Some((applied.pending_level?, Instant::now())));
         }
         self.unanswered.forget_old(now);
+    }
+
+    /// A level that may still replace the scope's `own` one.
+    pub(super) fn expected_level(&mut self, own: Option<Level>, window: Duration) -> Option<Level> {
+        self.interrupted.take_if(|(level, since)| Some(*level) == own || since.elapsed() >= window);
+        let interrupted = self.interrupted.map(|(level, _)| level);
+        self.unanswered.levels().find(|level| Some(*level) != own).or(interrupted)
     }
 
     /// Forgets the writes that a read has confirmed, or that are no longer wanted.

@@ -10,6 +10,7 @@ use crate::reconcile::levels::owner::entry_for;
 use crate::reconcile::levels::records;
 use crate::reconcile::schema::overrides;
 use crate::reconcile::settings::{CopyRecord, Record, SettingsGoal, Task, Tracker, declared, found, only_level};
+use crate::reconcile::unanswered::Content;
 use crate::reconcile::{Env, NoSession, Result, Session, Timings, key_of, within_the_hour};
 use crate::registry::admin::SettingsScope;
 use crate::schema::Subject;
@@ -84,7 +85,15 @@ pub async fn snapshot(
     tracker: &mut Tracker,
 ) -> Result<Snapshot> {
     let connection = &task.session.connection;
-    let settings = task.assess(tracker).await?;
+    let mut settings = task.assess(tracker).await?;
+    // The declaration may have moved here from the subject's Schema.
+    let env = &task.session.env;
+    let found = Content::Level(settings.found.level().and_then(|level| level.own));
+    let has_sent = |schema: &Schema| {
+        schema.status.iter().flat_map(|status| &status.unanswered_writes).any(|write| write.content() == found)
+    };
+    settings.is_own_level |=
+        env.schema_of(&key_of(config)).and_then(|key| env.with_schema(&key, has_sent)) == Some(true);
     let level = match settings.found.alias().map(|target| Subject::parse(&subject.qualify(target))) {
         Some(Ok(target)) => match found::read(task.session, SettingsScope::Subject(&target), None).await {
             Err(failure) if failure.is_of_subject => None,

@@ -114,7 +114,10 @@ impl Client {
             WriteResult::Absent if matches!(write, Write::Mode { mode: None, .. }) => Answer::Accepted,
             WriteResult::Absent => Answer::Rejected("it does not exist".to_owned()),
             WriteResult::Referenced => Answer::Rejected("a live version references it".to_owned()),
-            WriteResult::ReadOnly(why) | WriteResult::Rejected(why) | WriteResult::Failed(why) => Answer::Rejected(why),
+            WriteResult::ReadOnly(why)
+            | WriteResult::Rejected(why)
+            | WriteResult::Failed(why)
+            | WriteResult::Unanswered(why) => Answer::Rejected(why),
         })
     }
 

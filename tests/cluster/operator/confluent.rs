@@ -126,10 +126,9 @@ async fn failing_backend_store_is_reported_and_writes_are_retried_with_backoff()
     fake.fail("PUT /config/{}", 100, rejected());
     stage.apply(&stage.schema("orders", B)).await;
     stage.apply(&stage.config("parcels", "FULL")).await;
-    let config = stage.until("SubjectConfig", "parcels", "stalled", TIMEOUT, |it| it.is("Stalled")).await;
-    let schema = stage.until("Schema", "orders", "stalled", TIMEOUT, |it| it.is("Stalled")).await;
+    let config = stage.until_config_is("parcels", "False", "RegistryError").await;
+    let schema = stage.until_schema_is("orders", "False", "RegistryError").await;
     for reported in [&config, &schema] {
-        assert_eq!(reported.reason(), "RegistryError", "{reported}");
         assert!(
             reported.message().contains("(status 500/50001: Error in the backend data store"),
             "{}",
@@ -140,7 +139,6 @@ async fn failing_backend_store_is_reported_and_writes_are_retried_with_backoff()
     let history = stage.record.history("Schema", "orders");
     let reported = history.iter().filter(|it| it.generation() == 2 && it.is_observed()).collect::<Vec<_>>();
     assert!(reported.iter().all(|it| levels(it).is_some()), "what was found out about the change stays: {reported:#?}");
-    assert!(reported.len() <= 3, "waiting, failed, stalled: {reported:#?}");
 
     // Drift checks pass meanwhile.
     for route in [REGISTER, "PUT /config/{}"] {
@@ -149,12 +147,10 @@ async fn failing_backend_store_is_reported_and_writes_are_retried_with_backoff()
         let least = [0.75, 1.5, 3.0, 6.0].map(Duration::from_secs_f64);
         assert!(pauses.iter().zip(least).all(|(pause, least)| *pause >= least), "{route}: {pauses:?}");
     }
-    assert_eq!(stage.record.newest("Schema", "orders").unwrap().resource_version(), schema.resource_version());
+    assert!(stage.record.all().iter().all(|it| !it.is("Stalled")), "an outage needs no person");
+    assert_eq!(stage.record.newest("Schema", "orders").unwrap().conditions(), schema.conditions());
 
     fake.heal();
-    let now = json!({"metadata": {"annotations": {"schemaregistrar.dev/reconcile-requested-at": "now"}}});
-    stage.patch("Schema", "orders", now.clone()).await;
-    stage.patch("SubjectConfig", "parcels", now).await;
     stage.until_config_is("parcels", "True", "InSync").await;
     assert_eq!(stage.until_schema_is("orders", "True", "InSync").await.latest(), Some(2));
     stage.end().await;

@@ -8,7 +8,7 @@ use test_support::harness::{TIMEOUT, chart, until};
 
 use super::removed_settings::Levels;
 use crate::behaviour::overrides::offered;
-use crate::fixture::orders::{V1, WITH_COUPON, WITH_CURRENCY};
+use crate::fixture::orders::{WITH_COUPON, WITH_CURRENCY};
 use crate::fixture::stage::Stage;
 use crate::fixture::timings::NEVER;
 use crate::fixture::world::{World, shared};
@@ -54,10 +54,19 @@ async fn level_that_arrives_after_its_revert_is_reset(#[values("schema", "config
     let stage = &levels.stage;
     outlast_late_writes(&levels).await;
     levels.fake.queue_writes();
-    levels.declare(place, Some("NONE")).await;
+    match place {
+        "global" => {
+            stage.patch("SchemaRegistry", "default", json!({"spec": {"global": {"compatibility": "NONE"}}})).await
+        }
+        _ => levels.declare(place, Some("NONE")).await,
+    }
     levels.fake.until_count(if place == "global" { "PUT /config" } else { SET_LEVEL }, 2).await;
     match place {
         "config" => stage.start_deleting("SubjectConfig", "orders").await,
+        "global" => {
+            stage.patch("SchemaRegistry", "default", json!({"spec": {"global": null}})).await;
+            stage.until_registry_is("default", "True", "Connected").await;
+        }
         _ => levels.declare(place, None).await,
     }
     until_reverted(stage).await;
@@ -135,6 +144,47 @@ async fn next_version_waits_for_an_unanswered_one() {
     recover(&levels);
     assert_eq!(stage.until_version("orders", 3).await.applied(), Some(3));
     end_without_blame(levels.stage).await;
+}
+
+#[tokio::test]
+async fn late_version_is_recognised_although_the_registry_has_rewritten_it() {
+    let levels = start(shared().await, "late-spelling").await;
+    let stage = &levels.stage;
+    let text = |field: &str| format!("syntax = \"proto2\";\n\nmessage M {{\n  optional int32 id = 1;\n{field}}}\n");
+    let with_default = |value: &str| text(&format!("  optional int32 mask = 2 [default = {value}];\n"));
+    levels.fake.learn_spelling(with_default("0xFF"), with_default("0xFF"), with_default("255"));
+    let protobuf = json!({"schemaType": "PROTOBUF", "normalize": true});
+    stage.apply_schema("masks", &text(""), protobuf.clone()).await;
+    stage.until_version("masks", 1).await;
+    levels.fake.queue_writes();
+    stage.apply_schema("masks", &with_default("0xFF"), protobuf.clone()).await;
+    stage.until_message("Schema", "masks", "may still arrive").await;
+    stage.apply_schema("masks", &text(""), protobuf).await;
+    stage.until_version("masks", 1).await;
+
+    recover(&levels);
+
+    stage.until_version("masks", 3).await;
+    end_without_blame(levels.stage).await;
+}
+
+#[tokio::test]
+async fn level_that_was_on_its_way_during_a_crash_is_reset() {
+    let world = World::lease("late-crash").await;
+    let levels = start(&world, "late-crash").await;
+    outlast_late_writes(&levels).await;
+    levels.fake.fail(SET_LEVEL, 1, Fault::NeverAnswer);
+    levels.declare("schema", Some("NONE")).await;
+    levels.fake.until_count(SET_LEVEL, 1).await;
+    world.kill_operator().await;
+    levels.declare("schema", None).await;
+    world.start_operator_again().await;
+    until_reverted(&levels.stage).await;
+
+    levels.stage.registry.set_level(&levels.subject, "NONE").await;
+
+    levels.until_level("BACKWARD").await;
+    levels.stage.end().await;
 }
 
 /// A version and a level are unanswered, and reverted.

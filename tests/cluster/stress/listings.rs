@@ -17,7 +17,10 @@ async fn subject_behind_a_page_of_hidden_ones_is_found() {
         fake.store_verbatim(&subject, "AVRO", &record("Order", "id:int"));
     }
 
-    Workspace::new().expect(&format!("export --registry {}", fake.url()), 0, "orders-value").await;
+    let workspace = Workspace::new();
+    workspace.expect(&format!("export --dir out --registry {}", fake.url()), 0, "").await;
+
+    assert!(workspace.0.join("out/orders-value.yaml").exists());
 }
 
 fn beyond_the_size_limit() -> Fault {

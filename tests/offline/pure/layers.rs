@@ -328,8 +328,11 @@ fn only_apply_steps_write_and_only_one_function_changes_the_observation() {
         "reconcile::settings::task",
     ];
     assert_eq!(files_with(&["writer.register(", "writer.settings(", "writer.delete("]), steps);
-    // These two own the observation, and pass each step's result to `Observed::update`.
-    assert_eq!(files_with(&["&mut Observed"]), ["reconcile::schema::drive", "reconcile::schema::observe"]);
+    // These own the observation, and pass each step's result to `Observed::update`.
+    assert_eq!(
+        files_with(&["&mut Observed"]),
+        ["reconcile::schema::drive", "reconcile::schema::level_alone", "reconcile::schema::observe"]
+    );
 }
 
 #[test]

@@ -6,8 +6,9 @@ use super::check::{explain_failure, incompatible, invalid};
 use super::{Application, ReadBack};
 use crate::reconcile::Result;
 use crate::reconcile::schema::rejection::CachedRejection;
-use crate::reconcile::schema::state::UnreadWrite;
+use crate::reconcile::schema::state::{SentSchema, UnreadWrite};
 use crate::reconcile::schema::{Answer, Change, Target, Update, timeouts};
+use crate::registry::contract::Contract;
 use crate::registry::{Cause, Register, RegistryError, Stored, Submission, Unknown};
 use crate::schema::SchemaId;
 
@@ -52,6 +53,7 @@ impl Application<'_> {
             }
             Err(RegistryError::OutcomeUnknown { why, .. }) => {
                 self.record_write(change, Err(why), updates);
+                self.record_unanswered(contract);
                 return Ok(ReadBack::Needed);
             }
             Ok(Register::Incompatible(rejection)) => incompatible(rejection, observed, target).await,
@@ -75,6 +77,22 @@ impl Application<'_> {
         Ok(ReadBack::NotNeeded)
     }
 
+    fn record_unanswered(&mut self, contract: Contract) {
+        let Ok(fingerprint) = self.observed.spec.fingerprint.clone() else { return };
+        let Target { form, spelling, session, candidate, references, .. } = self.target;
+        let text = spelling.get().unwrap_or(form).clone().with_contract(Contract::new()).fingerprint();
+        self.state.settings.unanswered.add_version(fingerprint.as_str(), text.as_str(), &session.env.now());
+
+        let requests = &mut self.state.unanswered_requests;
+        requests.retain(|sent| sent.fingerprint != fingerprint);
+        requests.push(SentSchema {
+            fingerprint,
+            candidate: candidate.clone(),
+            references: references.clone(),
+            contract,
+        });
+    }
+
     /// Records a write that was accepted (`Ok`) or whose outcome is unknown (`Err`). If it undoes an external change,
     /// it counts towards the hourly limit on reverts in both cases.
     pub(super) fn record_write(
@@ -94,10 +112,6 @@ impl Application<'_> {
         let said = answer.err().map(|why| why.to_string());
         if let Some(id) = id {
             self.state.taken_as = Some((fingerprint.clone(), id));
-        } else {
-            let Target { form, spelling, session, .. } = self.target;
-            let text = spelling.get().unwrap_or(form).clone().with_contract(Default::default()).fingerprint();
-            self.state.settings.unanswered.add_version(fingerprint.as_str(), text.as_str(), &session.env.now());
         }
         self.state.unread_write = Some(UnreadWrite { fingerprint, id, said, timed_out, change, absent_since: None });
     }

@@ -239,7 +239,7 @@ async fn read_text(schema: &Schema, env: &Env) -> SchemaText {
 fn subject_name(schema: &Schema, before: &SchemaStatus, text: &str, env: &Env) -> (String, Option<NamingError>) {
     let key = key_of(schema);
     let reference = &schema.spec.registry_ref;
-    let registered = if before.last_applied.is_some() { before.subject.clone() } else { None };
+    let registered = if before.version_in_use().is_some() { before.subject.clone() } else { None };
     match (schema_subject(schema, text, env.context(&key, reference).as_deref()), registered) {
         (Ok(to), Some(from)) if to != from => (from.clone(), Some(NamingError::Moved { from, to })),
         (Ok(name), _) => {
@@ -270,6 +270,7 @@ fn provenance(schema: &Schema, before: &SchemaStatus, env: &Env, state: &SchemaS
     Provenance {
         uid: schema.uid(),
         is_restored,
+        is_edited: before.observed_generation != schema.metadata.generation,
         accepted_earlier: if is_restored { None } else { before.earlier_version },
         is_accepted_text: false,
         settled_as: earlier::settled_as(before, schema.metadata.generation),

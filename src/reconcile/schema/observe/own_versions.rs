@@ -1,12 +1,12 @@
 //! Recognises a latest version that this resource has registered without recording it as applied. Reads only.
 
 use super::equality::{self, Baseline};
-use crate::api::Follow;
+use crate::api::{Follow, Reason};
 use crate::reconcile::Result;
 use crate::reconcile::schema::references::satisfies;
-use crate::reconcile::schema::{Applied, references_of};
-use crate::reconcile::unanswered::UnansweredWrites;
-use crate::registry::Stored;
+use crate::reconcile::schema::state::SentSchema;
+use crate::reconcile::schema::{Applied, SchemaState, references_of};
+use crate::registry::{Lookup, Stored, Submission};
 use crate::schema::{CanonicalForm, Fingerprint};
 
 /// The record of `latest`, which has this `form`, if an earlier state of the spec has registered it.
@@ -14,22 +14,51 @@ pub async fn recognise(
     baseline: &Baseline<'_>,
     latest: &Stored,
     form: &CanonicalForm,
-    unanswered: &UnansweredWrites,
+    state: &mut SchemaState,
 ) -> Result<Option<Applied>> {
+    let unanswered = &state.settings.unanswered;
+    state.unanswered_requests.retain(|sent| unanswered.has_version(sent.fingerprint.as_str()));
     if baseline.applied.as_ref().is_some_and(|applied| latest.version <= applied.version) {
         return Ok(None);
     }
     let stored = form.fingerprint();
-    let sent = match unanswered.sent_with(stored.as_str()) {
-        Some(sent) => Some(Fingerprint::from_status(sent)),
-        None => sent_before_a_crash(baseline, latest, form).await?,
-    };
+    let is_spec = |sent: &str| baseline.observed.spec.fingerprint.as_ref().is_ok_and(|spec| spec.as_str() == sent);
+    let (of_spec, earlier): (Vec<_>, Vec<_>) = unanswered.sent_with(stored.as_str()).partition(|sent| is_spec(sent));
     // The comparison with the spec finds a version of the present one.
-    let Some(fingerprint) = sent.filter(|sent| baseline.observed.spec.fingerprint.as_ref() != Ok(sent)) else {
+    if !of_spec.is_empty() && equality::compare_contract(baseline, latest.version).await?.holds() {
         return Ok(None);
-    };
+    }
+    let mut sent = earlier.first().copied().map(Fingerprint::from_status);
+    if sent.is_none() {
+        sent = sent_in_another_spelling(baseline, latest, &state.unanswered_requests).await?;
+    }
+    if sent.is_none() {
+        sent = sent_before_a_crash(baseline, latest, form).await?;
+    }
+    let Some(fingerprint) = sent.filter(|sent| !is_spec(sent.as_str())) else { return Ok(None) };
     let stored = Some(stored).filter(|stored| *stored != fingerprint);
     Ok(Some(Applied { fingerprint, version: latest.version, id: latest.id, stored }))
+}
+
+/// Only Confluent's lookup knows how it rewrites a text, such as the imported type names of Protobuf.
+async fn sent_in_another_spelling(
+    Baseline { target, .. }: &Baseline<'_>,
+    latest: &Stored,
+    requests: &[SentSchema],
+) -> Result<Option<Fingerprint>> {
+    if !target.may_send || !target.session.quirks().normalizes_like_confluent {
+        return Ok(None);
+    }
+    let connection = &target.session.connection;
+    for SentSchema { fingerprint, candidate, references, contract } in requests.iter().rev() {
+        let submission = Submission { candidate, references, contract: Some(contract) };
+        match connection.lookup(&target.subject, submission, candidate.normalize == Some(true)).await {
+            Ok(Lookup::Found(version)) if version == latest.version => return Ok(Some(fingerprint.clone())),
+            Err(error) if error.hits_breaker() => return Err(connection.describe(&error)),
+            _ => {}
+        }
+    }
+    Ok(None)
 }
 
 /// A process that is killed during a request records nothing about it.
@@ -56,6 +85,10 @@ fn has_followed_less_far(Baseline { observed, target, applied }: &Baseline<'_>, 
     let declared = &observed.inputs.declared;
     let references = references_of(stored);
     if applied.is_none() || observed.provenance.is_restored || !satisfies(&target.subject, declared, &references) {
+        return false;
+    }
+    // An earlier release has stopped here, and an upgrade alone registers nothing.
+    if observed.is_stalled_for(Reason::OverwritesForeign) {
         return false;
     }
     let mut is_behind = false;

@@ -183,7 +183,7 @@ async fn correct_last_applied<'a>(
         baseline.applied = Some(migrated);
     }
     if let (Some(latest), Some(form)) = (latest, latest_form)
-        && let Some(recovered) = own_versions::recognise(&baseline, latest, form, &state.settings.unanswered).await?
+        && let Some(recovered) = own_versions::recognise(&baseline, latest, form, state).await?
     {
         state.unreported = Some(recovered.clone());
         baseline.applied = Some(recovered);

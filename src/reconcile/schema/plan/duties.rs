@@ -4,8 +4,7 @@
 //! level.
 
 use super::change::set_level;
-use super::{PRECONDITIONS, first_match};
-use crate::reconcile::schema::{Blocked, InSync, Observed, Plan, Refused, Step, Wait};
+use crate::reconcile::schema::{Blocked, InSync, Observed, Plan, Step, Wait};
 use crate::reconcile::unanswered::Content;
 use crate::registry::Placement;
 
@@ -66,10 +65,15 @@ pub fn hold_level(observed: &Observed, for_text: &Plan) -> Option<Plan> {
     let applies = match level_right(observed, for_text) {
         LevelRight::Required => true,
         LevelRight::Any => is_step,
-        LevelRight::Tighten => is_step && (observed.settings.levels.is_reset || is_tightening(observed)),
+        LevelRight::Tighten => is_step && (is_requested_reset(observed) || is_tightening(observed)),
         LevelRight::Nothing => false,
     };
     applies.then_some(for_level)
+}
+
+/// A removal that status has seen before may be from an earlier release, and an upgrade alone loosens nothing.
+fn is_requested_reset(Observed { settings, provenance, .. }: &Observed) -> bool {
+    settings.levels.is_reset && (provenance.is_edited || !provenance.unanswered_writes.is_empty())
 }
 
 fn is_tightening(observed: &Observed) -> bool {
@@ -77,7 +81,7 @@ fn is_tightening(observed: &Observed) -> bool {
     // Pinning an inherited level protects nothing today, so only a resource whose own version was read does that.
     let may_pin =
         observed.reading().is_some() && observed.last_applied.is_some() && !observed.has_only_earlier_version();
-    !change.is_loosening() && (may_pin || change.from != change.to)
+    !change.is_loosening() && (may_pin || observed.settings.levels.is_reset || change.from != change.to)
 }
 
 /// Whether `plan` writes a version that a write without an answer could overtake.
@@ -91,13 +95,4 @@ pub fn has_to_wait(observed: &Observed, plan: &Plan) -> bool {
         _ => return false,
     };
     observed.awaits_write(repeated)
-}
-
-/// Whether the level has to be read by itself, because the text or a reference keeps the versions from being read.
-pub fn needs_level_alone(observed: &Observed) -> bool {
-    let is_unusable = matches!(
-        first_match(PRECONDITIONS, observed),
-        Some((_, Plan::Refused(Refused::Text(_)) | Plan::Blocked(Blocked::Input(_)) | Plan::Wait(Wait::Input(_))))
-    );
-    is_unusable && observed.has_version() && !observed.provenance.is_restored
 }

@@ -13,7 +13,7 @@ use crate::reconcile::connection::CHECK_ACCESS;
 use crate::reconcile::consumer::fault::hidden_consumers;
 use crate::reconcile::one_line;
 use crate::reconcile::schema::{Blocked, Change, InSync, Observed, Plan, Refused, Step, Wait};
-use crate::reconcile::unanswered::MAY_ARRIVE;
+use crate::reconcile::unanswered::{Content, MAY_ARRIVE};
 use crate::schema::{Subject, Version};
 
 const OBSERVE: &str = "management is Observe, nothing was written";
@@ -138,6 +138,13 @@ fn in_sync(observed: &Observed, names: &MessageNames, why: InSync) -> String {
     }
 }
 
+/// Whether the spec was sent without an answer, and has not been seen since.
+fn is_unanswered(observed: &Observed) -> bool {
+    let Ok(spec) = &observed.spec.fingerprint else { return false };
+    let mut writes = observed.provenance.unanswered_writes.iter();
+    writes.any(|write| !write.seen && write.content() == Content::Version(spec.as_str()))
+}
+
 fn unconfirmed(MessageNames { registry, subject, .. }: &MessageNames, error: &str) -> String {
     format!("registry {registry} did not confirm the new version of subject {subject} ({error}); it may still arrive")
 }
@@ -179,7 +186,7 @@ fn waiting(observed: &Observed, names: &MessageNames, wait: &Wait) -> String {
         Wait::FollowedEdit { schema } => {
             format!("waiting for the edit of Schema {schema:?}, which this one follows with follow: Always")
         }
-        Wait::RegistryFailed { message } if observed.awaits_write(None) => unconfirmed(names, message),
+        Wait::RegistryFailed { message } if is_unanswered(observed) => unconfirmed(names, message),
         Wait::RegistryFailed { message } => {
             format!("registry {registry} failed to process this schema ({message}); retrying")
         }
@@ -276,8 +283,11 @@ fn blocked(observed: &Observed, names: &MessageNames, blocked: &Blocked) -> Stri
              the operator cannot check this change itself; see the SubjectConfig"
         ),
         Blocked::ReadOnly(why) => read_only(observed, names, why),
-        Blocked::RegistryFails { message } if observed.awaits_write(None) => {
-            format!("{}, so wait 90 s before you apply another text", unconfirmed(names, message))
+        Blocked::RegistryFails { message } if is_unanswered(observed) => {
+            format!(
+                "{}; see the registry's log, and wait 90 s before you apply another text",
+                unconfirmed(names, message)
+            )
         }
         Blocked::RegistryFails { message } if is_compared(observed) => format!(
             "registry {registry} repeatedly fails to compare this schema with version {latest} ({message}); see the \
