@@ -1293,7 +1293,7 @@ spec:
                 type: array
               loosenedSubjects:
                 description: >-
-                  The first 128 subjects whose level a Schema has loosened, in case it is deleted
+                  The first 128 subjects whose level a Schema has loosened. It may be deleted
                   while no operator runs.
                 items:
                   description: A subject to which a Schema has given a weaker level.
