@@ -187,8 +187,14 @@ async fn report_blocked<K: Finalized>(
         DeletionError::Restoring(why) => {
             format!("cannot release subject {subject:?} yet, whatever the deletion policy: {why}")
         }
+        DeletionError::Failed(failure) if failure.reason == Reason::AwaitingReadback => {
+            format!("cannot release subject {subject:?} yet: {obstacle}")
+        }
+        DeletionError::Failed(failure) if failure.is_transient() => {
+            format!("cannot carry out the deletion policy for subject {subject:?} yet: {obstacle}; retrying")
+        }
         _ => format!(
-            "cannot carry out the deletion policy for subject {subject:?}: {obstacle}; set deletionPolicy: Retain to skip it"
+            "cannot carry out the deletion policy for subject {subject:?}: {obstacle}; set deletionPolicy: Retain to leave the subject and its settings as they are"
         ),
     };
     let verdict = Verdict::new(ConditionStatus::False, progress, Reason::DeletionBlocked, message);

@@ -23,6 +23,10 @@ pub fn of_write(LevelWrite { change, cause }: LevelWrite, scope: &str, is_new_su
             "LevelPutBack",
             format!("the level of {scope} had been changed to {from}; restored the declared level {to}"),
         )),
+        WriteCause::AfterLateWrite => Some(Transition::normal(
+            "LevelPutBack",
+            format!("a write that got no answer had set the level of {scope} to {from}; it now has the declared {to}"),
+        )),
         WriteCause::Reset { earlier } => {
             let warning = earlier.filter(|earlier| !to.implies(*earlier)).map(|lost| {
                 format!(

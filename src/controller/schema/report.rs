@@ -192,9 +192,12 @@ fn replaced_id(before: &SchemaStatus, next: &SchemaStatus) -> Option<Transition>
         return None;
     }
 
+    let keeps_its_id = before.earlier_version.is_some_and(|earlier| earlier.id == new);
+    let which =
+        if keeps_its_id { "that of the reverted text".to_owned() } else { format!("and this schema now has id {new}") };
     let note = format!(
-        "the registry has lost id {old}, and this schema now has id {new}; messages with id {old} cannot be read until \
-         schema-registrar restore brings it back"
+        "the registry has lost id {old}, {which}; messages with id {old} cannot be read until schema-registrar restore \
+         brings it back"
     );
     Some(Transition::warning(Reason::IdsMissing, note))
 }

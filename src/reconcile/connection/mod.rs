@@ -50,8 +50,8 @@ use crate::api::{ImplementationChoice, Limits, Management, Reason, Role, SchemaR
 use crate::registry::auth::Credentials;
 use crate::registry::network::reject_link_local;
 use crate::registry::{
-    BaseUrl, Breaker, Client, ClientConfig, ClientOptions, DEFAULT_MAX_REPLY_BYTES, GlobalSettings, Permits,
-    RegistryError, ServerInfo,
+    BaseUrl, Breaker, Cause, Client, ClientConfig, ClientOptions, DEFAULT_MAX_REPLY_BYTES, GlobalSettings, Permits,
+    RegistryError, ServerInfo, Unknown,
 };
 use crate::schema::Fingerprint;
 use crate::sync::lock;
@@ -296,6 +296,9 @@ impl Connection {
         let mut state = self.state();
         state.last_response = Some(Instant::now());
         match result {
+            // While Kafka is down only writes time out, so each trial read would close the breaker again. The read-back
+            // shows whether the registry is reachable.
+            Err(RegistryError::OutcomeUnknown { why: Unknown::NoAnswer(Cause::Timeout), .. }) => {}
             Err(error) if error.hits_breaker() => {
                 let was_open = state.breaker.is_open();
                 state.breaker.on_failure(Instant::now().into_std(), fastrand::f64());

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use tokio::time::Instant;
 
 use super::apply::Application;
-use super::observe::{self, deleted_version, findable, normalize};
+use super::observe::{self, deleted_version, findable, normalize, version_in_use};
 use super::report::consumers::names_consumers;
 use super::report::{status, verdicts};
 use super::state::Journal;
@@ -72,6 +72,7 @@ pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<Sche
         // Releases the subject's lock.
         opened = None;
         Box::pin(level_alone::hold(schema, &before, &mut observed, env, state)).await;
+        observed.update(Update::DeletedInUse(version_in_use::deleted(&before, &state.own)));
     }
     let Some((target, mut writer)) = opened else {
         observed.update(Update::Unanswered(state.own.settings.unanswered.all().to_vec()));
@@ -204,6 +205,13 @@ async fn observe_for_status(
             let may_register = false;
             updates.extend(normalize::observe(observed, target, may_register).await);
         }
+    }
+
+    let is_edit_stopped = plan.is_held() || matches!(plan, Plan::Refused(_) | Plan::Blocked(Blocked::ByPolicy));
+    let may_have_producers = observed.is_pending() && !observed.provenance.is_restored;
+    if is_edit_stopped && may_have_producers && target.session.env.run.stores_statuses {
+        version_in_use::watch(before, observed, &target.session.connection, &target.subject, state).await;
+        updates.push(Update::DeletedInUse(version_in_use::deleted(before, state)));
     }
 
     if plan.is_about_another_version() {

@@ -1,15 +1,15 @@
-//! Reads and holds the level of a subject whose Schema has no usable text.
+//! Holds the level of a subject whose Schema has no usable text, and watches its version.
 
 use std::sync::{Arc, Mutex};
 
-use super::observe::levels;
+use super::observe::{levels, version_in_use};
 use super::observed::LevelRead;
 use super::plan::plan;
 use super::{LevelTarget, Observed, Plan, SchemaState, Update, apply};
 use crate::api::{Schema, SchemaStatus};
 use crate::reconcile::connection::session;
 use crate::reconcile::settings::task::MAX_WRITES;
-use crate::reconcile::{Env, ObjectState};
+use crate::reconcile::{Env, NoSession, ObjectState};
 use crate::registry::Priority;
 use crate::registry::settings::Settings;
 
@@ -24,12 +24,18 @@ pub async fn hold(
 ) {
     let Ok(subject) = &observed.spec.subject.clone() else { return };
     let opened = session::begin(env, schema, &before.conditions, subject, Priority::Drift, state).await;
-    let Ok((session, mut writer, _guard)) = opened else { return };
+    let Ok((session, mut writer, _guard)) = opened else {
+        if matches!(opened, Err(NoSession::Unavailable(failure)) if failure.is_transient()) {
+            observed.update(Update::UseUnknown);
+        }
+        return;
+    };
     if session.connection.is_replica() {
         return;
     }
     state.own.settings.begin(&session.connection, state.is_requested);
     let state = &mut state.own;
+    version_in_use::watch(before, observed, &session.connection, subject, state).await;
     let target = LevelTarget { session: &session, subject, own_config: &Mutex::default(), planned: &Settings::new() };
 
     let read = async {

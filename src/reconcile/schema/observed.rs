@@ -191,6 +191,12 @@ pub struct Provenance {
     pub(crate) settled_as: Vec<Fingerprint>,
     /// The reason of the stored status, if that is Stalled at this generation.
     pub(crate) stalled_for: Option<String>,
+    /// Whether the stored status has a final result for the present spec and text, which an outage does not replace.
+    pub(crate) has_standing_verdict: bool,
+    /// The version that producers write, if it was deleted while an edit cannot be registered.
+    pub(crate) deleted_in_use: Option<Version>,
+    /// Whether an outage hides that.
+    pub(crate) is_use_unknown: bool,
     /// Whether the stored status is Ready because of the accepted earlier version.
     pub(crate) is_ready_at_earlier: bool,
     /// Set after planning, if the result is about another version than the spec.

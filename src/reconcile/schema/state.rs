@@ -57,6 +57,8 @@ pub struct SchemaState {
     pub(crate) blocker_missing_since: Option<Instant>,
     /// The number of old pods that held the change at the last look.
     pub(crate) old_pods: Option<usize>,
+    /// The version and id that producers write, if the last look did not find them.
+    pub(crate) deleted_in_use: Option<(Version, i64)>,
     /// Since when reads have returned an older latest version than the status has.
     regressed_since: Option<Instant>,
     /// The candidate and level of the last reported rejection.

@@ -16,7 +16,7 @@ use crate::policy::PolicyReview;
 use crate::reconcile::common::deadline::Deadline;
 use crate::reconcile::{FailedWrite, InputError, NoSession, RegistryFailure};
 use crate::registry::{LevelInForce, LevelSource};
-use crate::schema::Fingerprint;
+use crate::schema::{Fingerprint, Version};
 
 /// The result of one observe stage or apply step.
 pub enum Update {
@@ -82,6 +82,9 @@ pub enum Update {
     OverrideUnavailable(String),
     BreaksDeletedVersion(AdviceStatus),
     OtherVersion(super::observed::OtherVersion),
+    DeletedInUse(Option<Version>),
+    /// An outage hides whether the version in use was deleted.
+    UseUnknown,
     Deadline(Deadline),
 }
 
@@ -231,6 +234,8 @@ impl Observed {
             Update::OtherVersion(other) => self.provenance.other_version = Some(other),
             Update::BreaksDeletedVersion(advice) => self.inputs.deleted_version_advice = Some(advice),
             Update::OverrideUnavailable(why) => self.settings.override_unavailable = Some(why),
+            Update::DeletedInUse(version) => self.provenance.deleted_in_use = version,
+            Update::UseUnknown => self.provenance.is_use_unknown = true,
             Update::Deadline(deadline) => self.deadline = Some(deadline),
             Update::Dependents(broken) => self.inputs.broken_dependents = Some(broken),
         }

@@ -49,6 +49,8 @@ impl LevelWrite {
             WriteCause::Reset { earlier: applied.earlier_own_level() }
         } else if applied.level == Some(change.to) && applied.pending_level.is_none() && !replaces_own {
             WriteCause::PutBack
+        } else if replaces_own {
+            WriteCause::AfterLateWrite
         } else {
             WriteCause::Declared
         };
@@ -61,6 +63,8 @@ pub enum WriteCause {
     Declared,
     /// Another client or resource had changed the declared level.
     PutBack,
+    /// The declared level replaces one whose write got no answer.
+    AfterLateWrite,
     /// The level is no longer declared. `earlier` is the recorded one from before its declaration.
     Reset {
         earlier: Option<Level>,

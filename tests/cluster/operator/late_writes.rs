@@ -39,12 +39,16 @@ async fn until_reverted(stage: &Stage<'_>) {
 }
 
 async fn end_without_blame(stage: Stage<'_>) {
+    assert_no_blame(&stage).await;
+    stage.end().await;
+}
+
+async fn assert_no_blame(stage: &Stage<'_>) {
     for snapshot in stage.record.all() {
         assert!(!snapshot.message().contains("another client"), "{snapshot}");
     }
     let events = stage.all_events().await;
     assert!(events.iter().all(|event| !event.contains("another client")), "{events:#?}");
-    stage.end().await;
 }
 
 #[rstest]
@@ -96,6 +100,8 @@ async fn declared_level_returns_after_a_late_one(#[values("schema", "config")] p
     recover(&levels);
 
     levels.until_level("FULL").await;
+    let event = levels.stage.until_event(kind, "orders", "Normal LevelPutBack").await;
+    assert!(event.ends_with("to NONE; it now has the declared FULL"), "{event}");
     levels.stage.pass_drift_checks().await;
     end_without_blame(levels.stage).await;
 }
@@ -165,7 +171,9 @@ async fn late_version_is_recognised_although_the_registry_has_rewritten_it() {
     recover(&levels);
 
     stage.until_version("masks", 3).await;
-    end_without_blame(levels.stage).await;
+    assert_no_blame(stage).await;
+    // Vetting expects the registry to have the text as it was sent.
+    levels.stage.end_without_vetting().await;
 }
 
 #[tokio::test]

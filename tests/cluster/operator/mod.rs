@@ -25,6 +25,7 @@ mod observe_and_pause;
 mod older_confluent;
 mod policies;
 mod predicted_access;
+mod quiet_outage;
 mod quota;
 mod rbac;
 mod recorded_holds;

@@ -250,7 +250,7 @@ async fn accepted_version_becomes_the_latest_only_through_an_edit() {
 
 #[tokio::test]
 async fn deleted_earlier_version_returns_as_its_message_says() {
-    let (stage, _fake) = confluent("revert-deleted").await;
+    let (stage, _fake) = confluent("earlier-version-deleted").await;
     release(&stage, "status", &status_enum(&["PAID"]), 1).await;
     release(&stage, "status", &status_enum(&["PAID", "REFUNDED"]), 2).await;
     let id = revert(&stage, "status", &status_enum(&["PAID"]), 1).await["earlierVersion"]["id"].take();

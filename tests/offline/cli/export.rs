@@ -29,7 +29,7 @@ async fn pages_are_read_until_one_adds_nothing() {
 
     let log = fake.log();
     let offsets = log.iter().filter(|it| it.route == SUBJECTS).filter_map(|it| it.request.param("offset"));
-    assert_eq!(offsets.collect::<Vec<_>>(), ["0", "1000", "1500"]);
+    assert_eq!(offsets.collect::<Vec<_>>(), ["1000", "1500"], "the first request asks for everything");
 }
 
 #[rstest]

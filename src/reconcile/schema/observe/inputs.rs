@@ -129,6 +129,10 @@ pub async fn observe(
         valid_spec.take_if(|_| has_unreported_text || followed_edit.is_some());
     }
 
+    let has_same_text = !has_seen_edit && before.config_map_version == config_map_version;
+    provenance.has_standing_verdict =
+        env.run.stores_statuses && provenance.stalled_for.is_some() && !is_unsettled(before) && has_same_text;
+
     let error_age = match &error {
         Some(error) => state.own.input_error_age(error, env.run),
         None => Duration::ZERO,
@@ -277,6 +281,9 @@ fn provenance(schema: &Schema, before: &SchemaStatus, env: &Env, state: &SchemaS
         stalled_for: find_condition(&before.conditions, condition::STALLED)
             .filter(|stalled| !is_restored && stalled.observed_generation == schema.metadata.generation)
             .map(|stalled| stalled.reason.clone()),
+        has_standing_verdict: false,
+        deleted_in_use: None,
+        is_use_unknown: false,
         is_ready_at_earlier: has_reason(&before.conditions, Reason::EarlierVersion),
         epoch: env.with_registry(&registry, Annotations::of).and_then(|annotations| annotations.epoch),
         recorded_ids: None,

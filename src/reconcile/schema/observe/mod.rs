@@ -25,6 +25,7 @@ mod spelling;
 pub mod subject;
 mod takeover;
 pub mod type_clash;
+pub(super) mod version_in_use;
 
 use std::sync::Arc;
 use std::time::Duration;

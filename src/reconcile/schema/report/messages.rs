@@ -20,7 +20,15 @@ const OBSERVE: &str = "management is Observe, nothing was written";
 
 /// The message of Ready.
 pub fn message(observed: &Observed, plan: &Plan) -> String {
-    external::with_command(observed, plan, explanation(observed, plan))
+    let message = external::with_command(observed, plan, explanation(observed, plan));
+    match observed.provenance.deleted_in_use {
+        // This comes first, because an event shows only the start of a long message.
+        Some(version) => {
+            let subject = MessageNames::of(observed).subject;
+            format!("version {version} of subject {subject} was deleted, so its producers no longer find it; {message}")
+        }
+        None => message,
+    }
 }
 
 fn explanation(observed: &Observed, plan: &Plan) -> String {

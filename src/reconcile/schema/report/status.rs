@@ -37,6 +37,20 @@ fn status_of_plan(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> Op
         {
             None
         }
+        (Plan::Wait(Wait::RegistryAway(failure)), _)
+            if observed.provenance.has_standing_verdict
+                && observed.unread_write.is_none()
+                && !failure.affects_converged() =>
+        {
+            None
+        }
+        // The stored message may name a deleted version, which a new process does not know of.
+        _ if observed.provenance.is_use_unknown
+            && observed.is_stalled_for(verdict(observed, plan).reason)
+            && before.config_map_version == observed.inputs.config_map_version =>
+        {
+            None
+        }
         (Plan::Wait(Wait::NewText | Wait::FollowedEdit { .. }), _) => Some(progressing(observed, plan, before)),
         (Plan::Paused, _) => Some(paused(observed, before)),
         _ => Some(consumers::within_limit(new_status(observed, plan, before))),

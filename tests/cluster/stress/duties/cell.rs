@@ -122,6 +122,14 @@ impl Cell<'_> {
         let may_register = self.state == State::Rejected && reasons.contains(&Reason::InSync);
         let reads_versions = self.state.is_ready() || matches!(self.state, State::Rejected | State::Held);
         self.until_one_of(&reasons, (reads_versions && !may_register).then(|| versions.last().copied())).await;
+        if matches!(self.event, Event::VersionDeleted { .. } | Event::SubjectDeleted { .. }) && !may_register {
+            let what = format!("aware of its deleted version ({})", self.title());
+            self.stage
+                .until("Schema", &self.name, &what, TIMEOUT, |it| {
+                    it.reason() == "VersionMissing" || it.message().contains("was deleted, so its producers")
+                })
+                .await;
+        }
         assert!(may_register || self.stage.registry.versions(&self.subject()).await == versions, "{}", self.title());
     }
 
