@@ -5,7 +5,9 @@
 pub mod apply;
 pub mod check;
 pub mod counterexample;
+pub mod history;
 pub mod lookup;
+pub mod plan;
 pub mod progress;
 pub mod remote;
 pub mod report;

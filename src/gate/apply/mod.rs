@@ -2,45 +2,28 @@
 //!
 //! `apply` takes exactly one rendered environment, or the files outside all environments.
 
-pub mod applied_ref;
-mod catch_up;
-pub mod earlier;
-mod global;
-mod levels;
-mod new_registry;
-mod old_levels;
 mod outcome;
-mod ownership;
-pub mod permissions;
-mod planning;
-pub mod predicted;
-mod ref_proof;
-mod refusals;
-mod reporting;
-mod returns;
-mod selection;
-pub mod trigger;
-mod unnamed;
 
 use std::collections::HashMap;
 
-use self::applied_ref::AppliedRef;
-use self::earlier::AppliedHistory;
-use self::levels::PlannedLevels;
-use self::new_registry::{DataLoss, Subjects};
-use self::ownership::Ownership;
-use self::permissions::Permissions;
-use self::planning::Planner;
-use self::ref_proof::{RefCheck, RefProof};
-use self::refusals::refuse;
-use self::reporting::Reporter;
-use self::selection::Selection;
 use super::check::input::read_input;
 use super::check::options::Options;
 use super::check::review::Review;
 use super::check::unchecked_parts;
 use super::check::units::ReviewUnit;
 use super::check::unread::withhold_verdicts;
+use crate::gate::history::applied::AppliedHistory;
+use crate::gate::history::applied_ref::AppliedRef;
+use crate::gate::plan::levels::PlannedLevels;
+use crate::gate::plan::new_registry::{DataLoss, Subjects};
+use crate::gate::plan::ownership::Ownership;
+use crate::gate::plan::permissions::Permissions;
+use crate::gate::plan::planning::Planner;
+use crate::gate::plan::ref_proof::{RefCheck, RefProof};
+use crate::gate::plan::refusals::refuse;
+use crate::gate::plan::reporting::Reporter;
+use crate::gate::plan::selection::Selection;
+use crate::gate::plan::{global, levels, new_registry, old_levels, predicted, refusals, unnamed};
 use crate::gate::progress::progress_bar;
 use crate::gate::remote::{Connect, RegistryConnection, block_on};
 use crate::gate::report::{Action, Report};

@@ -5,8 +5,6 @@
 //! Lists of versions are oldest first.
 
 use super::details::{EntryDetails, location_in_text, location_of_reason};
-use super::drafts;
-use super::reverts::{self, AcceptedTexts};
 use super::rules::{self, EarlierVersions, Facts, NoVerdictReason, OverrideEffect, Verdict};
 use super::{consumer_impact, invalid, offer, preflight};
 use crate::api::{Level, ReadyWhen, Reason, Schema};
@@ -14,6 +12,8 @@ use crate::codes;
 use crate::compat::model::profile::Profile;
 use crate::compat::verdicts::Answer;
 use crate::gate::counterexample::SearchBudget;
+use crate::gate::history::drafts;
+use crate::gate::history::reverts::{self, AcceptedTexts};
 use crate::gate::report::{Action, ReportEntry};
 use crate::reconcile::common::messages::advice_status;
 use crate::reconcile::common::naming::is_key;

@@ -2,11 +2,11 @@
 
 use std::collections::HashSet;
 
-use super::earlier::AppliedHistory;
 use super::selection::Selection;
 use crate::codes;
 use crate::gate::check::review::{Review, without_acknowledged};
 use crate::gate::check::units::ReviewUnit;
+use crate::gate::history::applied::AppliedHistory;
 use crate::gate::report::{Action, Diagnostic, Report};
 use crate::gate::verdict::judge::Judge;
 use crate::gate::verdict::offline::Assumptions;

@@ -5,11 +5,11 @@
 
 use std::collections::HashSet;
 
-use super::earlier::AppliedHistory;
 use super::ownership::{Ownership, OwnershipSearch};
 use super::permissions::Permissions;
-use super::returns::{has_contract, is_same_version};
 use crate::api::{Adoption, DriftPolicy, ManagedKind, Reason, Schema};
+use crate::gate::history::applied::AppliedHistory;
+use crate::gate::history::returns::{has_contract, is_same_version};
 use crate::gate::remote::RegistryConnection;
 use crate::gate::verdict::live::{plan_resources, plan_unsettled};
 use crate::gate::verdict::policies;

@@ -6,10 +6,10 @@
 
 use std::collections::{HashMap, HashSet};
 
-use super::earlier::{AppliedHistory, VersionHistories};
-use super::returns::{TimesLatest, is_same_version};
 use crate::api::{Adoption, DriftPolicy, Follow, ManagedKind, Schema, SchemaReference, SchemaSpec, SchemaStatus};
 use crate::compat::diff::{Changes, Content, listed};
+use crate::gate::history::applied::{AppliedHistory, VersionHistories};
+use crate::gate::history::returns::{TimesLatest, is_same_version};
 use crate::gate::remote::RegistryConnection;
 use crate::gate::verdict::live::plan_resources;
 use crate::reconcile::dry_run::manifests::Manifests;

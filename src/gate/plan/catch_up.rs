@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use super::earlier::AppliedHistory;
+use crate::gate::history::applied::AppliedHistory;
 use crate::repository::error::CommandError;
 use crate::repository::past::revision::PlacedSchema;
 use crate::repository::resources::catalog::Snapshot;

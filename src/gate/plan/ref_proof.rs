@@ -7,12 +7,12 @@ use std::path::PathBuf;
 
 use futures::{StreamExt, TryStreamExt, stream};
 
-use super::applied_ref::AppliedRef;
-use super::earlier::AppliedHistory;
 use super::refusals::refuse;
 use super::selection::Selection;
 use crate::api::Follow;
 use crate::compat::diff::listed;
+use crate::gate::history::applied::AppliedHistory;
+use crate::gate::history::applied_ref::AppliedRef;
 use crate::gate::lookup::input::local_schema;
 use crate::gate::lookup::outcome::{Mismatch, Missing};
 use crate::gate::lookup::search::{VersionSearch, is_soft_deleted};

@@ -6,8 +6,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::catch_up::{self, RegistryPosition};
-use super::earlier::{AppliedHistory, EarlierSubjects};
 use crate::api::Reason;
+use crate::gate::history::applied::{AppliedHistory, EarlierSubjects};
 use crate::gate::remote::RegistryConnection;
 use crate::reconcile::connection::CHECK_ACCESS;
 use crate::registry::archive::model::id_space;

@@ -3,9 +3,9 @@
 //! For example, main tightens BACKWARD to FULL, and then the pipeline of an older commit runs again. That commit's own
 //! history cannot show the problem, so the later commits are read. `a.implies(b)` means that `a` is at least as strict.
 
-use super::earlier::AppliedHistory;
 use super::ownership::Ownership;
 use crate::api::{Level, Reason};
+use crate::gate::history::applied::AppliedHistory;
 use crate::gate::report::{Action, ReportEntry};
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::reconcile::settings::LevelChange;
