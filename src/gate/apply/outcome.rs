@@ -2,14 +2,13 @@
 
 use std::collections::HashMap;
 
-use crate::api::{Level, ManagedKind, Reason, Schema};
+use crate::api::{Level, ManagedKind, Schema};
 use crate::gate::report::{Action, AppliedState, ReportEntry};
 use crate::gate::verdict::details::location_in_text;
 use crate::gate::verdict::live::{has_own_report, report_predictions};
 use crate::gate::verdict::preflight::{CheckedResources, empty_entry};
 use crate::reconcile::apply::{ApplyResult, JobOutcome, Registration};
 use crate::reconcile::dry_run::one_shot::Predictions;
-use crate::reconcile::dry_run::prediction::Prediction;
 use crate::reconcile::producer::obstacle::LookupProblem;
 use crate::reconcile::schema::report::advice::is_about_a_gap;
 use crate::reconcile::{ObjectKey, key_of};
@@ -169,14 +168,5 @@ fn describe_write(before: &SubjectInPlan, after: Option<(i64, i64)>, level: Opti
         (Some(_), Some(new)) => Some(format!("set the level {new}")),
         // The registry treats the text as the version that it has already.
         _ => None,
-    }
-}
-
-/// Replaces the operator's remedies, which name `spec.adoption` and new resources, with those of the command line.
-pub fn reword_adoption_problems(predictions: &mut Predictions, remedy: impl Fn(Reason) -> String) {
-    for Prediction { verdict, adoption_problem, .. } in predictions.values_mut() {
-        if let Some(problem) = adoption_problem {
-            verdict.message = format!("{}; {}{}", problem.cause, remedy(verdict.reason), problem.command);
-        }
     }
 }

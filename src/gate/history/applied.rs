@@ -8,7 +8,6 @@ use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use super::returns::is_same_version;
 use crate::api::Reason;
 use crate::gate::check::options::Options;
 use crate::gate::check::units::ReviewUnit;
@@ -20,7 +19,7 @@ use crate::repository::past::ancestry::Ancestry;
 use crate::repository::past::levels::assumed_global;
 use crate::repository::past::lineage::{HistoryDepth, Version};
 use crate::repository::past::removed_settings::{RemovedSetting, keep_later_modes, removed_settings};
-use crate::repository::past::revision::{PlacedSchema, Revision, RevisionPair};
+use crate::repository::past::revision::{PlacedSchema, Revision, RevisionPair, has_same_declaration};
 use crate::repository::paths;
 use crate::repository::project::Project;
 use crate::repository::resources::resource::Role;
@@ -357,7 +356,7 @@ impl<'a> AppliedHistory<'a> {
         let Ok(Some(applied)) = self.applied_revision() else { return false };
         let version_in = |revision: &Revision| revision.schemas_of_subject(subject).next()?.snapshot();
         match (version_in(applied), version_in(&self.unit.head)) {
-            (Some(before), Some(now)) => is_same_version(&before, &now),
+            (Some(before), Some(now)) => has_same_declaration(&before, &now),
             _ => false,
         }
     }

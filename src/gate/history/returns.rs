@@ -13,7 +13,7 @@ use crate::registry::StoredReference;
 use crate::registry::contract::Contract;
 use crate::repository::error::CommandError;
 use crate::repository::past::lineage::Version;
-use crate::repository::past::revision::PlacedSchema;
+use crate::repository::past::revision::{PlacedSchema, has_same_declaration};
 use crate::repository::resources::catalog::Snapshot;
 use crate::schema::{CanonicalForm, Subject};
 
@@ -34,7 +34,7 @@ impl TimesLatest {
     pub fn in_history(line: &[Version], wanted: &Snapshot) -> TimesLatest {
         TimesLatest {
             to_text: count_runs(line.iter().map(|version| version.snapshot.has_same_text(wanted))),
-            to_version: count_runs(line.iter().map(|version| is_same_version(&version.snapshot, wanted))),
+            to_version: count_runs(line.iter().map(|version| has_same_declaration(&version.snapshot, wanted))),
         }
     }
 
@@ -106,25 +106,6 @@ async fn registered_versions(
 
 pub fn has_contract(spec: &SchemaSpec) -> bool {
     spec.metadata.is_some() || spec.rule_set.is_some()
-}
-
-/// Whether two Schemas declare the same text, pinned references and data contract.
-pub fn is_same_version(one: &Snapshot, other: &Snapshot) -> bool {
-    let declares_the_same = match (one.resource.schema(), other.resource.schema()) {
-        (Some(one), Some(other)) => {
-            pins(&one.spec) == pins(&other.spec)
-                && one.spec.metadata == other.spec.metadata
-                && one.spec.rule_set == other.spec.rule_set
-        }
-        (None, None) => true,
-        _ => false,
-    };
-    declares_the_same && one.has_same_text(other)
-}
-
-/// Returns the name and version of each reference that is pinned to a version number.
-fn pins(spec: &SchemaSpec) -> Vec<(&String, i64)> {
-    spec.references.iter().filter_map(|reference| Some((&reference.name, pinned_version(reference)?))).collect()
 }
 
 /// The number of unbroken sequences of `true`.

@@ -1,16 +1,48 @@
-//! The plan of a pipeline.
+//! The plan of a pipeline: `plan` shows it, and `apply` carries it out. Reads only.
+//!
+//! `request` collects the registry's answers and git's history, and `decision` says whether anything may be written.
 
-pub mod catch_up;
+mod catch_up;
+pub mod decision;
 pub mod global;
 pub mod levels;
-pub mod new_registry;
-pub mod old_levels;
-pub mod ownership;
+mod new_registry;
+mod old_levels;
+mod ownership;
 pub mod permissions;
-pub mod planning;
+mod planning;
 pub mod predicted;
 pub mod ref_proof;
 pub mod refusals;
-pub mod reporting;
+mod reporting;
+pub mod request;
 pub mod selection;
-pub mod unnamed;
+mod unnamed;
+
+use self::decision::Decision;
+use self::levels::PlannedLevels;
+use crate::gate::remote::RegistryConnection;
+use crate::gate::report::Report;
+use crate::gate::verdict::preflight::CheckedResources;
+use crate::gate::verdict::resets::Resets;
+use crate::reconcile::dry_run::manifests::Manifests;
+use crate::reconcile::dry_run::one_shot::Planned;
+
+pub struct Plan {
+    pub decision: Decision,
+    /// The report of a run that writes nothing.
+    pub report: Report,
+    pub checked: CheckedResources,
+    pub notes: Vec<String>,
+    pub steps: Steps,
+}
+
+/// What has to be written. The global settings are in `manifests`, and come first.
+pub struct Steps {
+    pub remote: RegistryConnection,
+    pub resets: Resets,
+    pub levels: PlannedLevels,
+    pub manifests: Manifests,
+    /// The dry run of `manifests`.
+    pub planned: Planned,
+}

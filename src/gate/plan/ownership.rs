@@ -9,7 +9,7 @@ use std::collections::{HashMap, HashSet};
 use crate::api::{Adoption, DriftPolicy, Follow, ManagedKind, Schema, SchemaReference, SchemaSpec, SchemaStatus};
 use crate::compat::diff::{Changes, Content, listed};
 use crate::gate::history::applied::{AppliedHistory, VersionHistories};
-use crate::gate::history::returns::{TimesLatest, is_same_version};
+use crate::gate::history::returns::TimesLatest;
 use crate::gate::remote::RegistryConnection;
 use crate::gate::verdict::live::plan_resources;
 use crate::reconcile::dry_run::manifests::Manifests;
@@ -18,7 +18,7 @@ use crate::reconcile::{ObjectKey, key_of};
 use crate::registry::StoredReference;
 use crate::repository::error::CommandError;
 use crate::repository::past::lineage::Version;
-use crate::repository::past::revision::PlacedSchema;
+use crate::repository::past::revision::{PlacedSchema, has_same_declaration};
 use crate::repository::resources::catalog::Snapshot;
 use crate::schema::Subject;
 
@@ -146,7 +146,7 @@ impl OwnershipSearch<'_> {
             let older = &line[age + 1..];
             let allows_rollback = placed
                 .snapshot()
-                .is_some_and(|current| older.iter().any(|old| is_same_version(&current, &old.snapshot)));
+                .is_some_and(|current| older.iter().any(|old| has_same_declaration(&current, &old.snapshot)));
             records.insert(
                 placed.resource.key.clone(),
                 Record { status, registered: line[age].snapshot.clone(), allows_rollback },

@@ -9,7 +9,7 @@ use super::ownership::{Ownership, OwnershipSearch};
 use super::permissions::Permissions;
 use crate::api::{Adoption, DriftPolicy, ManagedKind, Reason, Schema};
 use crate::gate::history::applied::AppliedHistory;
-use crate::gate::history::returns::{has_contract, is_same_version};
+use crate::gate::history::returns::has_contract;
 use crate::gate::remote::RegistryConnection;
 use crate::gate::verdict::live::{plan_resources, plan_unsettled};
 use crate::gate::verdict::policies;
@@ -19,7 +19,7 @@ use crate::reconcile::dry_run::prediction::{ExpectedAction, Prediction};
 use crate::reconcile::{ObjectKey, key_of};
 use crate::repository::error::CommandError;
 use crate::repository::past::lineage::HistoryDepth;
-use crate::repository::past::revision::PlacedSchema;
+use crate::repository::past::revision::{PlacedSchema, has_same_declaration};
 
 /// `apply` never assumes that a Schema registered its subject's latest version. History has to show it.
 const ASSUMES_OWNERSHIP: bool = false;
@@ -107,7 +107,7 @@ impl Planner<'_> {
         for (placed, line) in ignoring.iter().zip(self.earlier.last_applied(&ignoring, HistoryDepth::Subject)?) {
             let Some(current) = placed.snapshot() else { continue };
             // `line` starts with the last applied version, so a match further back is a revert.
-            let age = line.iter().position(|version| is_same_version(&version.snapshot, &current));
+            let age = line.iter().position(|version| has_same_declaration(&version.snapshot, &current));
             if age.is_some_and(|age| age > 0) {
                 reverted.insert(&placed.resource.key);
             }

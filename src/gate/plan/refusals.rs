@@ -43,15 +43,17 @@ const RENDER: &str = "add --render, or pipe the rendered manifests into apply -"
 
 /// Fails with one line for each reason.
 pub fn refuse(reasons: impl IntoIterator<Item = String>) -> Result<(), CommandError> {
+    let reasons = Vec::from_iter(reasons);
+    if reasons.is_empty() { Ok(()) } else { Err(refusal(reasons)) }
+}
+
+pub fn refusal(mut lines: Vec<String>) -> CommandError {
     let mut seen = HashSet::new();
-    let mut lines: Vec<_> = reasons.into_iter().filter(|reason| seen.insert(reason.clone())).collect();
-    if lines.is_empty() {
-        return Ok(());
-    }
+    lines.retain(|line| seen.insert(line.clone()));
     let more = lines.len().saturating_sub(MAX_LISTED);
     lines.truncate(MAX_LISTED);
     lines.push(if more == 0 { "nothing was written".into() } else { format!("and {more} more; nothing was written") });
-    Err(CommandError::Several(lines.into_iter().map(CommandError::Usage).collect()))
+    CommandError::Several(lines.into_iter().map(CommandError::Usage).collect())
 }
 
 /// Returns the one review unit that declares resources. Fails if there are several.

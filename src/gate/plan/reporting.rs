@@ -2,11 +2,9 @@
 
 use std::collections::HashSet;
 
-use super::selection::Selection;
+use super::request::Request;
 use crate::codes;
-use crate::gate::check::review::{Review, without_acknowledged};
-use crate::gate::check::units::ReviewUnit;
-use crate::gate::history::applied::AppliedHistory;
+use crate::gate::check::review::without_acknowledged;
 use crate::gate::report::{Action, Diagnostic, Report};
 use crate::gate::verdict::judge::Judge;
 use crate::gate::verdict::offline::Assumptions;
@@ -15,17 +13,9 @@ use crate::gate::verdict::resets::Resets;
 use crate::gate::verdict::{consumer_entries, file_outcomes, warnings};
 use crate::reconcile::schema::report::advice::is_about_lookups;
 
-pub struct Reporter<'a> {
-    pub review: &'a Review<'a>,
-    pub unit: &'a ReviewUnit,
-    pub selection: &'a Selection,
-    pub earlier: &'a AppliedHistory<'a>,
-    pub resets: &'a Resets,
-}
-
-impl Reporter<'_> {
+impl Request<'_> {
     /// Builds the report on the resources that this run writes.
-    pub fn report(&self, checked: &CheckedResources, notes: &[String], is_written: bool) -> Report {
+    pub fn report(&self, checked: &CheckedResources, resets: &Resets, notes: &[String], is_written: bool) -> Report {
         let head = &self.unit.head;
         let options = self.review.options;
         let mut selected: CheckedResources =
@@ -40,7 +30,7 @@ impl Reporter<'_> {
         if self.unit.environment.is_none() {
             file_outcomes::attach_findings(&mut files, self.file_warnings());
         }
-        self.resets.report(head, &mut selected, &mut Vec::new(), is_written);
+        resets.report(head, &mut selected, &mut Vec::new(), is_written);
         let mut report = Report {
             entries: selected
                 .into_iter()

@@ -6,7 +6,8 @@ use std::collections::HashMap;
 use std::path::Path;
 use std::rc::Rc;
 
-use crate::api::{Follow, Level};
+use crate::api::{Follow, Level, SchemaSpec};
+use crate::reconcile::schema::references::pinned_version;
 use crate::repository::error::CommandError;
 use crate::repository::formats::plain::PlainFile;
 use crate::repository::inventory::Inventory;
@@ -101,6 +102,26 @@ pub fn is_new_version(old: &Snapshot, new: &Snapshot) -> bool {
 /// Whether two revisions of a Schema have the same text, references and metadata.
 pub fn is_same_version(old: &Snapshot, new: &Snapshot) -> bool {
     !is_new_version(old, new) && old.has_same_references(new)
+}
+
+/// Whether two Schemas declare the same text, pinned references and data contract. Unlike [`is_same_version`], this
+/// ignores the texts of the referenced schemas.
+pub fn has_same_declaration(one: &Snapshot, other: &Snapshot) -> bool {
+    let declares_the_same = match (one.resource.schema(), other.resource.schema()) {
+        (Some(one), Some(other)) => {
+            pins(&one.spec) == pins(&other.spec)
+                && one.spec.metadata == other.spec.metadata
+                && one.spec.rule_set == other.spec.rule_set
+        }
+        (None, None) => true,
+        _ => false,
+    };
+    declares_the_same && one.has_same_text(other)
+}
+
+/// Returns the name and version of each reference that is pinned to a version number.
+fn pins(spec: &SchemaSpec) -> Vec<(&String, i64)> {
+    spec.references.iter().filter_map(|reference| Some((&reference.name, pinned_version(reference)?))).collect()
 }
 
 impl Revision {
