@@ -14,7 +14,7 @@ inputs:
       Writes to the registry instead of checking, and records each success in this ref, such as refs/applied/production.
       The job needs the permission contents write. Only the default branch, a protected branch or a tag writes.
   branches:
-    description: With applied-ref, further branches that write, one per line. A * stands for any text.
+    description: Further branches that you deploy, one per line. A * stands for any text. A push to them is compared with the previous one, and writes with applied-ref.
   render:
     description: Whether to render kustomize overlays and Helm charts. With registry, that also needs environment.
     default: "true"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Prints the revision that the GitHub Action compares with in this event, or nothing.
-# Besides GitHub's own variables, it reads DEFAULT_BRANCH, TARGET_BRANCH, BEFORE and PULL_REQUEST_HEAD, which action.yml sets.
+# Besides GitHub's own variables, it reads DEFAULT_BRANCH, TARGET_BRANCH, BRANCHES, APPLIED_REF, BEFORE and PULL_REQUEST_HEAD, which action.yml sets.
 set -eo pipefail
 
 # The remote origin may be a fork, so the branch comes from the workflow's repository.
@@ -22,7 +22,13 @@ parent() {
 }
 
 is_long_lived_branch() {
-    [[ $GITHUB_REF == "refs/heads/$DEFAULT_BRANCH" || $GITHUB_REF_PROTECTED == true ]]
+    local pattern
+    while IFS= read -r pattern; do
+        # shellcheck disable=SC2053 # A * stands for any text.
+        [[ -z $pattern || $GITHUB_REF != refs/heads/$pattern ]] || return 0
+    done <<<"$BRANCHES"
+    # Under a ruleset for all branches, a feature branch is protected too. That counts only for a job that applies it.
+    [[ $GITHUB_REF == "refs/heads/$DEFAULT_BRANCH" || ($GITHUB_REF_PROTECTED == true && -n $APPLIED_REF) ]]
 }
 
 if [[ -n $PULL_REQUEST_HEAD && $(parent 2) == "$PULL_REQUEST_HEAD" ]]; then

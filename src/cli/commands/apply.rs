@@ -5,7 +5,7 @@ use std::time::Duration;
 use super::check::CheckArguments;
 use crate::cli::output;
 use crate::cli::output::render::render_report;
-use crate::gate::history::applied_ref::AppliedRef;
+use crate::gate::history::applied_ref::{AppliedRef, WriteRight};
 use crate::gate::history::trigger::Trigger;
 use crate::gate::plan::permissions::Permissions;
 use crate::gate::report::{Action, Report};
@@ -80,17 +80,19 @@ pub fn run(arguments: &ApplyArguments) -> Result<u8, CommandError> {
     let applied_ref = arguments.applied_ref.as_ref().map(|name| AppliedRef::fetch(name, &first_path)).transpose()?;
 
     let trigger = Trigger::from_variables(|name| std::env::var(name).ok());
-    if let Some(applied_ref) = &applied_ref
-        && let Some(warning) = applied_ref.why_only_checked(&trigger, &arguments.branch)?
-    {
+    let right = applied_ref.as_ref().map(|applied| applied.right_to_write(&trigger, &arguments.branch)).transpose()?;
+    if let (Some(applied_ref), Some(WriteRight::Denied(warning))) = (&applied_ref, &right) {
         options.against_git = applied_ref.default_revision();
         let is_plan = false;
-        let report = Report { warnings: vec![warning], ..check::run(&options, is_plan, &connect)? };
+        let report = Report { warnings: vec![warning.clone()], ..check::run(&options, is_plan, &connect)? };
         output::print(&render_report(&report, input.output)?)?;
         return Ok(report.exit_code(is_plan));
     }
 
     let mut report = apply::run(options, permissions, applied_ref.as_ref(), &connect)?;
+    if let Some(WriteRight::Doubtful(warning)) = right {
+        report.warnings.push(warning);
+    }
     let code = exit_code(&report);
     let advanced = match &applied_ref {
         Some(applied_ref) if code == 0 => applied_ref.advance(&trigger),

@@ -7,11 +7,21 @@ use std::path::{Path, PathBuf};
 
 use wildmatch::WildMatch;
 
-use super::trigger::Trigger;
+use super::trigger::{Protection, Trigger};
 use crate::repository::error::CommandError;
 use crate::repository::formats::source::is_standard_input;
 use crate::repository::paths;
 use crate::repository::tree::git;
+
+const IF_DEPLOYED: &str =
+    "if the registry should follow that branch, name it with --branch, or in the Action's input \"branches\"";
+
+/// Each text is a warning.
+pub enum WriteRight {
+    Granted,
+    Doubtful(String),
+    Denied(String),
+}
 
 /// The value of `--applied-ref`, as the remote `origin` has it.
 pub struct AppliedRef {
@@ -53,7 +63,8 @@ impl AppliedRef {
             })
         };
         let listing = ask_origin(&["ls-remote", "--symref", "origin", "HEAD", name, &branch_ref(name, "*")])?;
-        let mut fetch_branches = vec!["fetch", "--quiet", "origin", "+refs/heads/*:refs/remotes/origin/*"];
+        // In a reused workspace, the deleted branch `fix` would block a new `fix/a`.
+        let mut fetch_branches = vec!["fetch", "--quiet", "--prune", "origin", "+refs/heads/*:refs/remotes/origin/*"];
         fetch_branches.extend(git::is_shallow(&top).then_some("--unshallow"));
         ask_origin(&fetch_branches)?;
 
@@ -112,29 +123,56 @@ impl AppliedRef {
         }
     }
 
-    /// The warning for a run that may not write. `allowed` has the patterns of `--branch`.
-    pub fn why_only_checked(&self, trigger: &Trigger, allowed: &[String]) -> Result<Option<String>, CommandError> {
-        let branch = match trigger {
-            Trigger::Other | Trigger::Branch { is_protected: true, .. } => return Ok(None),
-            Trigger::PullRequest => return Ok(Some("this run is for a pull request, so it only checks".to_owned())),
-            Trigger::Branch { name, .. } => name,
+    /// Decides whether this run may write. `allowed` has the patterns of `--branch`.
+    pub fn right_to_write(&self, trigger: &Trigger, allowed: &[String]) -> Result<WriteRight, CommandError> {
+        let (branch, protection) = match trigger {
+            Trigger::Other => return Ok(WriteRight::Granted),
+            Trigger::PullRequest => {
+                return Ok(WriteRight::Denied("this run is for a pull request, so it only checks".to_owned()));
+            }
+            Trigger::Branch { name, protection } => (name, *protection),
         };
-        let is_allowed = allowed.iter().any(|pattern| WildMatch::new(pattern).matches(branch));
-        if is_allowed || self.default_branch.as_ref() == Some(branch) {
-            return Ok(None);
+        let is_named = |branch: &str| {
+            self.default_branch.as_deref() == Some(branch)
+                || allowed.iter().any(|pattern| WildMatch::new(pattern).matches(branch))
+        };
+        let is_deployed = is_named(branch) || protection == Protection::Protected || self.follows(branch)?;
+        if !is_deployed && protection == Protection::None {
+            return Ok(WriteRight::Denied(format!(
+                "this run only checks, because {branch:?} is not the default branch, a protected branch or a tag; \
+                 {IF_DEPLOYED}"
+            )));
         }
-        // The registry already follows this branch. Earlier releases did not record which branch that is.
-        if let Some(commit) = &self.commit
-            && (self.branch_refs.is_empty() || self.branch_refs.contains(&self.ref_of_branch(branch)))
+
+        // The job may have checked out another commit than its event names, as after `workflow_run`.
+        let listing = ["for-each-ref", "--contains", "HEAD", "--format=%(refname)", "refs/tags", "refs/remotes/origin"];
+        let refs = git::run(&self.top, &listing)?;
+        let branches: Vec<_> = refs.lines().filter_map(|name| name.strip_prefix("refs/remotes/origin/")).collect();
+        let is_released = refs.lines().any(|name| name.starts_with("refs/tags/"))
+            || branches.iter().any(|other| is_named(other) || self.branch_refs.contains(&self.ref_of_branch(other)));
+        let is_on_own_branch = branches.contains(&branch.as_str());
+        Ok(if is_released || (is_on_own_branch && is_deployed) {
+            WriteRight::Granted
+        } else if is_on_own_branch {
+            WriteRight::Doubtful(format!(
+                "the unmerged branch {branch:?} may write only because GitHub calls it protected, as it does under any \
+                 ruleset; {IF_DEPLOYED}; otherwise limit the workflow with \"on: push: branches\""
+            ))
+        } else {
+            WriteRight::Denied(format!(
+                "this run only checks, because commit {:.8} is on no tag, and on no branch of origin that may write; \
+                 merge it, or push it and name its branch with --branch",
+                self.head
+            ))
+        })
+    }
+
+    /// Whether the registry already follows this branch. Earlier releases did not record which branch that is.
+    fn follows(&self, branch: &str) -> Result<bool, CommandError> {
+        let Some(commit) = &self.commit else { return Ok(false) };
+        Ok((self.branch_refs.is_empty() || self.branch_refs.contains(&self.ref_of_branch(branch)))
             && self.contains(&self.head, commit)?
-            && !self.is_on_default_branch(commit)?
-        {
-            return Ok(None);
-        }
-        Ok(Some(format!(
-            "this run only checks, because {branch:?} is not the default branch, a protected branch or a tag; if the \
-             registry should follow that branch, name it with --branch, or in the Action's input \"branches\""
-        )))
+            && !self.is_on_default_branch(commit)?)
     }
 
     fn ref_of_branch(&self, branch: &str) -> String {
@@ -163,13 +201,20 @@ impl AppliedRef {
         {
             updates.push(format!("+{head}:{}", self.ref_of_branch(branch)));
         }
-        let mut push = vec!["push", "--quiet", &lease, "origin"];
+        // A local pre-push hook is meant for code, which this push does not add.
+        let mut push = vec!["push", "--quiet", "--no-verify", &lease, "origin"];
         push.extend(updates.iter().map(String::as_str));
+        let as_branch = match name.strip_prefix("refs/").filter(|rest| !rest.starts_with("heads/")) {
+            Some(rest) => format!("; if the host accepts only branches, use --applied-ref refs/heads/{rest}"),
+            None => String::new(),
+        };
         match git::run(&self.top, &push) {
             Ok(_) => Ok(None),
+            // Such a host refuses only the second ref, which is not needed to continue.
+            Err(_) if updates.len() > 1 && git::run(&self.top, &push[..push.len() - 1]).is_ok() => Ok(None),
             Err(error) => Err(CommandError::Usage(format!(
                 "the schemas were applied, but {name} could not be moved ({error}); let the job push, as with \
-                 \"permissions: {{contents: write}}\" on GitHub, and run one job at a time; the next run continues"
+                 \"permissions: {{contents: write}}\" on GitHub, and run one job at a time{as_branch}; the next run continues"
             ))),
         }
     }

@@ -1,4 +1,4 @@
-//! Reads from the variables of GitHub Actions and GitLab CI what has started a run. No IO.
+//! Reads from the variables of a CI service what has started a run. No IO.
 
 #[derive(Debug, PartialEq, Eq)]
 pub enum Trigger {
@@ -6,23 +6,59 @@ pub enum Trigger {
     PullRequest,
     Branch {
         name: String,
-        is_protected: bool,
+        protection: Protection,
     },
     /// A tag, another service, or a person at a terminal.
     Other,
 }
 
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Protection {
+    None,
+    /// GitHub calls a branch protected under any ruleset, even one that covers all branches.
+    Doubtful,
+    Protected,
+}
+
+/// GitLab and Bitbucket, and the pull request plugin of Jenkins, set these only for a pull request.
+const PULL_REQUEST_NUMBERS: [&str; 4] =
+    ["CI_MERGE_REQUEST_IID", "CI_EXTERNAL_PULL_REQUEST_IID", "BITBUCKET_PR_ID", "ghprbPullId"];
+
+/// The ref or branch that GitHub, Azure and Jenkins build.
+const BUILT_REFS: [&str; 3] = ["GITHUB_REF", "BUILD_SOURCEBRANCH", "BRANCH_NAME"];
+
+fn is_pull_request(value: impl Fn(&str) -> String) -> bool {
+    let is_set = |name: &str| !value(name).is_empty();
+    let event = value("GITHUB_EVENT_NAME");
+    // GitHub's merge queue also pushes a branch.
+    let is_unmerged = |name: String| {
+        name.starts_with("refs/pull/") || name.trim_start_matches("refs/heads/").starts_with("gh-readonly-queue/")
+    };
+    event.starts_with("pull_request")
+        || event == "merge_group"
+        || value("BUILD_REASON") == "PullRequest"
+        || PULL_REQUEST_NUMBERS.into_iter().any(is_set)
+        || BUILT_REFS.into_iter().map(&value).any(is_unmerged)
+        // Outside Jenkins, this name may stand for a ticket.
+        || (is_set("CHANGE_ID") && (is_set("JENKINS_URL") || is_set("CHANGE_TARGET")))
+}
+
 impl Trigger {
     pub fn from_variables(variable: impl Fn(&str) -> Option<String>) -> Trigger {
-        let value = |name| variable(name).unwrap_or_default();
-        let event = value("GITHUB_EVENT_NAME");
-        if event.starts_with("pull_request") || event == "merge_group" || !value("CI_MERGE_REQUEST_IID").is_empty() {
+        let value = |name: &str| variable(name).unwrap_or_default();
+        if is_pull_request(value) {
             return Trigger::PullRequest;
         }
 
         let branch = value("GITHUB_REF").strip_prefix("refs/heads/").map_or(value("CI_COMMIT_BRANCH"), str::to_owned);
-        let is_protected = value("GITHUB_REF_PROTECTED") == "true" || value("CI_COMMIT_REF_PROTECTED") == "true";
-        if branch.is_empty() { Trigger::Other } else { Trigger::Branch { name: branch, is_protected } }
+        let protection = if value("CI_COMMIT_REF_PROTECTED") == "true" {
+            Protection::Protected
+        } else if value("GITHUB_REF_PROTECTED") == "true" {
+            Protection::Doubtful
+        } else {
+            Protection::None
+        };
+        if branch.is_empty() { Trigger::Other } else { Trigger::Branch { name: branch, protection } }
     }
 }
 
@@ -30,20 +66,27 @@ impl Trigger {
 mod tests {
     use super::*;
 
-    fn branch(name: &str, is_protected: bool) -> Trigger {
-        Trigger::Branch { name: name.to_owned(), is_protected }
+    fn branch(name: &str, protection: Protection) -> Trigger {
+        Trigger::Branch { name: name.to_owned(), protection }
     }
 
     #[rstest::rstest]
     #[case::terminal("", Trigger::Other)]
-    #[case::github_branch("GITHUB_REF=refs/heads/a/b GITHUB_REF_PROTECTED=false", branch("a/b", false))]
-    #[case::github_protected("GITHUB_REF=refs/heads/a GITHUB_REF_PROTECTED=true", branch("a", true))]
+    #[case::github_branch("GITHUB_REF=refs/heads/a/b GITHUB_REF_PROTECTED=false", branch("a/b", Protection::None))]
+    #[case::github_protected("GITHUB_REF=refs/heads/a GITHUB_REF_PROTECTED=true", branch("a", Protection::Doubtful))]
     #[case::github_tag("GITHUB_REF=refs/tags/v1", Trigger::Other)]
     #[case::github_target("GITHUB_EVENT_NAME=pull_request_target GITHUB_REF_PROTECTED=true", Trigger::PullRequest)]
     #[case::github_queue("GITHUB_EVENT_NAME=merge_group", Trigger::PullRequest)]
-    #[case::gitlab_branch("CI_COMMIT_BRANCH=a", branch("a", false))]
-    #[case::gitlab_protected("CI_COMMIT_BRANCH=a CI_COMMIT_REF_PROTECTED=true", branch("a", true))]
+    #[case::gitlab_branch("CI_COMMIT_BRANCH=a", branch("a", Protection::None))]
+    #[case::gitlab_protected("CI_COMMIT_BRANCH=a CI_COMMIT_REF_PROTECTED=true", branch("a", Protection::Protected))]
     #[case::gitlab_merge_request("CI_MERGE_REQUEST_IID=7", Trigger::PullRequest)]
+    #[case::github_queue_push("GITHUB_REF=refs/heads/gh-readonly-queue/main/pr-7-abc", Trigger::PullRequest)]
+    #[case::azure("BUILD_REASON=PullRequest", Trigger::PullRequest)]
+    #[case::azure_by_hand("BUILD_REASON=Manual BUILD_SOURCEBRANCH=refs/pull/7/merge", Trigger::PullRequest)]
+    #[case::azure_branch("BUILD_REASON=IndividualCI BUILD_SOURCEBRANCH=refs/heads/a", Trigger::Other)]
+    #[case::bitbucket("BITBUCKET_PR_ID=7", Trigger::PullRequest)]
+    #[case::jenkins("CHANGE_ID=7 CHANGE_TARGET=main", Trigger::PullRequest)]
+    #[case::ticket("CHANGE_ID=CHG7", Trigger::Other)]
     fn trigger_follows_from_the_variables(#[case] variables: &str, #[case] expected: Trigger) {
         let variable = |name: &str| {
             variables.split(' ').find_map(|pair| pair.strip_prefix(name)?.strip_prefix('=')).map(str::to_owned)

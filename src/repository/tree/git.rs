@@ -31,13 +31,16 @@ pub fn run(directory: &Path, arguments: &[&str]) -> Result<String, CommandError>
     Ok(String::from_utf8_lossy(&output.stdout).trim_end_matches('\n').to_owned())
 }
 
-/// The first line of git's message, and its remedy for a repository of another user.
+/// The first line of git's message or the first lines of a server's, and git's remedy for a repository of another user.
 fn summary_of(message: &str) -> String {
-    // A failed push starts with the address.
-    let first = message.lines().find(|line| !line.starts_with("To ")).map_or("failed", str::trim);
+    // A failed push starts with the address, and a hook may frame its text.
+    let has_text = |line: &&str| line.trim_start_matches("remote:").contains(char::is_alphanumeric);
+    let mut lines = message.lines().map(str::trim).filter(|line| !line.starts_with("To ")).filter(has_text);
+    let mut first = lines.next().unwrap_or("failed").to_owned();
+    first.extend(lines.map_while(|line| line.strip_prefix("remote:")).take(2));
     match message.lines().skip(1).find(|line| line.contains("safe.directory")) {
         Some(command) => format!("{first}; if you trust it, run: {}", command.trim()),
-        None => first.to_owned(),
+        None => first,
     }
 }
 

@@ -13,7 +13,7 @@ const UNPROVEN: &str = "the registry lacks that commit's text of";
 
 impl Setting {
     /// A repository with a remote, whose first commit is applied and recorded.
-    async fn with_ref(flavour: Flavour) -> Setting {
+    pub async fn with_ref(flavour: Flavour) -> Setting {
         let setting = Setting::on(flavour).await;
         setting.workspace.git("init --quiet --bare --initial-branch=master .git/origin");
         setting.workspace.git("remote add origin .git/origin");
@@ -29,7 +29,7 @@ impl Setting {
     }
 
     /// Runs the pipeline's command. `variables` are assignments for the shell.
-    async fn job(&self, variables: &str, more: &str, code: i32, part: &str) -> String {
+    pub async fn job(&self, variables: &str, more: &str, code: i32, part: &str) -> String {
         let command = format!("{variables} schema-registrar {}", self.line(&format!("--applied-ref {REF} {more}")));
         let output = bash(&self.workspace, &command, &[]).await;
         assert!(output.code == code && output.stdout.contains(part), "{command}: {}\n{}", output.code, output.stdout);
@@ -195,6 +195,10 @@ async fn uncommitted_edit_is_not_recorded(#[case] file: &str, #[case] text: &str
 #[case::github("GITHUB_REF=refs/heads/draft", "", false)]
 #[case::gitlab("CI_COMMIT_BRANCH=draft", "", false)]
 #[case::protected("GITHUB_REF=refs/heads/draft GITHUB_REF_PROTECTED=true", "", true)]
+#[case::azure("BUILD_REASON=PullRequest", "", false)]
+#[case::merge_queue("GITHUB_REF=refs/heads/gh-readonly-queue/master/pr-1 GITHUB_REF_PROTECTED=true", "", false)]
+#[case::other_checkout("GITHUB_REF=refs/heads/master GITHUB_EVENT_NAME=workflow_run", "", false)]
+#[case::other_checkout_that_is_named("GITHUB_REF=refs/heads/master", "--branch draft", true)]
 #[case::tag("GITHUB_REF=refs/tags/v1", "", true)]
 #[case::named("GITHUB_REF=refs/heads/draft", "--branch 'dra*'", true)]
 #[tokio::test]
@@ -205,7 +209,8 @@ async fn feature_branch_is_only_checked(#[case] variables: &str, #[case] flag: &
 
     let output = setting.job(variables, flag, 0, "1 changed").await;
 
-    assert_eq!(output.contains("warning: this run only checks"), !is_written, "{output}");
+    assert_eq!(output.contains("only checks"), !is_written, "{output}");
+    assert_eq!(output.contains("GitHub calls it protected"), is_written && variables.contains("PROTECTED"), "{output}");
     assert_eq!(setting.sizes("orders-value").len() == 2, is_written);
     setting.assert_recorded(if is_written { "draft" } else { "master" }).await;
 }
@@ -223,6 +228,7 @@ async fn only_the_branch_that_the_registry_already_follows_still_writes() {
     setting.workspace.git("checkout --quiet -b feature/draft");
     setting.push_orders(&format!("{C} draft:int=0"));
     setting.job("GITHUB_REF=refs/heads/feature/draft", "", 0, "only checks").await;
+    setting.workspace.git("push --quiet origin HEAD:develop");
     setting.job("GITHUB_REF=refs/heads/develop", "", 0, "registered: version 4").await;
 }
 
@@ -259,4 +265,35 @@ async fn action_writes_only_from_a_named_branch(#[case] branches: &str, #[case] 
 async fn unfit_ref_is_refused(#[case] name: &str, #[case] part: &str) {
     let setting = Setting::with_ref(Flavour::Confluent).await;
     setting.apply_without_writes(&format!("--applied-ref {name}"), 2, part).await;
+}
+
+#[tokio::test]
+async fn reused_workspace_with_a_deleted_branch_and_a_hook_still_applies() {
+    let setting = Setting::with_ref(Flavour::Confluent).await;
+    setting.push_orders(B);
+    setting.workspace.git("update-ref refs/remotes/origin/fix HEAD");
+    setting.workspace.git("-C .git/origin branch fix/a master");
+
+    setting.job("", "", 0, "registered").await;
+
+    setting.push_orders(C);
+    setting.workspace.write(".git/hooks/pre-push", "#!/bin/sh\nexit 1\n");
+    setting.job("chmod +x .git/hooks/pre-push &&", "", 0, "registered").await;
+}
+
+#[tokio::test]
+async fn host_that_accepts_only_branches_is_quoted_and_the_advice_works() {
+    let setting = Setting::with_ref(Flavour::Confluent).await;
+    setting.workspace.git("checkout --quiet -b develop");
+    setting.push_orders(B);
+    let hook = "#!/bin/sh\ngrep -qv refs/heads/ || exit 0\nprintf '\\n=====\\nDenied:\\nonly branches\\n'\nexit 1\n";
+    setting.workspace.write(".git/origin/hooks/pre-receive", hook);
+
+    let output = setting.job("chmod +x .git/origin/hooks/pre-receive &&", "", 2, "remote: Denied: only branches").await;
+
+    let flag = "--applied-ref refs/heads/applied/production";
+    assert!(output.contains(flag), "{output}");
+    let command = format!("GITHUB_REF=refs/heads/develop schema-registrar {} --branch develop", setting.line(flag));
+    bash(&setting.workspace, &command, &[]).await.ok();
+    setting.workspace.git("-C .git/origin show-ref --quiet refs/heads/applied/production");
 }
