@@ -100,7 +100,7 @@ pub fn run(arguments: &ApplyArguments) -> Result<u8, CommandError> {
     };
     report.notes.extend(advanced.iter().flatten().cloned());
     output::print(&render_report(&report, input.output)?)?;
-    advanced.map(|_| code)
+    report.error.map_or(advanced.map(|_| code), Err)
 }
 
 /// A resource that was left unwritten is an error only if no rejection explains that.

@@ -30,11 +30,11 @@ impl<'a> Sections<'a> {
             let (errors, warnings): (Vec<_>, Vec<_>) =
                 std::iter::from_fn(|| remaining.next_if(is_own)).partition(is_error);
             let has_failed = entry.has_error() || matches!(entry.action, Action::Rejected | Action::Unknown);
-            let is_changed = !matches!(entry.action, Action::Unchanged | Action::Valid);
+            let is_changed = !matches!(entry.action, Action::Unchanged | Action::Valid) || !entry.writes.is_empty();
             if has_failed {
                 sections.warnings.extend(Block::without_heading(warnings));
                 // If its errors have their cause in another Schema, that one names it.
-                if !errors.is_empty() || !entry.has_error() {
+                if !errors.is_empty() || !entry.has_error() || !entry.writes.is_empty() {
                     sections.errors.push(Block::of(entry, errors));
                 }
             } else if !warnings.is_empty() {
@@ -42,7 +42,7 @@ impl<'a> Sections<'a> {
             } else if is_changed
                 && entry.has_same_text
                 && entry.applied.is_none()
-                && entry.resets.is_empty()
+                && entry.writes.is_empty()
                 && !report.is_verbose
             {
                 followers.push(entry);
@@ -98,7 +98,7 @@ impl<'a> Block<'a> {
 
     /// The settings that the resource would write. A Schema's other changes only retell the diff.
     pub fn planned_settings(&self) -> &'a [String] {
-        self.entry.map_or(&[], |entry| if entry.kind == "Schema" { &entry.resets } else { &entry.changes })
+        self.entry.map_or(&[], |entry| if entry.kind == "Schema" { &entry.writes } else { &entry.changes })
     }
 
     /// The records that demonstrate a printed finding.

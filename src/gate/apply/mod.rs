@@ -3,28 +3,27 @@
 //! `apply` takes exactly one rendered environment, or the files outside all environments.
 
 mod outcome;
+mod writes;
 
+use self::writes::Writes;
 use super::check::input::read_input;
 use super::check::options::Options;
 use super::check::review::Review;
 use crate::gate::history::applied::AppliedHistory;
 use crate::gate::history::applied_ref::AppliedRef;
+use crate::gate::plan::Plan;
 use crate::gate::plan::decision::Decision;
 use crate::gate::plan::permissions::Permissions;
 use crate::gate::plan::ref_proof::RefCheck;
 use crate::gate::plan::refusals::{self, refusal, refuse};
 use crate::gate::plan::request::Request;
 use crate::gate::plan::selection::Selection;
-use crate::gate::plan::{Plan, Steps, global};
-use crate::gate::progress::progress_bar;
 use crate::gate::remote::{Connect, block_on};
 use crate::gate::report::{Action, Report};
-use crate::reconcile::apply::Run;
 use crate::repository::error::CommandError;
 use crate::repository::paths;
 use crate::repository::scope::InputScope;
 use crate::repository::tree::disk::Disk;
-use crate::signals;
 
 const UNFINISHED: &str = "not everything was applied; correct the cause, and the same command continues";
 
@@ -75,49 +74,42 @@ pub fn run(
 
     earlier.require_named_revision()?;
     ref_check.iter().try_for_each(RefCheck::require_committed)?;
-    let request = Request { permissions, ref_check, review: &review, unit, selection: &selection, earlier: &earlier };
+    let request = Request {
+        permissions,
+        ref_check,
+        is_before_merge: false,
+        review: &review,
+        unit,
+        selection: &selection,
+        earlier: &earlier,
+    };
     block_on(async { carry_out(request.plan().await?, &request).await })
 }
 
 async fn carry_out(plan: Plan, request: &Request<'_>) -> Result<Report, CommandError> {
     let Plan { decision, mut report, mut checked, notes, steps } = plan;
+    let weaker_levels = || Vec::from_iter(outcome::warning_of_weaker_levels(request, &steps.planned));
     let warnings = match decision {
-        Decision::Refuse(reasons) => return Err(refusal(reasons)),
+        Decision::Refuse(reasons) => return Err(refusal([reasons, weaker_levels()].concat())),
         Decision::Reject => {
             report.closing_notes.push("nothing was written".to_owned());
             report.notes.extend(steps.resets.note_if_not_written());
+            report.warnings = weaker_levels();
             return Ok(report);
         }
         Decision::Write { warnings } => warnings,
     };
 
-    let Steps { remote, resets, levels, manifests, planned } = steps;
-    let changes = report.count_with_action(Action::Create) + report.count_with_action(Action::Update);
-    let before = outcome::seen_by_plan(&planned.schemas);
-    let mut applied = Vec::new();
-    if changes > 0 {
-        let run = Run::prepare(manifests, planned, remote.secrets.clone()).await;
-        let run = run.map_err(|error| CommandError::Usage(error.to_string()))?;
-        if request.permissions.global {
-            run.write_global_settings().await?;
-        }
-        resets.write(&request.unit.head, &remote).await?;
-        if request.permissions.global {
-            run.read_global_settings().await?;
-            levels.write(&remote).await?;
-        }
-        let bar = progress_bar("writing", changes);
-        applied = run.converge(&|| bar.inc(1), signals::stop_requested()?).await;
-    }
-    global::mark_applied(&mut checked);
-    outcome::report_outcome(&request.selection.catalog, &mut checked, &before, applied);
+    let before = outcome::seen_by_plan(&steps.planned.schemas);
+    let mut writes = Writes::default();
+    let error = writes.carry_out(steps, &report, request).await.err();
+
+    outcome::report_settings(&mut checked, &writes);
+    outcome::report_outcome(&request.selection.catalog, &mut checked, &before, writes.resources);
     let is_unfinished = checked.iter().any(|(resource, entry)| {
         resource.consumer().is_none() && matches!(entry.action, Action::Rejected | Action::Unknown)
     });
-    if !is_unfinished && report.count_with_action(Action::Create) > 0 {
-        // A subject gets its level only once it has a version.
-        levels.write(&remote).await?;
-    }
-    let closing_notes = Vec::from_iter(is_unfinished.then(|| UNFINISHED.to_owned()));
-    Ok(Report { closing_notes, warnings, ..request.report(&checked, &resets, &notes, /* is_written */ true) })
+    let closing_notes = Vec::from_iter((is_unfinished || error.is_some()).then(|| UNFINISHED.to_owned()));
+    let report = request.report(&checked, &writes.resets, &notes, /* is_written */ true);
+    Ok(Report { closing_notes, warnings, error, ..report })
 }

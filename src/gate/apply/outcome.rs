@@ -1,16 +1,20 @@
 //! Updates the report after the writes, so that each entry says what was done instead of what was planned. No IO.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
+use super::writes::Writes;
 use crate::api::{Level, ManagedKind, Schema};
+use crate::compat::diff::listed;
+use crate::gate::plan::request::Request;
 use crate::gate::report::{Action, AppliedState, ReportEntry};
 use crate::gate::verdict::details::location_in_text;
 use crate::gate::verdict::live::{has_own_report, report_predictions};
 use crate::gate::verdict::preflight::{CheckedResources, empty_entry};
 use crate::reconcile::apply::{ApplyResult, JobOutcome, Registration};
-use crate::reconcile::dry_run::one_shot::Predictions;
+use crate::reconcile::dry_run::one_shot::{Planned, Predictions};
 use crate::reconcile::producer::obstacle::LookupProblem;
 use crate::reconcile::schema::report::advice::is_about_a_gap;
+use crate::reconcile::settings::LevelChange;
 use crate::reconcile::{ObjectKey, key_of};
 use crate::registry::LevelSource;
 use crate::repository::formats::pinpoint::Location;
@@ -53,8 +57,9 @@ pub fn report_outcome(
     before: &HashMap<ObjectKey, SubjectInPlan>,
     applied: Vec<ApplyResult>,
 ) {
-    let mut endings: HashMap<_, _> =
-        applied.into_iter().map(|result| ((result.kind, result.key), result.ending)).collect();
+    let mut results: HashMap<_, _> =
+        applied.into_iter().map(|result| ((result.kind, result.key.clone()), result)).collect();
+    let mut partly_written = HashMap::new();
     let mut failures = Predictions::new();
     for (resource, entry) in checked.iter_mut() {
         let Some(kind) = resource.managed_kind().filter(|kind| *kind != ManagedKind::SchemaConsumer) else { continue };
@@ -65,11 +70,17 @@ pub fn report_outcome(
         };
         let level = resource.level();
 
-        // A resource that the plan would not change has no ending.
-        let Some(ending) = endings.remove(&key) else {
-            mark_in_sync(entry, &before, before.version_and_id, level);
+        let Some(ApplyResult { ending, levels, registered, .. }) = results.remove(&key) else {
+            if matches!(entry.action, Action::Create | Action::Update) {
+                mark_unfinished(entry, None);
+            } else {
+                mark_in_sync(entry, &before, before.version_and_id, level);
+            }
             continue;
         };
+        if !matches!(ending, JobOutcome::InSync(_)) {
+            partly_written.insert(resource.id, (levels, registered, !entry.loosenings.is_empty()));
+        }
         match ending {
             JobOutcome::InSync(after) => {
                 if after.is_level_denied {
@@ -85,13 +96,75 @@ pub fn report_outcome(
                 *entry = empty_entry(catalog, resource);
                 failures.insert(key, *prediction);
             }
-            JobOutcome::Left(why) => {
-                entry.action = Action::Unknown;
-                entry.summary = format!("not finished: {}", why.unwrap_or_else(|| entry.summary.clone()));
-            }
+            JobOutcome::Left(why) => mark_unfinished(entry, why),
         }
     }
     report_predictions(catalog, checked, &failures);
+
+    for (resource, entry) in checked {
+        let Some((levels, registered, was_to_loosen)) = partly_written.remove(&resource.id) else { continue };
+        entry.loosenings.clear();
+        for change in levels {
+            entry.add_write(format!("~ changed the level from {} to {}", change.from, change.to));
+            entry.loosenings.extend(was_to_loosen.then(|| (entry.subject.clone(), change)));
+        }
+        if let Some((version, id)) = registered {
+            entry.add_write(format!("+ registered version {version}, id {id}"));
+        }
+    }
+}
+
+fn mark_unfinished(entry: &mut ReportEntry, why: Option<String>) {
+    entry.action = Action::Unknown;
+    entry.summary = format!("not finished: {}", why.as_ref().unwrap_or(&entry.summary));
+    entry.loosenings.clear();
+}
+
+/// Puts what was written for `spec.global` and `spec.levels` into the entries of the registry resources.
+pub fn report_settings(checked: &mut CheckedResources, writes: &Writes) {
+    for (resource, entry) in checked.iter_mut().filter(|(resource, _)| resource.registry().is_some()) {
+        if entry.action == Action::Update && writes.has_all_settings {
+            entry.summary = "applied the global settings".to_owned();
+            entry.applied = Some(AppliedState { written: true, version: None, id: None });
+        } else if entry.action == Action::Update {
+            let has_global = resource.registry().is_some_and(|registry| registry.spec.global.is_some());
+            let done = (has_global && writes.has_global_settings).then(|| "spec.global is applied".to_owned());
+            mark_unfinished(entry, done);
+            entry.changes.clear();
+            for change in writes.global_levels.iter().filter(|_| has_global) {
+                entry.changes.push(format!("~ compatibility: {change}"));
+                entry.loosenings.extend(change.is_loosening().then_some((None, *change)));
+            }
+        }
+
+        // The plan could not list the subjects that this run has created.
+        let listed: HashSet<_> = entry.changes.iter().cloned().collect();
+        for (_, subject, change) in writes.entry_levels.iter().filter(|(registry, ..)| *registry == resource.id) {
+            let line = format!("~ {subject}: {change}");
+            if !listed.contains(&line) {
+                entry.add_write(line);
+            }
+            if !writes.has_all_settings && change.is_loosening() {
+                entry.loosenings.push((Some(subject.clone()), *change));
+            }
+        }
+    }
+}
+
+/// The warning that a run which writes nothing leaves weaker levels in force than the files declare.
+pub fn warning_of_weaker_levels(request: &Request<'_>, planned: &Planned) -> Option<String> {
+    let mut subjects = Vec::new();
+    for resource in request.selection.written() {
+        let prediction =
+            resource.managed_kind().and_then(|kind| planned.predictions.get(&(kind, resource.key.clone())));
+        if let Some(LevelChange { from, to, was_inherited: false }) = prediction.and_then(|own| own.level_change)
+            && !from.implies(to)
+            && let Some(Ok(subject)) = request.selection.catalog.subject_of(resource)
+        {
+            subjects.push(format!("{subject:?} at {from} instead of {to}"));
+        }
+    }
+    (!subjects.is_empty()).then(|| format!("until a run passes, the registry keeps {}", listed(&subjects)))
 }
 
 /// Adds the advice that only the write has shown.

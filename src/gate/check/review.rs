@@ -11,7 +11,8 @@ use super::units::ReviewUnit;
 use super::unread::withhold_verdicts;
 use crate::codes;
 use crate::gate::history::applied::AppliedHistory;
-use crate::gate::plan::predicted;
+use crate::gate::plan::refusals::only_unit;
+use crate::gate::plan::{predicted, preview};
 use crate::gate::remote::{Connect, RegistryConnection, block_on};
 use crate::gate::report::combine;
 use crate::gate::report::{Action, BASE_IS_ASSUMED, Diagnostic, Report, ReportEntry};
@@ -95,17 +96,18 @@ impl Review<'_> {
         let (pasts, policy_scopes) = self.pasts_and_policies(unit, &mut notes)?;
         continued.extend(pasts.iter().flat_map(|past| &past.predecessors).map(|old| old.resource.id));
 
+        let earlier = AppliedHistory::new(unit, self.options, self.options.against_git.clone());
         let base_with_pasts = base.map(|base| (&base.tip, pasts.as_slice()));
         let mut judge = Judge::new(head, base_with_pasts, self.assumptions()).with_policies(&policy_scopes);
         let (resets, (mut checked, verdict_notes)) = if self.asks_a_registry() {
             block_on(async {
                 let mut remote = self.connect_for(head).await?;
                 let is_apply = false;
-                let resets = Resets::plan(self.removed_settings(unit)?, head, &mut remote, is_apply).await?;
+                let resets = Resets::plan(self.removed_settings(unit, &earlier)?, head, &mut remote, is_apply).await?;
                 Ok((resets, judge.check_against_registry(&remote, self.is_plan).await?))
             })?
         } else {
-            (Resets::predict(self.removed_settings(unit)?), judge.check_offline())
+            (Resets::predict(self.removed_settings(unit, &earlier)?), judge.check_offline())
         };
         notes.extend(verdict_notes);
 
@@ -128,6 +130,11 @@ impl Review<'_> {
                 &mut checked,
                 self.asks_a_registry(),
             ));
+        }
+        // `apply` takes one unit, and never an environment that may not be deployed.
+        let is_applicable = only_unit(&self.input.units).is_ok_and(|only| std::ptr::eq(only, unit));
+        if self.is_plan && self.asks_a_registry() && is_applicable {
+            preview::add(self, unit, &earlier, &mut checked)?;
         }
         self.add_deployment_warnings(unit, &mut checked, &removed);
         if !self.asks_a_registry() {
@@ -166,13 +173,17 @@ impl Review<'_> {
     }
 
     /// With `--cluster`, the statuses show what was removed, and the operator's own plan deals with it.
-    fn removed_settings(&self, unit: &ReviewUnit) -> Result<Vec<RemovedSetting>, CommandError> {
+    fn removed_settings(
+        &self,
+        unit: &ReviewUnit,
+        earlier: &AppliedHistory<'_>,
+    ) -> Result<Vec<RemovedSetting>, CommandError> {
         let others = LazyCell::new(|| self.input.other_rules.repository_levels(&unit.head));
         if self.options.cluster.is_some() {
             return Ok(Vec::new());
         }
         if self.is_plan {
-            return AppliedHistory::new(unit, self.options, self.options.against_git.clone()).removed_settings(&others);
+            return earlier.removed_settings(&others);
         }
         let base = Vec::from_iter(unit.base.as_ref().map(|base| &base.tip));
         let removed = removed_settings(&base, &[], &unit.head, &|subject| others.may_declare_level_of(subject));

@@ -361,6 +361,16 @@ impl<'a> AppliedHistory<'a> {
         }
     }
 
+    /// Whether there is a history, and no part of it is cut off.
+    pub fn is_complete(&self) -> bool {
+        matches!(self.source, HistorySource::Directory) || self.git_history().is_some_and(|git| !git.is_shallow)
+    }
+
+    /// The value of `--against-git`.
+    pub fn named_revision(&self) -> Option<&str> {
+        if let HistorySource::Git(revision) = &self.source { revision.as_deref() } else { None }
+    }
+
     /// Whether `--against` or `--against-git` names what was last applied.
     pub fn is_named(&self) -> bool {
         !matches!(self.source, HistorySource::Git(None))

@@ -5,6 +5,7 @@
 pub mod applied;
 pub mod applied_ref;
 pub mod drafts;
+pub mod registered;
 pub mod returns;
 pub mod reverts;
 pub mod trigger;

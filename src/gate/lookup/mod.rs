@@ -2,7 +2,7 @@
 //!
 //! `input` reads the files, `wait` polls the registry, and `search` goes through the versions of one subject.
 
-mod comparison;
+pub mod comparison;
 pub mod input;
 pub mod outcome;
 pub mod search;

@@ -7,7 +7,7 @@ use std::collections::HashSet;
 use super::selection::Selection;
 use crate::api::SchemaRegistry;
 use crate::gate::remote::RegistryConnection;
-use crate::gate::report::{Action, AppliedState};
+use crate::gate::report::Action;
 use crate::gate::verdict::live::{plan_resources, report_global_settings};
 use crate::gate::verdict::preflight::{CheckedResources, empty_entry};
 use crate::reconcile::dry_run::manifests::Manifests;
@@ -85,15 +85,5 @@ impl UnwrittenSettings {
             return None;
         }
         Some(format!("the registry lacks the declared global settings ({changes}); only --global writes them"))
-    }
-}
-
-/// Updates the entries of the registry resources whose global settings were written.
-pub fn mark_applied(checked: &mut CheckedResources) {
-    for (resource, entry) in checked {
-        if resource.registry().is_some() && entry.action == Action::Update {
-            entry.summary = "applied the global settings".to_owned();
-            entry.applied = Some(AppliedState { written: true, version: None, id: None });
-        }
     }
 }

@@ -11,6 +11,7 @@ use crate::gate::verdict::manifests::add_registry;
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::reconcile::bindings::registries::RegistryResource;
 use crate::reconcile::dry_run::manifests::Manifests;
+use crate::reconcile::settings::LevelChange;
 use crate::reconcile::{RegistryFailure, key_of, registry_name};
 use crate::repository::error::CommandError;
 use crate::repository::past::revision::Revision;
@@ -82,10 +83,18 @@ pub async fn plan(
 }
 
 impl PlannedLevels {
-    pub async fn write(&self, remote: &RegistryConnection) -> Result<(), RegistryFailure> {
+    /// Calls `record` for each write, with its registry resource and its subject.
+    pub async fn write(
+        &self,
+        remote: &RegistryConnection,
+        mut record: impl FnMut(&Resource, String, LevelChange),
+    ) -> Result<(), RegistryFailure> {
         let entries = LevelEntries { catalog: &self.catalog, registries: &self.registries, remote };
         for (resource, inherited) in &self.written {
-            entries.write(resource, inherited.clone()).await?;
+            let mut written = Vec::new();
+            let result = entries.write(resource, inherited.clone(), &mut written).await;
+            written.into_iter().for_each(|(subject, change)| record(resource, subject, change));
+            result?;
         }
         Ok(())
     }

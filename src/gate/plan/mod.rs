@@ -4,7 +4,7 @@
 
 mod catch_up;
 pub mod decision;
-pub mod global;
+mod global;
 pub mod levels;
 mod new_registry;
 mod old_levels;
@@ -12,6 +12,7 @@ mod ownership;
 pub mod permissions;
 mod planning;
 pub mod predicted;
+pub mod preview;
 pub mod ref_proof;
 pub mod refusals;
 mod reporting;

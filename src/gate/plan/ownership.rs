@@ -73,7 +73,7 @@ struct UnmatchedSchema<'a> {
 
 impl OwnershipSearch<'_> {
     /// Searches the main line of history, the merged branches, an applied side branch, and the commits after HEAD.
-    pub async fn find(&self, schemas: &[&PlacedSchema]) -> Result<Ownership, CommandError> {
+    pub async fn find(&self, schemas: &[&PlacedSchema], is_before_merge: bool) -> Result<Ownership, CommandError> {
         let Some(main_lines) = self.earlier.main_lines(schemas)? else { return Ok(Ownership::default()) };
         let mut records = self.records(schemas, &main_lines).await?;
 
@@ -99,6 +99,12 @@ impl OwnershipSearch<'_> {
                 warnings.push((placed.resource.key.clone(), warning));
             }
             records.extend(found);
+        }
+
+        if is_before_merge && let Some(target) = self.earlier.named_revision() {
+            let remaining = without_record(schemas, &records);
+            records.extend(self.records(&remaining, &self.earlier.lines_from(target, &remaining)?).await?);
+            return Ok(Ownership { records, warnings, ..Ownership::default() });
         }
 
         let later_lines = self.earlier.later_lines(schemas)?;

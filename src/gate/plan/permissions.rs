@@ -1,6 +1,6 @@
 //! What the user permits one run of `apply` to do.
 
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Default)]
 pub struct Permissions {
     /// To write into a registry that is empty, or lacks an old subject.
     pub new_registry: bool,

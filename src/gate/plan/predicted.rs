@@ -77,7 +77,7 @@ fn is_written(entry: &ReportEntry) -> bool {
 }
 
 /// Whether the repository has manifests from `generate`, which shows that the operator deploys its schemas.
-fn has_generated_files(head: &Revision) -> bool {
+pub fn has_generated_files(head: &Revision) -> bool {
     let inventory = &head.inventory;
     let outputs: Vec<_> = inventory.projects.active.iter().filter_map(|project| project.output.as_ref()).collect();
     let mut in_outputs =

@@ -9,12 +9,12 @@ use futures::{StreamExt, TryStreamExt, stream};
 
 use super::refusals::refuse;
 use super::selection::Selection;
-use crate::api::Follow;
 use crate::compat::diff::listed;
 use crate::gate::history::applied::AppliedHistory;
 use crate::gate::history::applied_ref::AppliedRef;
+use crate::gate::history::registered::is_left_by_apply;
 use crate::gate::lookup::input::local_schema;
-use crate::gate::lookup::outcome::{Mismatch, Missing};
+use crate::gate::lookup::outcome::Missing;
 use crate::gate::lookup::search::{VersionSearch, is_soft_deleted};
 use crate::gate::progress::progress_bar;
 use crate::gate::remote::RegistryConnection;
@@ -210,22 +210,4 @@ async fn find_text(
         Err(_) => {}
     }
     Ok(if is_soft_deleted(connection, &local).await? { TextState::SoftDeleted } else { TextState::Missing })
-}
-
-/// Whether a version can differ in this way from the commit that registered it.
-fn is_left_by_apply(mismatch: &Mismatch, placed: &PlacedSchema) -> bool {
-    match mismatch {
-        // A reference without `follow: Always` stays at an older text of its target.
-        Mismatch::SharedType { .. } => {
-            let inputs = placed.catalog.dependency_closure(&placed.resource);
-            let mut references =
-                inputs.iter().filter_map(|input| input.schema()).flat_map(|schema| &schema.spec.references);
-            references.any(|reference| reference.follow != Follow::Always)
-        }
-        // The registry drops rules, or has added entries of its own.
-        Mismatch::Contract { changes, lacks_only_rules } => {
-            *lacks_only_rules || (changes.added.is_empty() && changes.changed.is_empty())
-        }
-        Mismatch::Text(_) | Mismatch::Order | Mismatch::Unresolved => false,
-    }
 }

@@ -41,6 +41,8 @@ pub struct Request<'a> {
     pub permissions: Permissions,
     /// None without `--applied-ref`.
     pub ref_check: Option<RefCheck<'a>>,
+    /// Whether the input is merged with a later commit, as for a pull request, so that it is not behind that commit.
+    pub is_before_merge: bool,
     pub review: &'a Review<'a>,
     pub unit: &'a ReviewUnit,
     pub selection: &'a Selection,
@@ -125,7 +127,7 @@ impl Request<'_> {
         self.reject_moved_files(checked)?;
         predicted::ask_for_levels_of_overrides(head, checked, /* is_live */ true);
         unnamed::leave_out_inlined_records(checked, planned);
-        if !self.permissions.adopt {
+        if !self.permissions.adopt && !self.is_before_merge {
             old_levels::reject(checked, head, self.earlier)?;
             old_levels::reject_beside_foreign_versions(checked, head, ownership, self.earlier)?;
         }
@@ -147,7 +149,14 @@ impl Request<'_> {
             manifests.policies.insert(placed.resource.key.clone(), given);
         }
 
-        let planner = Planner { permissions: self.permissions, schemas: &schemas, earlier: self.earlier, remote };
+        let is_before_merge = self.is_before_merge;
+        let planner = Planner {
+            permissions: self.permissions,
+            is_before_merge,
+            schemas: &schemas,
+            earlier: self.earlier,
+            remote,
+        };
         planner.plan(manifests).await
     }
 

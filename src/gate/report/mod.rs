@@ -12,6 +12,7 @@ use self::coverage::Coverage;
 use crate::api::{BrokenConsumer, Level};
 use crate::reconcile::producer::obstacle::LookupProblem;
 use crate::reconcile::settings::LevelChange;
+use crate::repository::error::CommandError;
 use crate::repository::formats::pinpoint::Location;
 
 /// The note on a rejection that no registry has confirmed.
@@ -30,6 +31,8 @@ pub struct Report {
     pub closing_notes: Vec<String>,
     /// Warnings about the run itself. They have no code, and change no exit code.
     pub warnings: Vec<String>,
+    /// What has ended `apply` after it began to write.
+    pub error: Option<CommandError>,
     /// None without a base.
     pub coverage: Option<Coverage>,
     /// The values of `--fail-on`: `error`, `advice`, or codes.
@@ -146,9 +149,9 @@ pub struct ReportEntry {
     /// Whether it was compared at BACKWARD only because nothing names a level.
     #[serde(skip)]
     pub is_level_assumed: bool,
-    /// The lines of `changes` that reset a setting.
+    /// The lines of `changes` that are writes of their own, such as a reset.
     #[serde(skip)]
-    pub resets: Vec<String>,
+    pub writes: Vec<String>,
     /// The levels that it would loosen in the registry, by subject. None stands for the global scope.
     #[serde(skip)]
     pub loosenings: Vec<(Option<String>, LevelChange)>,
@@ -204,6 +207,9 @@ pub struct Diagnostic {
     /// Whether it is a warning that this change did not cause.
     #[serde(skip)]
     pub is_old: bool,
+    /// Whether it may not apply to this user, so that `--fail-on` selects it only by its code.
+    #[serde(skip)]
+    pub is_tentative: bool,
     /// Whether it is a violation of the compatibility level.
     #[serde(skip)]
     pub is_violation: bool,
@@ -255,6 +261,7 @@ impl Diagnostic {
             location,
             environments: Vec::new(),
             is_old: false,
+            is_tentative: false,
             is_violation: false,
         }
     }
@@ -315,6 +322,16 @@ impl ReportEntry {
 
     pub fn warn(&mut self, code: &str, message: String, location: Location) {
         self.findings.push(Diagnostic::warning(code, message, location));
+    }
+
+    pub fn warn_tentatively(&mut self, code: &str, message: String, location: Location) {
+        self.findings.push(Diagnostic { is_tentative: true, ..Diagnostic::warning(code, message, location) });
+    }
+
+    /// Lists a write that the summary does not name.
+    pub fn add_write(&mut self, line: String) {
+        self.changes.push(line.clone());
+        self.writes.push(line);
     }
 }
 
@@ -377,13 +394,16 @@ impl Report {
     /// Whether this finding fails the command: it is an error, or `--fail-on` selects it.
     pub fn has_failing_findings(&self, finding: &Diagnostic) -> bool {
         finding.severity == Severity::Error
-            || self.fail_on.iter().any(|selected| selected == "advice" || *selected == finding.code)
+            || self
+                .fail_on
+                .iter()
+                .any(|selected| (selected == "advice" && !finding.is_tentative) || *selected == finding.code)
     }
 
     /// Returns 2 if a verdict is unknown, else 1 if something fails, else 3 if `plan` has changes, and else 0.
     pub fn exit_code(&self, is_plan: bool) -> u8 {
         let has_action = |action| self.count_with_action(action) > 0;
-        if has_action(Action::Unknown) {
+        if has_action(Action::Unknown) || self.error.is_some() {
             return 2;
         }
         if has_action(Action::Rejected) || self.findings().any(|(_, finding)| self.has_failing_findings(finding)) {

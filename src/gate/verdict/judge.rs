@@ -29,9 +29,9 @@ use crate::policy::PolicyScope;
 use crate::reconcile::ObjectKey;
 use crate::reconcile::connection::CHECK_ACCESS;
 use crate::reconcile::env::GivenPolicies;
-use crate::registry::Stored;
 use crate::repository::error::CommandError;
 use crate::repository::formats::validate::Validator;
+use crate::repository::past::lineage::Version;
 use crate::repository::past::merge::ResourceMatcher;
 use crate::repository::past::revision::{PlacedSchema, Revision};
 use crate::repository::past::schema_past::SchemaPast;
@@ -302,10 +302,10 @@ impl<'a> Judge<'a> {
         Ok(checked)
     }
 
-    fn texts_in_history(&self, catalog: &Catalog) -> HashMap<ObjectKey, Vec<Stored>> {
+    fn texts_in_history(&self, catalog: &Catalog) -> HashMap<ObjectKey, &'a [Version]> {
         let texts = |resource: &Rc<Resource>| {
             let (_base, older) = self.past_of(resource)?.versions().split_last()?;
-            Some((resource.key.clone(), older.iter().map(|version| version.snapshot.stored.clone()).collect()))
+            Some((resource.key.clone(), older))
         };
         catalog.of_kind("Schema").filter_map(texts).collect()
     }

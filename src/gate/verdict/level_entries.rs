@@ -28,7 +28,8 @@ impl LevelEntries<'_> {
     /// the digests of the settings that the subjects have inherited so far.
     pub async fn plan(&self, resource: &Resource, entry: &mut ReportEntry) -> Result<Vec<String>, CommandError> {
         let location = || resource.document.locate_field("/spec/levels");
-        let (summary, changes) = match self.sweep(resource, Vec::new(), RunSettings::DRY_RUN).await {
+        let mut changes = Vec::new();
+        let summary = match self.sweep(resource, Vec::new(), RunSettings::DRY_RUN, &mut changes).await {
             Ok(swept) => swept,
             Err(failure) if matches!(failure.reason, Reason::AccessDenied | Reason::SubjectConflict) => {
                 entry.reject(failure.reason, failure.message, location());
@@ -56,22 +57,27 @@ impl LevelEntries<'_> {
     }
 
     /// Writes the levels of a registry resource, and updates the copies of the `inherited` settings that the plan saw.
-    pub async fn write(&self, resource: &Resource, inherited: Vec<String>) -> Result<(), RegistryFailure> {
-        let (summary, _) = self.sweep(resource, inherited, RunSettings::APPLY).await?;
+    pub async fn write(
+        &self,
+        resource: &Resource,
+        inherited: Vec<String>,
+        written: &mut Vec<(String, LevelChange)>,
+    ) -> Result<(), RegistryFailure> {
+        let summary = self.sweep(resource, inherited, RunSettings::APPLY, written).await?;
         summary.into_failure().map_or(Ok(()), Err)
     }
 
-    /// Returns the counts, and the planned writes.
+    /// Returns the counts, and adds the planned or written levels to `changes`.
     async fn sweep(
         &self,
         resource: &Resource,
         inherited: Vec<String>,
         run: RunSettings,
-    ) -> Result<(Summary, Vec<(String, LevelChange)>), RegistryFailure> {
-        let mut changes = Vec::new();
+        changes: &mut Vec<(String, LevelChange)>,
+    ) -> Result<Summary, RegistryFailure> {
         let key = &resource.key;
         if !self.registries.iter().any(|registry| key_of(registry) == *key && !registry.spec.levels.is_empty()) {
-            return Ok((Summary::new(&[]), changes));
+            return Ok(Summary::new(&[]));
         }
         let RegistryConnection { secrets, levels, .. } = self.remote;
         let (connection, env) = connect_only(key, self.registries, secrets, levels, run).await?;
@@ -82,6 +88,8 @@ impl LevelEntries<'_> {
                 changes.push((subject.to_owned(), *change));
             }
         });
-        Ok((swept.await?, changes))
+        let summary = swept.await;
+        changes.extend(sweep.take_written());
+        summary
     }
 }

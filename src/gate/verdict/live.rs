@@ -17,6 +17,7 @@ use crate::api::{
 use crate::codes;
 use crate::codes::SUBJECT_NOT_MANAGED;
 use crate::gate::counterexample::SearchBudget;
+use crate::gate::history::registered::matching_versions;
 use crate::gate::progress::progress_bar;
 use crate::gate::remote::RegistryConnection;
 use crate::gate::report::{Action, ReportEntry};
@@ -37,6 +38,7 @@ use crate::reconcile::settings::global;
 use crate::reconcile::settings::tracker::Tracker;
 use crate::registry::Stored;
 use crate::repository::error::CommandError;
+use crate::repository::past::lineage;
 use crate::repository::resources::catalog::Catalog;
 use crate::repository::resources::resource::{Resource, Role};
 use crate::schema::{CanonicalForm, Subject, Version};
@@ -48,7 +50,7 @@ pub struct BaseResources<'a> {
     pub catalog: &'a Catalog,
     pub checked: &'a CheckedResources,
     /// The texts that each Schema had before the base, as far as git history was read.
-    pub older_texts: HashMap<ObjectKey, Vec<Stored>>,
+    pub older_texts: HashMap<ObjectKey, &'a [lineage::Version]>,
 }
 
 /// Checks resources against a registry, and returns the notes for the report.
@@ -250,7 +252,7 @@ async fn add_statuses_from_base(
 /// Gives a status the records that the operator has after a revert, if the latest version is one of `older_texts`.
 async fn record_revert(
     status: &mut SchemaStatus,
-    older_texts: &[Stored],
+    older_texts: &[lineage::Version],
     remote: &RegistryConnection,
 ) -> Result<(), CommandError> {
     let Some(Ok(subject)) = status.subject.as_deref().map(Subject::parse) else { return Ok(()) };
@@ -259,10 +261,8 @@ async fn record_revert(
         return Ok(());
     }
     let Some(latest) = remote.session.connection.latest(&subject).await? else { return Ok(()) };
-    let read = |stored: &Stored| CanonicalForm::read(stored.schema_type, &stored.text).ok();
-    let Some(form) = read(&latest) else { return Ok(()) };
-    let plain = form.clone().without_java_properties();
-    if !older_texts.iter().filter_map(read).any(|older| older.without_java_properties().has_same_text(&plain)) {
+    let Ok(form) = CanonicalForm::read(latest.schema_type, &latest.text) else { return Ok(()) };
+    if !is_among(&latest, &form, older_texts, &subject, remote).await? {
         return Ok(());
     }
 
@@ -272,6 +272,28 @@ async fn record_revert(
         Some(LastApplied { fingerprint, version: latest.version.number(), id: latest.id.0, stored: None });
     status.earlier_version = Some(EarlierVersion { version, id });
     Ok(())
+}
+
+/// Whether a registered version, which has this `form`, is one of the `older` ones or a Java producer's copy of it.
+async fn is_among(
+    stored: &Stored,
+    form: &CanonicalForm,
+    older: &[lineage::Version],
+    subject: &Subject,
+    remote: &RegistryConnection,
+) -> Result<bool, CommandError> {
+    let plain = form.clone().without_java_properties();
+    for version in older.iter().rev() {
+        let is_java_copy = version.snapshot.canonical_form().is_some_and(|own| {
+            !own.has_same_text(form) && (*own).clone().without_java_properties().has_same_text(&plain)
+        });
+        let search =
+            matching_versions(&version.placed, subject, std::slice::from_ref(stored), &remote.session.connection);
+        if is_java_copy || !search.await?.is_empty() {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }
 
 /// Fills in an entry's action, summary, findings and advice from the prediction of the dry run.

@@ -44,7 +44,7 @@ impl Resets {
         Resets(removed.into_iter().map(|setting| (effect(&setting), setting)).collect())
     }
 
-    /// Reads the registry, and lets later plans on `remote` assume the result. `is_apply` makes a failed read an error.
+    /// Reads the registry, and lets later plans on `remote` assume the result.
     pub async fn plan(
         removed: Vec<RemovedSetting>,
         head: &Revision,
@@ -53,10 +53,11 @@ impl Resets {
     ) -> Result<Resets, RegistryFailure> {
         let mut resets = Resets::predict(removed);
         for (effect, setting) in &mut resets.0 {
-            match carry_out(setting, head, remote, RunSettings::DRY_RUN, is_apply).await {
-                Ok(planned) => *effect = planned,
-                Err(failure) if is_apply && setting.record.resets => return Err(failure),
-                // The prediction stands.
+            let mut planned = Effect::default();
+            match carry_out(setting, head, remote, RunSettings::DRY_RUN, is_apply, &mut planned).await {
+                Ok(()) => *effect = planned,
+                Err(failure) if setting.record.resets && (is_apply || !failure.is_denial()) => return Err(failure),
+                // Nothing would be written, or a pull request's account may not read settings. The prediction stands.
                 Err(_) => {}
             }
             Arc::make_mut(&mut remote.levels).resets.extend(effect.writes.iter().cloned());
@@ -64,10 +65,23 @@ impl Resets {
         Ok(resets)
     }
 
-    pub async fn write(&self, head: &Revision, remote: &RegistryConnection) -> Result<(), RegistryFailure> {
-        for (_, setting) in self.0.iter().filter(|(effect, _)| !effect.writes.is_empty()) {
-            let is_apply = true;
-            carry_out(setting, head, remote, RunSettings::APPLY, is_apply).await?;
+    /// Carries the plan out, and adds what it has done to `done`, also before a failure.
+    pub async fn write(
+        self,
+        head: &Revision,
+        remote: &RegistryConnection,
+        done: &mut Resets,
+    ) -> Result<(), RegistryFailure> {
+        for (planned, setting) in self.0 {
+            let mut written = Effect::default();
+            if !planned.writes.is_empty()
+                && let Err(failure) =
+                    carry_out(&setting, head, remote, RunSettings::APPLY, /* is_apply */ true, &mut written).await
+            {
+                done.0.push((written, setting));
+                return Err(failure);
+            }
+            done.0.push((planned, setting));
         }
         Ok(())
     }
@@ -97,8 +111,7 @@ impl Resets {
                 let hint = if *needs_global_flag { ", or run apply with --global" } else { "" };
                 entry.warn(&warning.code, warning.message.clone() + hint, resource.document.locate_field("/spec"));
             }
-            entry.changes.extend(effect.changes.iter().cloned());
-            entry.resets.extend(effect.changes.iter().cloned());
+            effect.changes.iter().for_each(|change| entry.add_write(change.clone()));
             if !effect.changes.is_empty() && matches!(entry.action, Action::Valid | Action::Unchanged) {
                 entry.action = Action::Update;
                 entry.summary =
@@ -111,13 +124,15 @@ impl Resets {
     }
 }
 
+/// Fills in `effect`, which keeps what was done before a failure.
 async fn carry_out(
     setting: &RemovedSetting,
     head: &Revision,
     remote: &RegistryConnection,
     run: RunSettings,
     is_apply: bool,
-) -> Result<Effect, RegistryFailure> {
+    effect: &mut Effect,
+) -> Result<(), RegistryFailure> {
     let key = &setting.registry;
     let declared = head
         .inventory
@@ -131,7 +146,7 @@ async fn carry_out(
     add_registry(&mut registries, key, &spec, remote);
     let (connection, env) = connect_only(key, &registries, &remote.secrets, &remote.levels, run).await?;
 
-    let mut effect = Effect { is_certain: true, ..Effect::default() };
+    effect.is_certain = true;
     if let RemovedFrom::Entries(entries) = &setting.scope {
         let declared = declarations_for(&setting.resource, &head.sets[0].catalog);
         let is_declared = |subject: &str| declared.contains_key(subject) || remote.levels.may_declare_level_of(subject);
@@ -141,7 +156,7 @@ async fn carry_out(
             effect.writes.push((Some(subject), only_level(change.to)));
         }
         effect.warnings = result.advice;
-        return result.failure.map_or(Ok(effect), Err);
+        return result.failure.map_or(Ok(()), Err);
     }
 
     let subject = setting.subject();
@@ -164,5 +179,5 @@ async fn carry_out(
         setting.registry_resets == Some(true) && !is_apply && setting.record.removal == Removal::Edit;
     let shown = result.retained.into_iter().filter(|retained| retained.is_warning || !is_left_to_operator);
     effect.warnings = shown.map(|retained| retained.advice).collect();
-    Ok(effect)
+    Ok(())
 }

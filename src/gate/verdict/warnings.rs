@@ -11,6 +11,7 @@ use super::{deployment, details};
 use crate::api::{DeletionPolicy, Level, LevelEntry};
 use crate::codes;
 use crate::gate::report::{Action, Diagnostic, Report, ReportEntry};
+use crate::reconcile::bindings::entries::MatchedEntry;
 use crate::reconcile::common::force::ForceMark;
 use crate::reconcile::producer::running_builds::is_import_path;
 use crate::reconcile::settings::level::{list_changes, list_loosenings_by_entries};
@@ -322,10 +323,27 @@ pub fn removed_resources(base: &Revision, head: &Revision, pasts: &[SchemaPast])
                 }
                 add_effect_of_removal(old, &subject, policy, &mut entry);
             }
+            warn_of_loosening_successor(old, head, &mut entry);
             removed.push((old.clone(), entry));
         }
     }
     (removed, notes)
+}
+
+/// Warns if an entry of `spec.levels` with `loosen` replaces the level of a removed resource.
+fn warn_of_loosening_successor(old: &Resource, head: &Revision, entry: &mut ReportEntry) {
+    let (Some(from), Some(subject)) = (old.level(), &entry.subject) else { return };
+    let Some(registry) = head.sets.iter().find_map(|set| set.catalog.registry_of(old)) else { return };
+    let Some(MatchedEntry { level: to, may_loosen: true, .. }) = MatchedEntry::find(registry, subject) else { return };
+    // A Schema that stays has its own warning.
+    let has_schema = head.schemas_of_subject(subject).next().is_some();
+    if !has_schema && !to.implies(from) && levels::declared_in(head, Some(subject)) == Some(to) {
+        let message = format!(
+            "without this resource, an entry of spec.levels loosens the level of {subject:?} from {from} to {to}; to keep \
+             {from}, declare it in a SubjectConfig"
+        );
+        entry.warn(codes::LEVEL_LOOSENED, message, old.document.locate_field("/spec/compatibility"));
+    }
 }
 
 /// Collects the Schemas of the base that have a successor with the same subject.

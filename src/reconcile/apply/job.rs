@@ -8,7 +8,8 @@ use crate::reconcile::dry_run::prediction::{ExpectedAction, Prediction};
 use crate::reconcile::producer::obstacle::LookupProblem;
 use crate::reconcile::schema::drive::SchemaOutcome;
 use crate::reconcile::schema::report::status::{applied_from, status};
-use crate::reconcile::schema::{self, SchemaState};
+use crate::reconcile::schema::{self, Answer, InSync, Plan, SchemaState};
+use crate::reconcile::settings::{LevelChange, Tracker};
 use crate::reconcile::subject_config::state::ConfigState;
 use crate::reconcile::{
     ConditionStatus, Env, Managed, ObjectKey, ObjectState, Progress, RegistryFailure, Result, Verdict, key_of,
@@ -21,6 +22,10 @@ pub struct ApplyResult {
     pub kind: ManagedKind,
     pub key: ObjectKey,
     pub ending: JobOutcome,
+    /// The levels that were read back, whatever the ending is.
+    pub levels: Vec<LevelChange>,
+    /// The number and id of the version that was read back.
+    pub registered: Option<(i64, i64)>,
 }
 
 /// What the last reconcile of a Schema says about its registered version. It is empty for other kinds.
@@ -87,18 +92,30 @@ pub struct Job<K, S> {
     /// The result of the last reconcile, unless it is in sync.
     problem: Option<Box<Prediction>>,
     registration: Registration,
+    levels: Vec<LevelChange>,
+    registered: Option<(i64, i64)>,
 }
 
 impl<K: Managed, S: Default> Job<K, S> {
     pub fn new(object: K, stage: Stage) -> Self {
-        Job { object, stage, state: None, problem: None, registration: Registration::default() }
+        Job {
+            object,
+            stage,
+            state: None,
+            problem: None,
+            registration: Registration::default(),
+            levels: Vec::new(),
+            registered: None,
+        }
     }
 
     pub fn reason(&self) -> Option<Reason> {
         self.problem.as_ref().map(|problem| problem.verdict.reason)
     }
 
-    pub fn into_applied(self) -> ApplyResult {
+    /// `tracker_of` leads to the level writes of a reconcile that has failed or was interrupted.
+    pub fn into_applied(mut self, tracker_of: fn(&mut S) -> &mut Tracker) -> ApplyResult {
+        self.release_state(tracker_of);
         let ending = match (self.stage, self.problem) {
             (Stage::InSync, _) => JobOutcome::InSync(self.registration),
             (Stage::Failed, Some(problem)) => JobOutcome::Failed(problem),
@@ -107,7 +124,20 @@ impl<K: Managed, S: Default> Job<K, S> {
             }
             (_, problem) => JobOutcome::Left(problem.map(|problem| problem.verdict.message)),
         };
-        ApplyResult { kind: K::KIND, key: key_of(&self.object), ending }
+        ApplyResult {
+            kind: K::KIND,
+            key: key_of(&self.object),
+            ending,
+            levels: self.levels,
+            registered: self.registered,
+        }
+    }
+
+    fn release_state(&mut self, tracker_of: fn(&mut S) -> &mut Tracker) {
+        let Some(mut state) = self.state.take() else { return };
+        while let Some(write) = tracker_of(&mut state.own).take_level_write() {
+            self.levels.push(write.change);
+        }
     }
 
     fn record(&mut self, result: Prediction) {
@@ -137,6 +167,9 @@ impl Job<Schema, SchemaState> {
         let outcome = schema::drive::drive(&self.object, env, self.state.get_or_insert_default()).await;
         let status = status(&outcome.observed, &outcome.plan, &outcome.before);
         self.record(Prediction::of_schema(&outcome, status.as_ref()));
+        if outcome.registered.is_some() {
+            self.registered = outcome.observed.latest().map(|latest| (latest.version.number(), latest.id.0));
+        }
         if let Some(status) = status {
             self.registration = Registration {
                 version_and_id: status.version_in_use(),
@@ -153,15 +186,31 @@ impl Job<Schema, SchemaState> {
             }
         }
 
-        if let Err(failure) = expect_no_version_between(&self.object, &outcome, env).await {
+        let is_alone = expect_no_version_between(&self.object, &outcome, env).await;
+        if let Err(failure) = is_alone.and_then(|()| expect_no_failed_rollback(&outcome)) {
             // Mark the failure as not transient (`passes`), so that the job is not retried.
             self.record(Prediction::of(Verdict::of(&RegistryFailure { passes: false, ..failure }), None));
         } else if self.stage == Stage::InSync && outcome.observed.inputs.is_following() {
             // A reference with `follow: Always` has yet to move to its target's new version.
             self.stage = Stage::Waiting;
         } else if self.stage == Stage::InSync {
-            self.state = None;
+            self.release_state(|state| &mut state.settings);
         }
+    }
+}
+
+/// With `readyWhen: Registered`, a revert is Ready even if its write has failed. But the plan has promised that write.
+fn expect_no_failed_rollback(SchemaOutcome { observed, plan, .. }: &SchemaOutcome) -> Result<()> {
+    if *plan != Plan::InSync(InSync::EarlierVersion) {
+        return Ok(());
+    }
+    match (&observed.answer, &observed.failed) {
+        (Some(Answer::Away(failure)), _) => Err(failure.clone()),
+        (_, Some(failed)) => {
+            let message = format!("the revert was not registered: {}; check the registry's log", failed.message);
+            Err(RegistryFailure::permanent(Reason::RegistryError, message))
+        }
+        _ => Ok(()),
     }
 }
 

@@ -20,7 +20,7 @@ use crate::reconcile::dry_run::manifests::{Manifests, MemoryStore, store};
 use crate::reconcile::dry_run::one_shot::{CONCURRENCY, Planned};
 use crate::reconcile::dry_run::prediction::ExpectedAction;
 use crate::reconcile::schema::{SchemaState, overrides};
-use crate::reconcile::settings::{Tracker, global};
+use crate::reconcile::settings::{LevelChange, Tracker, global};
 use crate::reconcile::subject_config::state::ConfigState;
 use crate::reconcile::{Env, RegistryFailure, RunSettings, Timings, key_of};
 use crate::registry::credentials::Objects;
@@ -79,12 +79,14 @@ impl Run {
         Ok(run)
     }
 
-    /// Writes the `spec.global` of each registry resource that has one.
-    pub async fn write_global_settings(&self) -> Result<(), RegistryFailure> {
+    /// Writes the `spec.global` of each registry resource that has one, and adds the changes of the level to `written`.
+    pub async fn write_global_settings(&self, written: &mut Vec<LevelChange>) -> Result<(), RegistryFailure> {
         let connections = self.env.connections.all();
         for connection in connections.iter().filter(|connection| connection.resource.spec.global.is_some()) {
-            let (_, obstacle) =
-                global::drive(connection, &self.env, Default::default(), &mut Tracker::default()).await?;
+            let mut tracker = Tracker::default();
+            let result = global::drive(connection, &self.env, Default::default(), &mut tracker).await;
+            written.extend(tracker.take_level_write().map(|write| write.change));
+            let (_, obstacle) = result?;
             obstacle.map_or(Ok(()), Err)?;
         }
         Ok(())
@@ -112,8 +114,8 @@ impl Run {
             () = self.reconcile_all(progress) => {}
             _no_override = interrupted => {}
         }
-        let configs = self.configs.into_iter().map(Job::into_applied);
-        configs.chain(self.schemas.into_iter().map(Job::into_applied)).collect()
+        let configs = self.configs.into_iter().map(|job| job.into_applied(|state| &mut state.settings));
+        configs.chain(self.schemas.into_iter().map(|job| job.into_applied(|state| &mut state.settings))).collect()
     }
 
     /// Runs passes until nothing is due, the remaining resources only wait for others, or the retries time out.

@@ -64,6 +64,8 @@ pub struct Prediction {
     pub compared: Option<Arc<ComparisonInput>>,
     /// The level that the change breaks, whether or not an override permits that.
     pub broken_level: Option<Level>,
+    /// From the level in force to the declared one.
+    pub(crate) level_change: Option<LevelChange>,
     /// The planned change of the level, if it is a loosening that deserves a warning.
     pub(crate) loosening: Option<LevelChange>,
     /// The verdict on compatibility, in one line.
@@ -114,6 +116,7 @@ impl Prediction {
             adoption_problem: None,
             compared: None,
             broken_level: None,
+            level_change: None,
             loosening: None,
             compatibility: String::new(),
             offer: None,
@@ -145,6 +148,7 @@ impl Prediction {
                     reading.level_is_known && reading.level.source == LevelSource::RegistryDefault
                 }),
             }),
+            level_change: observed.settings.levels.change,
             loosening: observed
                 .settings
                 .levels
@@ -211,7 +215,7 @@ impl Prediction {
         let prediction = Prediction::of(subject_config::status::verdict(outcome), status.plan.clone());
         let change = outcome.observed.snapshot().and_then(|snapshot| snapshot.settings.level_change);
         let loosening = change.filter(|change| change.needs_warning(outcome.is_for_new_subject()));
-        Prediction { obstacles: outcome.obstacles.clone(), loosening, ..prediction }
+        Prediction { obstacles: outcome.obstacles.clone(), level_change: change, loosening, ..prediction }
     }
 
     /// The prediction for a consumer. `status` is the status that `observed` would produce.

@@ -23,6 +23,11 @@ pub fn declared(spec: &SchemaSpec) -> Contract {
     all.into_iter().filter(|(_, value)| !value.is_null()).map(|(key, value)| (key.to_owned(), value)).collect()
 }
 
+/// Whether two specs declare the same entries. An empty `properties` has none, like an absent one.
+pub(crate) fn has_same_entries(one: &SchemaSpec, other: &SchemaSpec) -> bool {
+    entries(&declared(one)) == entries(&declared(other))
+}
+
 #[derive(Clone, Debug, PartialEq)]
 pub struct ContractEntry {
     /// The top-level field: `metadata` or `ruleSet`.

@@ -7,6 +7,7 @@ use std::path::Path;
 use std::rc::Rc;
 
 use crate::api::{Follow, Level, SchemaSpec};
+use crate::reconcile::schema::contract::has_same_entries;
 use crate::reconcile::schema::references::pinned_version;
 use crate::repository::error::CommandError;
 use crate::repository::formats::plain::PlainFile;
@@ -108,11 +109,7 @@ pub fn is_same_version(old: &Snapshot, new: &Snapshot) -> bool {
 /// ignores the texts of the referenced schemas.
 pub fn has_same_declaration(one: &Snapshot, other: &Snapshot) -> bool {
     let declares_the_same = match (one.resource.schema(), other.resource.schema()) {
-        (Some(one), Some(other)) => {
-            pins(&one.spec) == pins(&other.spec)
-                && one.spec.metadata == other.spec.metadata
-                && one.spec.rule_set == other.spec.rule_set
-        }
+        (Some(one), Some(other)) => pins(&one.spec) == pins(&other.spec) && has_same_entries(&one.spec, &other.spec),
         (None, None) => true,
         _ => false,
     };

@@ -1,0 +1,48 @@
+//! Finds a Schema of any commit among the versions of a registry, as `lookup` does. Reads only.
+
+use crate::api::Follow;
+use crate::gate::lookup::comparison::{Match, VersionMatcher};
+use crate::gate::lookup::input::local_schema;
+use crate::gate::lookup::outcome::Mismatch;
+use crate::reconcile::{Connection, Result};
+use crate::registry::Stored;
+use crate::repository::inventory::Inventory;
+use crate::repository::past::revision::PlacedSchema;
+use crate::schema::Subject;
+
+/// The numbers of those `versions` of `subject` that have the text, the shared types and the contract of `placed`.
+pub async fn matching_versions(
+    placed: &PlacedSchema,
+    subject: &Subject,
+    versions: &[Stored],
+    connection: &Connection,
+) -> Result<Vec<i64>> {
+    let Ok(local) = local_schema(placed, Some(subject), &Inventory::default()) else { return Ok(Vec::new()) };
+    let mut matcher = VersionMatcher::new(connection, &local);
+    let mut found = Vec::new();
+    for stored in versions {
+        match matcher.compare(stored).await? {
+            Match::Different(mismatch) if !is_left_by_apply(&mismatch, placed) => {}
+            _ => found.push(stored.version.number()),
+        }
+    }
+    Ok(found)
+}
+
+/// Whether a version can differ in this way from the commit that registered it.
+pub fn is_left_by_apply(mismatch: &Mismatch, placed: &PlacedSchema) -> bool {
+    match mismatch {
+        // A reference without `follow: Always` stays at an older text of its target.
+        Mismatch::SharedType { .. } => {
+            let inputs = placed.catalog.dependency_closure(&placed.resource);
+            let mut references =
+                inputs.iter().filter_map(|input| input.schema()).flat_map(|schema| &schema.spec.references);
+            references.any(|reference| reference.follow != Follow::Always)
+        }
+        // The registry drops rules, or has added entries of its own.
+        Mismatch::Contract { changes, lacks_only_rules } => {
+            *lacks_only_rules || (changes.added.is_empty() && changes.changed.is_empty())
+        }
+        Mismatch::Text(_) | Mismatch::Order | Mismatch::Unresolved => false,
+    }
+}

@@ -1,0 +1,114 @@
+//! Adds the plan of a pipeline to the report of `plan`.
+//!
+//! The verdicts and the exit code of `plan` are the operator's. Whatever only `apply` refuses becomes a warning.
+
+use std::collections::HashMap;
+
+use super::decision::Decision;
+use super::permissions::Permissions;
+use super::request::Request;
+use super::selection::Selection;
+use super::{Plan, predicted, refusals};
+use crate::codes::APPLY_WOULD_REFUSE;
+use crate::gate::check::review::Review;
+use crate::gate::check::units::ReviewUnit;
+use crate::gate::history::applied::AppliedHistory;
+use crate::gate::remote::block_on;
+use crate::gate::report::{Action, ReportEntry, Severity};
+use crate::gate::verdict::preflight::CheckedResources;
+use crate::gate::verdict::warnings::warn_of_loosenings;
+use crate::repository::error::CommandError;
+use crate::repository::resources::resource::Resource;
+use crate::repository::scope::InputScope;
+
+/// Plans `unit` as `apply --global` would, and adds the differences to `checked`.
+pub fn add(
+    review: &Review<'_>,
+    unit: &ReviewUnit,
+    earlier: &AppliedHistory<'_>,
+    checked: &mut CheckedResources,
+) -> Result<(), CommandError> {
+    let projects = unit.head.inventory.projects.all();
+    let may_differ = projects.iter().any(|project| project.global_compatibility.is_some())
+        || checked.iter().any(|(_, entry)| !matches!(entry.action, Action::Unchanged | Action::Valid));
+    let has_no_verdict = checked.iter().any(|(_, entry)| entry.action == Action::Unknown);
+    if !may_differ || has_no_verdict || is_for_operator(review, unit) {
+        return Ok(());
+    }
+    let paths = InputScope::new(&review.options.paths, None)?.paths;
+    let selection = &Selection::of(&unit.head, unit.environment.is_none().then_some(&paths[..]));
+    // `predicted` reports these, because they need no registry.
+    if !refusals::of_resources(selection).is_empty() {
+        return Ok(());
+    }
+
+    let is_before_merge = unit.base.as_ref().is_some_and(|base| base.fork.is_some());
+    let permissions = Permissions { global: true, ..Permissions::default() };
+    let request = Request { permissions, ref_check: None, is_before_merge, review, unit, selection, earlier };
+    let plan = match block_on(request.plan()) {
+        Ok(plan) => plan,
+        Err(error) => {
+            warn_of_run(checked, &[error.to_string()]);
+            return Ok(());
+        }
+    };
+    add_global_level(&plan, unit, checked);
+    // The pipeline's own checkout may have the history that this one lacks.
+    if earlier.is_complete() {
+        add_refusals(&plan, checked);
+    }
+    Ok(())
+}
+
+/// Whether the flags or the files show that the operator deploys them.
+fn is_for_operator(review: &Review<'_>, unit: &ReviewUnit) -> bool {
+    let has_deployer = unit.loader.reading.environment().is_some_and(|environment| environment.deployer.is_some());
+    review.options.cluster.is_some() || has_deployer || predicted::has_generated_files(&unit.head)
+}
+
+/// Lists the write of `globalCompatibility`, for which the input has no resource.
+fn add_global_level(plan: &Plan, unit: &ReviewUnit, checked: &mut CheckedResources) {
+    let is_in_input = |resource: &Resource| unit.head.inventory.resources.iter().any(|own| own.id == resource.id);
+    for (resource, entry) in &plan.checked {
+        if resource.registry().is_some() && entry.action == Action::Update && !is_in_input(resource) {
+            let summary = "apply --global would set the global level".to_owned();
+            let mut entry = ReportEntry { summary, ..entry.clone() };
+            warn_of_loosenings(resource, &mut entry);
+            checked.retain(|(own, _)| own.kind != resource.kind || own.key != resource.key);
+            checked.push((resource.clone(), entry));
+        }
+    }
+}
+
+fn add_refusals(plan: &Plan, checked: &mut CheckedResources) {
+    let of_pipeline: HashMap<_, _> = plan.checked.iter().map(|(resource, entry)| (resource.id, entry)).collect();
+    for (resource, entry) in checked.iter_mut().filter(|(resource, _)| resource.consumer().is_none()) {
+        let findings = of_pipeline.get(&resource.id).map_or(&[][..], |own| &own.findings);
+        if let Some(error) = findings.iter().find(|finding| finding.severity == Severity::Error)
+            && !entry.has_error()
+            && !has_warning(entry)
+        {
+            let message = format!("apply would refuse this: {}", error.message_with_hint());
+            entry.warn_tentatively(APPLY_WOULD_REFUSE, message, error.location.clone());
+        }
+    }
+    if let Decision::Refuse(reasons) = &plan.decision
+        && !checked.iter().any(|(_, entry)| has_warning(entry))
+    {
+        warn_of_run(checked, reasons);
+    }
+}
+
+fn has_warning(entry: &ReportEntry) -> bool {
+    entry.findings.iter().any(|finding| finding.code == APPLY_WOULD_REFUSE)
+}
+
+/// These reasons concern the whole run, so they go on the first resource that it would write.
+fn warn_of_run(checked: &mut CheckedResources, reasons: &[String]) {
+    let first = checked.iter_mut().min_by_key(|(_, entry)| !matches!(entry.action, Action::Create | Action::Update));
+    let Some((resource, entry)) = first else { return };
+    for why in reasons {
+        let message = format!("apply would refuse to run: {why}");
+        entry.warn_tentatively(APPLY_WOULD_REFUSE, message, resource.document.locate_field("/spec"));
+    }
+}
