@@ -593,6 +593,11 @@ other_findings! {
         reporter: CommandLine, audience: Author,
         remedy: "follow the message. If you do not use `apply`, acknowledge the warning",
     }
+    /// The text of a [release](apply.md#releases) is not registered, so its producers do not find their schema.
+    RELEASE_SKIPPED = "ReleaseSkipped" {
+        reporter: CommandLine, audience: Author,
+        remedy: "move those producers to a later release. To stop such a run before it writes, add `--fail-on ReleaseSkipped`",
+    }
     /// With [`readyWhen: Registered`](schema.md#earlier-versions), the text is an earlier version that does not become
     /// the latest. Without a registry, git history must show that it passed its level.
     EARLIER_VERSION = "EarlierVersion" {

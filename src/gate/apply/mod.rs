@@ -48,6 +48,7 @@ pub fn run(
     let named_paths = unit.environment.is_none().then_some(&argument_paths[..]);
     let selection = Selection::of(&unit.head, named_paths);
     let earlier = AppliedHistory::new(unit, &options, applied_revision);
+    let tags = earlier.fetch_tags();
     let review = Review { options: &options, is_plan: true, connect, disk: &disk, input: &input };
 
     let is_waived = permissions.new_registry;
@@ -82,6 +83,7 @@ pub fn run(
         unit,
         selection: &selection,
         earlier: &earlier,
+        tags: tags.as_ref(),
     };
     block_on(async { carry_out(request.plan().await?, &request).await })
 }
@@ -106,6 +108,7 @@ async fn carry_out(plan: Plan, request: &Request<'_>) -> Result<Report, CommandE
 
     outcome::report_settings(&mut checked, &writes);
     outcome::report_outcome(&request.selection.catalog, &mut checked, &before, writes.resources);
+    outcome::report_releases(&mut checked, &writes.releases);
     let is_unfinished = checked.iter().any(|(resource, entry)| {
         resource.consumer().is_none() && matches!(entry.action, Action::Rejected | Action::Unknown)
     });

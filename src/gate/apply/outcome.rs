@@ -55,10 +55,8 @@ pub fn report_outcome(
     catalog: &Catalog,
     checked: &mut CheckedResources,
     before: &HashMap<ObjectKey, SubjectInPlan>,
-    applied: Vec<ApplyResult>,
+    mut results: HashMap<(ManagedKind, ObjectKey), ApplyResult>,
 ) {
-    let mut results: HashMap<_, _> =
-        applied.into_iter().map(|result| ((result.kind, result.key.clone()), result)).collect();
     let mut partly_written = HashMap::new();
     let mut failures = Predictions::new();
     for (resource, entry) in checked.iter_mut() {
@@ -90,7 +88,7 @@ pub fn report_outcome(
                     mark_in_sync(entry, &before, after.version_and_id, level);
                 }
                 let is_new_version = after.version_and_id != before.version_and_id;
-                add_later_advice(entry, after, is_new_version, || location_in_text(catalog, resource, None));
+                add_later_advice(entry, *after, is_new_version, || location_in_text(catalog, resource, None));
             }
             JobOutcome::Failed(prediction) => {
                 *entry = empty_entry(catalog, resource);
@@ -111,6 +109,12 @@ pub fn report_outcome(
         if let Some((version, id)) = registered {
             entry.add_write(format!("+ registered version {version}, id {id}"));
         }
+    }
+}
+
+pub fn report_releases(checked: &mut CheckedResources, written: &HashMap<ObjectKey, Vec<String>>) {
+    for (resource, entry) in checked.iter_mut().filter(|(resource, _)| resource.schema().is_some()) {
+        written.get(&resource.key).into_iter().flatten().for_each(|line| entry.add_write(line.clone()));
     }
 }
 

@@ -1,14 +1,25 @@
 //! Carries out the steps of a plan, and lists each write as it happens.
 
+use std::collections::HashMap;
+
+use futures::FutureExt;
+
+use crate::api::ManagedKind;
 use crate::gate::plan::Steps;
+use crate::gate::plan::releases::Releases;
+use crate::gate::plan::releases::steps::{Progress, Step};
 use crate::gate::plan::request::Request;
 use crate::gate::progress::progress_bar;
+use crate::gate::remote::RegistryConnection;
 use crate::gate::report::{Action, Report};
 use crate::gate::verdict::resets::Resets;
+use crate::reconcile::ObjectKey;
 use crate::reconcile::apply::{ApplyResult, JobOutcome, Run};
+use crate::reconcile::dry_run::manifests::Manifests;
+use crate::reconcile::dry_run::one_shot::Planned;
 use crate::reconcile::settings::LevelChange;
 use crate::repository::error::CommandError;
-use crate::repository::resources::resource::{Resource, ResourceId};
+use crate::repository::resources::resource::ResourceId;
 use crate::signals;
 
 /// What a run has written, even if it has then failed.
@@ -21,13 +32,15 @@ pub struct Writes {
     pub entry_levels: Vec<(ResourceId, String, LevelChange)>,
     /// Whether the settings are written, so that the Schemas and SubjectConfigs could begin.
     pub has_all_settings: bool,
-    pub resources: Vec<ApplyResult>,
+    /// For each Schema, a line about each release.
+    pub releases: HashMap<ObjectKey, Vec<String>>,
+    pub resources: HashMap<(ManagedKind, ObjectKey), ApplyResult>,
 }
 
 impl Writes {
     /// Stops at the first error. `plan` is the report on `steps`.
     pub async fn carry_out(&mut self, steps: Steps, plan: &Report, request: &Request<'_>) -> Result<(), CommandError> {
-        let Steps { remote, resets, levels, manifests, planned } = steps;
+        let Steps { remote, resets, levels, releases, manifests, planned } = steps;
         let new_subjects = plan.count_with_action(Action::Create);
         let changes = new_subjects + plan.count_with_action(Action::Update);
         if changes == 0 {
@@ -35,9 +48,7 @@ impl Writes {
             return Ok(());
         }
 
-        let run = Run::prepare(manifests, planned, remote.secrets.clone()).await;
-        let run = run.map_err(|error| CommandError::Usage(error.to_string()))?;
-        let mut record = |registry: &Resource, subject, change| self.entry_levels.push((registry.id, subject, change));
+        let mut run = prepare(manifests, planned, &remote).await?;
         if request.permissions.global {
             run.write_global_settings(&mut self.global_levels).await?;
             self.has_global_settings = true;
@@ -45,17 +56,96 @@ impl Writes {
         resets.write(&request.unit.head, &remote, &mut self.resets).await?;
         if request.permissions.global {
             run.read_global_settings().await?;
-            levels.write(&remote, &mut record).await?;
+            levels.write(&remote, &mut self.entry_levels).await?;
         }
         self.has_all_settings = true;
 
+        let interrupt = signals::stop_requested()?.shared();
+        let Some(progress) = self.register_releases(&releases, &remote, interrupt.clone()).await? else {
+            return Ok(());
+        };
+        run.continue_from(&progress.records);
+
         let bar = progress_bar("writing", changes);
-        self.resources = run.converge(&|| bar.inc(1), signals::stop_requested()?).await;
-        let is_finished = self.resources.iter().all(|result| matches!(result.ending, JobOutcome::InSync(_)));
+        let results = run.converge(&|| bar.inc(1), interrupt).await;
+        let is_finished = results.iter().all(is_in_sync);
+        results.into_iter().for_each(|result| self.add(result));
         if is_finished && new_subjects > 0 {
             // A subject gets its level only once it has a version.
-            levels.write(&remote, &mut record).await?;
+            levels.write(&remote, &mut self.entry_levels).await?;
         }
         Ok(())
     }
+
+    /// Returns None unless all of them were registered. A later text must then wait, or it would skip one for good.
+    async fn register_releases(
+        &mut self,
+        releases: &Releases,
+        remote: &RegistryConnection,
+        interrupt: impl Future<Output = ()> + Clone,
+    ) -> Result<Option<Progress>, CommandError> {
+        let bar = progress_bar("writing releases", releases.rounds.iter().map(Vec::len).sum());
+        let mut progress = Progress::default();
+        for round in &releases.rounds {
+            let manifests = progress.manifests(&Vec::from_iter(round), &releases.settings);
+            let planned = Planned {
+                configs: manifests.configs.clone(),
+                schemas: manifests.schemas.clone(),
+                ..Planned::default()
+            };
+            let results = prepare(manifests, planned, remote).await?.converge(&|| bar.inc(1), interrupt.clone()).await;
+            let is_finished = results.iter().all(is_in_sync);
+
+            let steps: HashMap<_, _> = round.iter().map(|step| ((ManagedKind::Schema, step.key()), step)).collect();
+            for mut result in results {
+                if let Some(step) = steps.get(&(result.kind, result.key.clone())) {
+                    self.add_step(step, &mut result, &mut progress);
+                }
+                self.add(result);
+            }
+            if !is_finished {
+                return Ok(None);
+            }
+        }
+        Ok(Some(progress))
+    }
+
+    /// Lists a step, and turns its `result` into that of today's Schema.
+    fn add_step(&mut self, step: &Step, result: &mut ApplyResult, progress: &mut Progress) {
+        if let JobOutcome::InSync(registration) = &result.ending {
+            progress.add(step, registration.record.clone());
+        }
+        if step.is_head() {
+            return;
+        }
+        let lines = self.releases.entry(step.key()).or_default();
+        if let Some((version, id)) = result.registered.take() {
+            lines.push(format!("+ {}: version {version}, id {id}", step.name));
+        }
+        match result.ending {
+            JobOutcome::Failed(_) => lines.push(format!("- {}: the run has stopped at this text", step.name)),
+            JobOutcome::InSync(_) => result.ending = JobOutcome::Left(None),
+            JobOutcome::Left(_) => {}
+        }
+    }
+
+    /// Replaces the ending of a resource, and keeps its earlier writes.
+    fn add(&mut self, mut result: ApplyResult) {
+        let key = (result.kind, result.key.clone());
+        if let Some(earlier) = self.resources.remove(&key) {
+            result.levels = [earlier.levels, result.levels].concat();
+            result.registered = result.registered.or(earlier.registered);
+        }
+        self.resources.insert(key, result);
+    }
+}
+
+async fn prepare(manifests: Manifests, planned: Planned, remote: &RegistryConnection) -> Result<Run, CommandError> {
+    Run::prepare(manifests, planned, remote.secrets.clone())
+        .await
+        .map_err(|error| CommandError::Usage(error.to_string()))
+}
+
+fn is_in_sync(result: &ApplyResult) -> bool {
+    matches!(result.ending, JobOutcome::InSync(_))
 }

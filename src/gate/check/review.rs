@@ -97,6 +97,11 @@ impl Review<'_> {
         continued.extend(pasts.iter().flat_map(|past| &past.predecessors).map(|old| old.resource.id));
 
         let earlier = AppliedHistory::new(unit, self.options, self.options.against_git.clone());
+        // `apply` takes one unit, and never an environment that may not be deployed.
+        let shows_pipeline = self.is_plan
+            && self.asks_a_registry()
+            && only_unit(&self.input.units).is_ok_and(|only| std::ptr::eq(only, unit));
+        let tags = if shows_pipeline { earlier.fetch_tags() } else { None };
         let base_with_pasts = base.map(|base| (&base.tip, pasts.as_slice()));
         let mut judge = Judge::new(head, base_with_pasts, self.assumptions()).with_policies(&policy_scopes);
         let (resets, (mut checked, verdict_notes)) = if self.asks_a_registry() {
@@ -131,10 +136,8 @@ impl Review<'_> {
                 self.asks_a_registry(),
             ));
         }
-        // `apply` takes one unit, and never an environment that may not be deployed.
-        let is_applicable = only_unit(&self.input.units).is_ok_and(|only| std::ptr::eq(only, unit));
-        if self.is_plan && self.asks_a_registry() && is_applicable {
-            preview::add(self, unit, &earlier, &mut checked)?;
+        if shows_pipeline {
+            preview::add(self, unit, &earlier, tags.as_ref(), &mut checked)?;
         }
         self.add_deployment_warnings(unit, &mut checked, &removed);
         if !self.asks_a_registry() {

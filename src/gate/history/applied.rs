@@ -8,6 +8,8 @@ use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
+use super::commits::CommitGraph;
+use super::tags::Tags;
 use crate::api::Reason;
 use crate::gate::check::options::Options;
 use crate::gate::check::units::ReviewUnit;
@@ -69,6 +71,12 @@ impl<'a> AppliedHistory<'a> {
         let source = if options.against.is_some() { HistorySource::Directory } else { HistorySource::Git(against_git) };
         let (ancestry, applied, applied_hash) = Default::default();
         AppliedHistory { unit, path, source, ancestry, applied, applied_hash }
+    }
+
+    /// Reads the tags, and completes a shallow clone. Call it before anything else reads history.
+    pub fn fetch_tags(&self) -> Option<Tags> {
+        let has_releases = self.unit.head.inventory.projects.all().iter().any(|project| project.releases.is_some());
+        has_releases.then(|| Tags::fetch(&self.path))
     }
 
     /// Opens git history once. Returns None if the files have none.
@@ -338,6 +346,17 @@ impl<'a> AppliedHistory<'a> {
             None => ancestry.parent(),
         };
         Ok(self.applied_hash.get_or_init(|| commit).clone())
+    }
+
+    /// Whether `commit` came after the last applied one, as far as that is known.
+    pub fn is_new(&self, commit: usize, graph: &CommitGraph) -> Result<bool, CommandError> {
+        let Some(ancestry) = self.git_history() else { return Ok(false) };
+        let Some(applied) = self.applied_commit(ancestry, self.named_revision())? else { return Ok(true) };
+        let position = match graph.position(&applied) {
+            None => graph.position(&ancestry.merge_base(&applied)?),
+            known => known,
+        };
+        Ok(position.is_none_or(|applied| !graph.contains(applied, commit)))
     }
 
     /// Reads the commit that `--applied-ref` records.

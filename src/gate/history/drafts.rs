@@ -18,13 +18,9 @@ pub fn was_enforced_since(versions: &[Version], first: usize, level: Level, curr
         !has_todays_settings(old, current)
             && levels::declared_level(old).is_some_and(|declared| declared.implies(level))
     };
-    let has_override =
-        |old: &PlacedSchema| old.resource.schema().is_some_and(|schema| schema.spec.breaking_change.is_some());
     // `versions` is oldest first. Check each with all the settings that it has had.
-    let mut revisions = versions[first..]
-        .iter()
-        .flat_map(|version| version.after_settings_edits.iter().chain([&version.as_first_committed, &version.placed]));
-    if !revisions.all(|old| declares(old) && !has_override(old)) {
+    let mut revisions = versions[first..].iter().flat_map(Version::revisions);
+    if !revisions.all(|old| declares(old) && old.declared_override().is_none()) {
         return false;
     }
     // Only commits that touch the Schema's own files are read, so it is unknown when a SubjectConfig was added. Its

@@ -4,11 +4,22 @@ use crate::api::Follow;
 use crate::gate::lookup::comparison::{Match, VersionMatcher};
 use crate::gate::lookup::input::local_schema;
 use crate::gate::lookup::outcome::Mismatch;
+use crate::reconcile::history::MAX_VERSIONS;
 use crate::reconcile::{Connection, Result};
 use crate::registry::Stored;
 use crate::repository::inventory::Inventory;
 use crate::repository::past::revision::PlacedSchema;
 use crate::schema::Subject;
+
+/// The newest [`MAX_VERSIONS`] versions of a subject, oldest first.
+pub async fn live_versions(subject: &Subject, connection: &Connection) -> Result<Vec<Stored>> {
+    let numbers = connection.versions(subject).await?;
+    let mut versions = Vec::new();
+    for number in &numbers[numbers.len().saturating_sub(MAX_VERSIONS)..] {
+        versions.extend(connection.version(subject, *number).await?);
+    }
+    Ok(versions)
+}
 
 /// The numbers of those `versions` of `subject` that have the text, the shared types and the contract of `placed`.
 pub async fn matching_versions(

@@ -5,9 +5,9 @@
 //!
 //! A `line` is one Schema's versions in git, newest first.
 
+use super::registered::live_versions;
 use crate::api::SchemaSpec;
 use crate::reconcile::Connection;
-use crate::reconcile::history::MAX_VERSIONS;
 use crate::reconcile::schema::references::pinned_version;
 use crate::registry::StoredReference;
 use crate::registry::contract::Contract;
@@ -75,7 +75,7 @@ impl RegisteredVersion {
     }
 }
 
-/// Reads up to [`MAX_VERSIONS`] versions of a Schema's subject, newest first.
+/// Reads the versions of a Schema's subject, newest first.
 async fn registered_versions(
     placed: &PlacedSchema,
     line: &[Version],
@@ -88,8 +88,7 @@ async fn registered_versions(
     let pinned: Vec<_> = declared.filter(|reference| pinned_version(reference).is_some()).collect();
 
     let mut versions = Vec::new();
-    for version in connection.versions(&subject).await?.into_iter().rev().take(MAX_VERSIONS) {
-        let Some(mut stored) = connection.version(&subject, version).await? else { continue };
+    for mut stored in live_versions(&subject, connection).await?.into_iter().rev() {
         // An unpinned reference moves when the referenced file is reverted, which this Schema's history does not show.
         for reference in &mut stored.references {
             reference.subject = subject.qualify(&reference.subject);
@@ -97,7 +96,8 @@ async fn registered_versions(
                 reference.version = None;
             }
         }
-        let contract = if has_contract { connection.contract(&subject, version).await? } else { Default::default() };
+        let contract =
+            if has_contract { connection.contract(&subject, stored.version).await? } else { Default::default() };
         let form = CanonicalForm::read(stored.schema_type, &stored.text).ok();
         versions.push(RegisteredVersion { form, references: stored.references, contract });
     }

@@ -11,6 +11,9 @@ pub struct Findings {
     /// The parts of an environment that could not be rendered.
     pub unchecked_parts: Vec<String>,
     pub data_loss: DataLoss,
+    /// Why the releases cannot be read.
+    pub unknown_releases: Option<String>,
+    pub is_disposable: bool,
     /// What the writes would undo.
     pub warnings: Vec<String>,
 }
@@ -27,8 +30,13 @@ pub enum Decision {
 }
 
 pub fn decide(findings: Findings) -> Decision {
-    let Findings { incomplete_input, has_failure, unchecked_parts: mut reasons, data_loss, mut warnings } = findings;
-    // A dependency that is left out may be the cause of a rejection.
+    let Findings { mut incomplete_input, has_failure, unchecked_parts: mut reasons, data_loss, mut warnings, .. } =
+        findings;
+    if let Some(why) = findings.unknown_releases {
+        let lines = if findings.is_disposable { &mut warnings } else { &mut incomplete_input };
+        lines.push(format!("releases may be skipped, because {why}"));
+    }
+    // A dependency or a release that is left out may be the cause of a rejection.
     if !incomplete_input.is_empty() {
         return Decision::Refuse(incomplete_input);
     }
@@ -67,6 +75,15 @@ mod tests {
         #[case] expected: Decision,
     ) {
         let (incomplete_input, unchecked_parts, warnings) = (lines(input), lines(unchecked), lines("hotfix"));
-        assert_eq!(decide(Findings { incomplete_input, has_failure, unchecked_parts, data_loss, warnings }), expected);
+        let findings = Findings {
+            incomplete_input,
+            has_failure,
+            unchecked_parts,
+            data_loss,
+            unknown_releases: None,
+            is_disposable: false,
+            warnings,
+        };
+        assert_eq!(decide(findings), expected);
     }
 }

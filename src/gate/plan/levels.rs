@@ -16,7 +16,7 @@ use crate::reconcile::{RegistryFailure, key_of, registry_name};
 use crate::repository::error::CommandError;
 use crate::repository::past::revision::Revision;
 use crate::repository::resources::catalog::Catalog;
-use crate::repository::resources::resource::Resource;
+use crate::repository::resources::resource::{Resource, ResourceId};
 
 /// What `apply` does about `spec.levels`.
 pub struct PlannedLevels {
@@ -83,17 +83,17 @@ pub async fn plan(
 }
 
 impl PlannedLevels {
-    /// Calls `record` for each write, with its registry resource and its subject.
+    /// Adds each write to `all`, with its registry resource and its subject.
     pub async fn write(
         &self,
         remote: &RegistryConnection,
-        mut record: impl FnMut(&Resource, String, LevelChange),
+        all: &mut Vec<(ResourceId, String, LevelChange)>,
     ) -> Result<(), RegistryFailure> {
         let entries = LevelEntries { catalog: &self.catalog, registries: &self.registries, remote };
         for (resource, inherited) in &self.written {
             let mut written = Vec::new();
             let result = entries.write(resource, inherited.clone(), &mut written).await;
-            written.into_iter().for_each(|(subject, change)| record(resource, subject, change));
+            all.extend(written.into_iter().map(|(subject, change)| (resource.id, subject, change)));
             result?;
         }
         Ok(())

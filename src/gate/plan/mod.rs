@@ -15,13 +15,16 @@ pub mod predicted;
 pub mod preview;
 pub mod ref_proof;
 pub mod refusals;
+pub mod releases;
 mod reporting;
 pub mod request;
 pub mod selection;
+mod stepwise;
 mod unnamed;
 
 use self::decision::Decision;
 use self::levels::PlannedLevels;
+use self::releases::Releases;
 use crate::gate::remote::RegistryConnection;
 use crate::gate::report::Report;
 use crate::gate::verdict::preflight::CheckedResources;
@@ -43,6 +46,7 @@ pub struct Steps {
     pub remote: RegistryConnection,
     pub resets: Resets,
     pub levels: PlannedLevels,
+    pub releases: Releases,
     pub manifests: Manifests,
     /// The dry run of `manifests`.
     pub planned: Planned,

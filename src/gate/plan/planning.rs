@@ -33,7 +33,7 @@ pub struct Planner<'a> {
     pub remote: &'a RegistryConnection,
 }
 
-fn prediction_of<'a>(planned: &'a Planned, key: &ObjectKey) -> Option<&'a Prediction> {
+pub fn prediction_of<'a>(planned: &'a Planned, key: &ObjectKey) -> Option<&'a Prediction> {
     planned.predictions.get(&(ManagedKind::Schema, key.clone()))
 }
 
@@ -191,7 +191,7 @@ impl Planner<'_> {
     }
 
     /// Repeats a dry run for the `edited` Schemas, those that are not in sync, and all that reference one of these.
-    async fn plan_again(
+    pub async fn plan_again(
         &self,
         manifests: &Manifests,
         mut settled: Planned,

@@ -1,6 +1,6 @@
 //! Adds the plan of a pipeline to the report of `plan`.
 //!
-//! The verdicts and the exit code of `plan` are the operator's. Whatever only `apply` refuses becomes a warning.
+//! The verdicts and the exit code of `plan` are the operator's, unless there are releases. Whatever only `apply` refuses becomes a warning.
 
 use std::collections::HashMap;
 
@@ -13,6 +13,7 @@ use crate::codes::APPLY_WOULD_REFUSE;
 use crate::gate::check::review::Review;
 use crate::gate::check::units::ReviewUnit;
 use crate::gate::history::applied::AppliedHistory;
+use crate::gate::history::tags::Tags;
 use crate::gate::remote::block_on;
 use crate::gate::report::{Action, ReportEntry, Severity};
 use crate::gate::verdict::preflight::CheckedResources;
@@ -26,13 +27,16 @@ pub fn add(
     review: &Review<'_>,
     unit: &ReviewUnit,
     earlier: &AppliedHistory<'_>,
+    tags: Option<&Tags>,
     checked: &mut CheckedResources,
 ) -> Result<(), CommandError> {
     let projects = unit.head.inventory.projects.all();
-    let may_differ = projects.iter().any(|project| project.global_compatibility.is_some())
+    let may_differ = tags.is_some()
+        || projects.iter().any(|project| project.global_compatibility.is_some())
         || checked.iter().any(|(_, entry)| !matches!(entry.action, Action::Unchanged | Action::Valid));
     let has_no_verdict = checked.iter().any(|(_, entry)| entry.action == Action::Unknown);
-    if !may_differ || has_no_verdict || is_for_operator(review, unit) {
+    let is_for_operator = is_for_operator(review, unit);
+    if !may_differ || has_no_verdict || (is_for_operator && tags.is_none()) {
         return Ok(());
     }
     let paths = InputScope::new(&review.options.paths, None)?.paths;
@@ -44,17 +48,23 @@ pub fn add(
 
     let is_before_merge = unit.base.as_ref().is_some_and(|base| base.fork.is_some());
     let permissions = Permissions { global: true, ..Permissions::default() };
-    let request = Request { permissions, ref_check: None, is_before_merge, review, unit, selection, earlier };
+    let request = Request { permissions, ref_check: None, is_before_merge, review, unit, selection, earlier, tags };
     let plan = match block_on(request.plan()) {
         Ok(plan) => plan,
+        Err(error) if tags.is_some() => return Err(error),
         Err(error) => {
             warn_of_run(checked, &[error.to_string()]);
             return Ok(());
         }
     };
+    if is_for_operator {
+        checked.iter_mut().for_each(|(resource, entry)| plan.steps.releases.report.warn_for_operator(resource, entry));
+        return Ok(());
+    }
+    add_steps(&plan, tags.is_some(), checked);
     add_global_level(&plan, unit, checked);
     // The pipeline's own checkout may have the history that this one lacks.
-    if earlier.is_complete() {
+    if earlier.is_complete() || tags.is_some() {
         add_refusals(&plan, checked);
     }
     Ok(())
@@ -64,6 +74,30 @@ pub fn add(
 fn is_for_operator(review: &Review<'_>, unit: &ReviewUnit) -> bool {
     let has_deployer = unit.loader.reading.environment().is_some_and(|environment| environment.deployer.is_some());
     review.options.cluster.is_some() || has_deployer || predicted::has_generated_files(&unit.head)
+}
+
+/// Takes over the verdicts that follow from the releases, and the commit to apply first.
+fn add_steps(plan: &Plan, has_releases: bool, checked: &mut CheckedResources) {
+    let releases = &plan.steps.releases.report;
+    let of_pipeline: HashMap<_, _> = plan.checked.iter().map(|(resource, entry)| (resource.id, entry)).collect();
+    for (resource, entry) in checked.iter_mut().filter(|(resource, _)| resource.schema().is_some()) {
+        let Some(&planned) = of_pipeline.get(&resource.id) else { continue };
+        let is_written = matches!(planned.action, Action::Create | Action::Update);
+        if releases.has_steps(resource) || (has_releases && is_written && planned.action != entry.action) {
+            let mut warnings = std::mem::replace(entry, planned.clone()).findings;
+            warnings.retain(|own| {
+                own.severity == Severity::Warning && planned.findings.iter().all(|new| new.code != own.code)
+            });
+            entry.findings.extend(warnings);
+            if is_written {
+                releases.list_steps(resource, entry);
+            }
+        } else if let Some(advice) = &planned.first_step {
+            entry.set_first_step(advice.clone());
+        } else if planned.action != Action::Rejected {
+            releases.warn_of_omissions(resource, entry);
+        }
+    }
 }
 
 /// Lists the write of `globalCompatibility`, for which the input has no resource.

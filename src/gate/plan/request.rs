@@ -8,14 +8,16 @@ use super::ownership::Ownership;
 use super::permissions::Permissions;
 use super::planning::Planner;
 use super::ref_proof::{RefCheck, RefProof};
+use super::releases::{ReleasePlanner, Releases};
 use super::selection::Selection;
-use super::{Plan, Steps, global, levels, old_levels, predicted, refusals, unnamed};
+use super::{Plan, Steps, global, levels, old_levels, predicted, refusals, stepwise, unnamed};
 use crate::api::Reason;
 use crate::gate::check::review::Review;
 use crate::gate::check::unchecked_parts;
 use crate::gate::check::units::ReviewUnit;
 use crate::gate::check::unread::withhold_verdicts;
 use crate::gate::history::applied::AppliedHistory;
+use crate::gate::history::tags::Tags;
 use crate::gate::remote::RegistryConnection;
 use crate::gate::report::Action;
 use crate::gate::verdict::manifests::valid_manifests;
@@ -48,6 +50,8 @@ pub struct Request<'a> {
     pub selection: &'a Selection,
     /// The history that shows what was applied before.
     pub earlier: &'a AppliedHistory<'a>,
+    /// None if no project has `releases`.
+    pub tags: Option<&'a Tags>,
 }
 
 impl Request<'_> {
@@ -65,7 +69,7 @@ impl Request<'_> {
             global::withhold_unless_asked(permissions.global, selection, &mut checked, &mut manifests, &remote).await?;
         let levels = levels::plan(permissions.global, head, selection, &mut checked, &mut manifests, &remote).await?;
 
-        let (mut planned, ownership) = self.dry_run(&mut manifests, &remote).await?;
+        let (mut planned, ownership, releases) = self.dry_run(&mut manifests, &withheld, &remote).await?;
         withheld.add_rejections(&manifests, &mut planned, &remote).await?;
         reword_adoption_problems(&mut planned.predictions, |reason| earlier.remedy(reason));
         live::report_predictions(catalog, &mut checked, &planned.predictions);
@@ -75,6 +79,14 @@ impl Request<'_> {
             None => RefProof::default(),
         };
         self.add_guards(&mut checked, &mut planned, &ownership)?;
+        stepwise::name_first_commits(self, &ownership, &mut checked)?;
+        for (resource, entry) in &mut checked {
+            match entry.action {
+                // The violations may name their versions.
+                Action::Rejected => releases.report.list_steps(resource, entry),
+                _ => releases.report.warn_of_omissions(resource, entry),
+            }
+        }
         let mut incomplete_input = refusals::of_unwritten(selection, &checked);
         incomplete_input.extend(unnamed::refusals(selection, &checked));
         withhold_verdicts(&self.review.input.other_rules.unreadable, head, &mut checked);
@@ -93,6 +105,8 @@ impl Request<'_> {
             unchecked_parts: Vec::new(),
             data_loss: DataLoss::NoSign,
             warnings,
+            unknown_releases: releases.gap.clone(),
+            is_disposable: permissions.accepts_older_versions,
         };
         // These cost further requests, and matter only to a run that would write.
         if findings.incomplete_input.is_empty() && !has_failure {
@@ -101,7 +115,7 @@ impl Request<'_> {
                 findings.data_loss = self.data_loss(&checked, &ownership, &proof, &remote).await?;
             }
         }
-        let steps = Steps { remote, resets, levels, manifests, planned };
+        let steps = Steps { remote, resets, levels, releases, manifests, planned };
         Ok(Plan { decision: decide(findings), report, checked, notes, steps })
     }
 
@@ -138,8 +152,9 @@ impl Request<'_> {
     async fn dry_run(
         &self,
         manifests: &mut Manifests,
+        withheld: &global::UnwrittenSettings,
         remote: &RegistryConnection,
-    ) -> Result<(Planned, Ownership), CommandError> {
+    ) -> Result<(Planned, Ownership, Releases), CommandError> {
         let schemas = self.selection.schemas(&self.unit.head);
         let policies = Policies::new(DeclaredPolicies::new(&self.unit.head, Some(self.review.disk)), None);
         let of_flag = PolicySet::of_flag(&self.review.options.fail_on);
@@ -157,7 +172,12 @@ impl Request<'_> {
             earlier: self.earlier,
             remote,
         };
-        planner.plan(manifests).await
+        let (mut planned, ownership) = planner.plan(manifests).await?;
+        let Some(tags) = self.tags else { return Ok((planned, ownership, Releases::default())) };
+        let working_tree = &self.unit.head;
+        let of_releases = ReleasePlanner { planner: &planner, tags, working_tree, ownership: &ownership, withheld };
+        let releases = of_releases.plan(manifests, &mut planned).await?;
+        Ok((planned, ownership, releases))
     }
 
     /// Rejects each new subject that only comes from moving a file away from its rule.

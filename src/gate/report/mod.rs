@@ -146,6 +146,9 @@ pub struct ReportEntry {
     /// The level that the change breaks, whether or not an override permits that.
     #[serde(skip)]
     pub broken_level: Option<Level>,
+    /// Names the commit after which a rejected change would pass.
+    #[serde(skip)]
+    pub first_step: Option<String>,
     /// Whether it was compared at BACKWARD only because nothing names a level.
     #[serde(skip)]
     pub is_level_assumed: bool,
@@ -326,6 +329,15 @@ impl ReportEntry {
 
     pub fn warn_tentatively(&mut self, code: &str, message: String, location: Location) {
         self.findings.push(Diagnostic { is_tentative: true, ..Diagnostic::warning(code, message, location) });
+    }
+
+    /// Replaces the hints of the violations, whose edits would undo a change that has passed its own check.
+    pub fn set_first_step(&mut self, advice: String) {
+        for violation in self.findings.iter_mut().filter(|finding| finding.is_violation) {
+            violation.hint = Some(advice.clone());
+            violation.fix.clear();
+        }
+        self.first_step = Some(advice);
     }
 
     /// Lists a write that the summary does not name.

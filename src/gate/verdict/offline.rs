@@ -82,6 +82,12 @@ pub fn review_schema(
     }
 }
 
+/// Whether a text passes after `versions`, with the settings that `placed` has.
+pub fn passes_after(placed: &PlacedSchema, text: &Snapshot, versions: &[Version], assumptions: Assumptions) -> bool {
+    let Some(schema) = placed.resource.schema() else { return false };
+    SchemaReview { placed, schema, snapshot: text.clone(), past: None, assumptions }.passes_after(versions)
+}
+
 impl<'a> SchemaReview<'a> {
     /// Returns None if the Schema's text or references cannot be resolved.
     pub fn new(placed: &'a PlacedSchema, past: &'a SchemaPast, assumptions: Assumptions) -> Option<SchemaReview<'a>> {
@@ -232,9 +238,7 @@ impl<'a> SchemaReview<'a> {
         }
         Some(AcceptedTexts::of(history, &self.snapshot, |version, before| {
             // A later commit may have changed the override, the level or the consumer that kept the text out.
-            let mut revisions =
-                version.after_settings_edits.iter().chain([&version.as_first_committed, &version.placed]);
-            revisions.any(|placed| self.as_committed(placed, version).is_some_and(|review| review.passes_after(before)))
+            version.revisions().any(|placed| passes_after(placed, &version.snapshot, before, self.assumptions))
         }))
     }
 

@@ -2,7 +2,9 @@
 
 use std::sync::Arc;
 
-use crate::api::{AdviceStatus, ManagedKind, Reason, Schema, SubjectConfig};
+use crate::api::{
+    AdviceStatus, LastApplied, ManagedKind, Reason, ReferenceStatus, Schema, SchemaStatus, SubjectConfig,
+};
 use crate::reconcile::dry_run::manifests::{MemoryStore, store};
 use crate::reconcile::dry_run::prediction::{ExpectedAction, Prediction};
 use crate::reconcile::producer::obstacle::LookupProblem;
@@ -32,6 +34,7 @@ pub struct ApplyResult {
 #[derive(Clone, Default)]
 pub struct Registration {
     pub version_and_id: Option<(i64, i64)>,
+    pub record: AppliedRecord,
     pub advice: Vec<AdviceStatus>,
     /// Why producers may not find the version. None if that is not known.
     pub(crate) obstacles: Option<Vec<LookupProblem>>,
@@ -39,8 +42,41 @@ pub struct Registration {
     pub(crate) is_level_denied: bool,
 }
 
+/// The part of a status from which the next change of a Schema continues.
+#[derive(Clone, Default)]
+pub struct AppliedRecord {
+    pub last_applied: Option<LastApplied>,
+    pub references: Vec<ReferenceStatus>,
+    pub declared_entries: Option<String>,
+}
+
+impl AppliedRecord {
+    pub fn of(status: &SchemaStatus) -> AppliedRecord {
+        AppliedRecord {
+            last_applied: status.last_applied.clone(),
+            references: status.references.clone(),
+            declared_entries: status.declared_entries.clone(),
+        }
+    }
+
+    pub fn version(&self) -> Option<i64> {
+        self.last_applied.as_ref().map(|applied| applied.version)
+    }
+
+    pub fn status(&self) -> SchemaStatus {
+        let AppliedRecord { last_applied, references, declared_entries } = self.clone();
+        SchemaStatus {
+            latest_version: self.version(),
+            last_applied,
+            references,
+            declared_entries,
+            ..Default::default()
+        }
+    }
+}
+
 pub enum JobOutcome {
-    InSync(Registration),
+    InSync(Box<Registration>),
     /// The registry rejected it, or kept failing.
     Failed(Box<Prediction>),
     /// The run ended first. It has the reason if the resource was waiting for another one.
@@ -117,7 +153,7 @@ impl<K: Managed, S: Default> Job<K, S> {
     pub fn into_applied(mut self, tracker_of: fn(&mut S) -> &mut Tracker) -> ApplyResult {
         self.release_state(tracker_of);
         let ending = match (self.stage, self.problem) {
-            (Stage::InSync, _) => JobOutcome::InSync(self.registration),
+            (Stage::InSync, _) => JobOutcome::InSync(Box::new(self.registration)),
             (Stage::Failed, Some(problem)) => JobOutcome::Failed(problem),
             (Stage::Retrying, Some(problem)) => {
                 JobOutcome::Failed(Box::new(Prediction { expected: ExpectedAction::Unknown, ..*problem }))
@@ -173,6 +209,7 @@ impl Job<Schema, SchemaState> {
         if let Some(status) = status {
             self.registration = Registration {
                 version_and_id: status.version_in_use(),
+                record: AppliedRecord::of(&status),
                 advice: status.advice.clone(),
                 is_level_denied: outcome.observed.settings.levels.denied.is_some(),
                 obstacles: outcome.observed.settings.findability.as_ref().map(|found| found.obstacles.clone()),

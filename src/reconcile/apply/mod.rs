@@ -12,7 +12,7 @@ use std::time::Duration;
 use futures::{StreamExt, stream};
 use tokio::time::Instant;
 
-pub use self::job::{ApplyResult, JobOutcome, Registration};
+pub use self::job::{AppliedRecord, ApplyResult, JobOutcome, Registration};
 use self::job::{Job, Stage};
 use crate::api::{ManagedKind, Reason, Schema, SubjectConfig};
 use crate::reconcile::dry_run::loaded::{Duplicate, LoadedResources, load};
@@ -22,7 +22,7 @@ use crate::reconcile::dry_run::prediction::ExpectedAction;
 use crate::reconcile::schema::{SchemaState, overrides};
 use crate::reconcile::settings::{LevelChange, Tracker, global};
 use crate::reconcile::subject_config::state::ConfigState;
-use crate::reconcile::{Env, RegistryFailure, RunSettings, Timings, key_of};
+use crate::reconcile::{Env, ObjectKey, RegistryFailure, RunSettings, Timings, key_of};
 use crate::registry::credentials::Objects;
 
 /// How long errors are retried after a resource has last settled.
@@ -77,6 +77,16 @@ impl Run {
             }
         }
         Ok(run)
+    }
+
+    /// Lets Schemas continue from the versions that an earlier run of this command has registered for them.
+    pub fn continue_from(&mut self, records: &HashMap<ObjectKey, AppliedRecord>) {
+        for job in &mut self.schemas {
+            if let Some(record) = records.get(&key_of(&job.object)) {
+                job.object.status = Some(record.status());
+                store(&self.objects.schemas, job.object.clone().into());
+            }
+        }
     }
 
     /// Writes the `spec.global` of each registry resource that has one, and adds the changes of the level to `written`.

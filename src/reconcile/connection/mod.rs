@@ -4,6 +4,7 @@
 //! a [`writer`]. In the operator, a background task loads the credentials and probes the registry.
 
 mod absences;
+pub(crate) mod assumed_versions;
 pub mod backup_report;
 mod deleted_secret;
 pub mod findings;
@@ -34,6 +35,7 @@ use tokio::sync::{Notify, Semaphore, watch};
 use tokio::time::Instant;
 
 use self::absences::Absences;
+use self::assumed_versions::AssumedVersions;
 use self::backup_report::BackupReport;
 use self::deleted_secret::DeletedSecret;
 use self::ledger::{Backups, Ledger};
@@ -97,6 +99,8 @@ pub struct Connection {
     pub reconnect: Notify,
     /// Referenced versions that were read recently.
     pub versions: VersionCache,
+    /// Set only for a dry run.
+    pub(crate) assumed: std::sync::OnceLock<Arc<AssumedVersions>>,
     /// Recent reads of subjects, shared by the SchemaConsumers of each subject.
     pub views: SubjectViews,
     /// Knows from one listing which subjects do not exist, for the plan of a large `apply`.
@@ -166,6 +170,7 @@ impl Connection {
             global_stale: Notify::new(),
             reconnect: Notify::new(),
             versions: VersionCache::default(),
+            assumed: Default::default(),
             views: SubjectViews::default(),
             parent_configs: ParentConfigs::default(),
             absences: Absences::default(),

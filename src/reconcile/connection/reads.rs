@@ -5,6 +5,7 @@
 
 use std::collections::BTreeSet;
 
+use super::assumed_versions::AssumedVersion;
 use crate::api::{Level, Mode};
 use crate::ids::set::Id;
 use crate::reconcile::{Connection, Result, context_of};
@@ -36,10 +37,8 @@ macro_rules! tracked {
 
 impl Connection {
     tracked! {
-        versions(subject: &Subject) -> Vec<Version>;
         versions_with_deleted(subject: &Subject) -> Vec<i64>;
         highest_version(subject: &Subject) -> Option<i64>;
-        contract(subject: &Subject, version: Version) -> Contract;
         referrers(subject: &Subject, latest: Version) -> Option<Referrers>;
         mode(subject: &Subject) -> Mode;
         effective_settings(subject: &Subject) -> Settings;
@@ -49,7 +48,31 @@ impl Connection {
         all_versions() -> Vec<Stored>;
     }
 
+    pub(crate) fn assumed_versions(&self, subject: &Subject) -> &[AssumedVersion] {
+        self.assumed.get().map_or(&[], |assumed| assumed.of(subject))
+    }
+
+    fn assumed_version(&self, subject: &Subject, version: Version) -> Option<&AssumedVersion> {
+        self.assumed_versions(subject).iter().find(|assumed| assumed.stored.version == version)
+    }
+
+    pub async fn versions(&self, subject: &Subject) -> Result<Vec<Version>> {
+        let mut versions = self.track(self.client.versions(subject).await)?;
+        versions.extend(self.assumed_versions(subject).iter().map(|assumed| assumed.stored.version));
+        Ok(versions)
+    }
+
+    pub async fn contract(&self, subject: &Subject, version: Version) -> Result<Contract> {
+        match self.assumed_version(subject, version) {
+            Some(assumed) => Ok(assumed.contract.clone()),
+            None => self.track(self.client.contract(subject, version).await),
+        }
+    }
+
     pub async fn latest(&self, subject: &Subject) -> Result<Option<Stored>> {
+        if let Some(assumed) = self.assumed_versions(subject).last() {
+            return Ok(Some(assumed.stored.clone()));
+        }
         // The listing only saves requests. If it fails, the subject is read instead.
         let list_subjects = async { Box::pin(self.subjects()).await.unwrap_or(None) };
         if self.absences.lacks(subject, list_subjects).await {
@@ -65,6 +88,9 @@ impl Connection {
     }
 
     pub async fn version(&self, subject: &Subject, version: Version) -> Result<Option<Stored>> {
+        if let Some(assumed) = self.assumed_version(subject, version) {
+            return Ok(Some(assumed.stored.clone()));
+        }
         let stored = self.track(self.client.version(subject, version).await)?;
         if stored.is_none() {
             self.confirm_absence(subject).await?;

@@ -77,6 +77,7 @@ pub async fn load(
             if is_for_apply && !env.run.carries_out_plans {
                 // If many subjects are new, one listing replaces a request for each.
                 connection.absences.enable();
+                connection.assumed.get_or_init(|| manifests.assumed_versions.clone());
             }
         }
     }

@@ -8,6 +8,7 @@ use k8s_openapi::api::core::v1::ConfigMap;
 use kube::Resource;
 
 use crate::api::{KeyRef, Schema, SchemaConsumer, SchemaRegistry, SubjectConfig};
+use crate::reconcile::connection::assumed_versions::AssumedVersions;
 use crate::reconcile::env::GivenPolicies;
 use crate::reconcile::other_levels::RepositoryLevels;
 use crate::reconcile::resources::{SchemaText, schema_text};
@@ -40,6 +41,8 @@ pub struct Manifests {
     /// The policies of each Schema, instead of those of `registries`.
     pub(crate) policies: HashMap<ObjectKey, GivenPolicies>,
     pub(crate) repository_levels: Arc<RepositoryLevels>,
+    /// A run that writes ignores these.
+    pub(crate) assumed_versions: Arc<AssumedVersions>,
 }
 
 impl Manifests {

@@ -3,7 +3,8 @@
 use std::sync::Arc;
 
 use crate::api::{
-    AdviceStatus, Level, Reason, SchemaConsumerStatus, SchemaStatus, SubjectConfigStatus, ViolationStatus,
+    AdviceStatus, Level, Reason, ReferenceStatus, SchemaConsumerStatus, SchemaStatus, SubjectConfigStatus,
+    ViolationStatus,
 };
 use crate::policy::PolicyReview;
 use crate::reconcile::consumer::impact::AffectedConsumer;
@@ -60,6 +61,8 @@ pub struct Prediction {
     pub earlier_version: Option<String>,
     /// Why the subject is not adopted, without the operator's remedy.
     pub adoption_problem: Option<external::AdoptionProblem>,
+    /// The versions that the references have resolved to.
+    pub(crate) references: Vec<ReferenceStatus>,
     /// The inputs of the comparison.
     pub compared: Option<Arc<ComparisonInput>>,
     /// The level that the change breaks, whether or not an override permits that.
@@ -114,6 +117,7 @@ impl Prediction {
             is_rollback: false,
             earlier_version: None,
             adoption_problem: None,
+            references: Vec::new(),
             compared: None,
             broken_level: None,
             level_change: None,
@@ -142,6 +146,7 @@ impl Prediction {
             obstacles: observed.settings.findability.as_ref().map(|found| found.obstacles.clone()),
             is_rollback: matches!(plan, Plan::Planned(Step::Register(Change::Rollback(_)))),
             adoption_problem: external::adoption_problem(observed, plan),
+            references: observed.inputs.resolved.clone().unwrap_or_default(),
             compared: outcome.compared.clone(),
             denied_check: observed.settings.is_check_denied.then(|| DeniedCheck {
                 assumes_level: observed.reading().is_some_and(|reading| {

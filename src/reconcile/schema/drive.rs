@@ -233,6 +233,7 @@ async fn observe_for_status(
     );
     if is_or_may_become_latest
         && !observed.settings.is_replica
+        && !target.follows_assumed_version()
         && let Ok(found) = findable::observe(schema, observed, target, registered.is_some(), state).await
     {
         updates.push(Update::Findability(found));

@@ -139,7 +139,7 @@ impl Target {
         references: &[ReferenceStatus],
         contract: Option<&Contract>,
     ) -> Result<Option<Version>> {
-        if !self.may_send {
+        if !self.may_send || self.follows_assumed_version() {
             return Ok(None);
         }
         let connection = &self.session.connection;
@@ -181,6 +181,11 @@ impl Target {
     /// Whether it references a version that a dry run only planned. The registry can neither look it up nor check it.
     pub fn has_planned_reference(&self) -> bool {
         self.references.iter().any(|reference| reference.id == PLANNED_ID.0)
+    }
+
+    /// Whether a dry run only assumes the subject's latest version, so that the registry cannot compare with it.
+    pub(crate) fn follows_assumed_version(&self) -> bool {
+        !self.session.connection.assumed_versions(&self.subject).is_empty()
     }
 
     /// The versions that the candidate is compared with.

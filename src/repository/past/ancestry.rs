@@ -37,7 +37,7 @@ const DEFAULT_BRANCHES: [&str; 5] = [
 /// The git history behind the working tree.
 pub struct Ancestry {
     /// The root directory of the repository.
-    top: PathBuf,
+    pub top: PathBuf,
     /// The hash of HEAD.
     pub head: String,
     pub is_shallow: bool,
@@ -246,6 +246,18 @@ impl Ancestry {
             .collect();
         follow_git_history(&mut searches, commit, hash, &tip, &self.loader)?;
         Ok(searches.into_iter().map(|search| search.versions).collect())
+    }
+
+    /// The version that one commit has of each Schema, even under another path or subject.
+    pub fn versions_at(
+        &self,
+        hash: &str,
+        working_tree: &Revision,
+        schemas: &[&PlacedSchema],
+    ) -> Result<Vec<Option<Version>>, CommandError> {
+        let pair = RevisionPair { earlier: &self.revision(hash)?, later: working_tree, later_tree: None };
+        let found = schemas.iter().zip(pair.relatives(schemas, |_| true));
+        Ok(found.map(|(placed, found)| Version::declared_by(found.predecessors.first()?, placed, "")).collect())
     }
 
     /// Whether some Schema has a text that HEAD does not have.

@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 use super::dangling;
 use super::loader::Loader;
 use super::revision::{PlacedSchema, Revision, RevisionPair, is_new_version};
-use crate::api::{DeletionPolicy, Level, SchemaType};
+use crate::api::{DeletionPolicy, Level, Override, SchemaType};
 use crate::compat::formats::Unreadable;
 use crate::compat::model::profile::CONFLUENT_8_3;
 use crate::repository::error::CommandError;
@@ -30,6 +30,8 @@ use crate::schema::Reading;
 pub struct Version {
     /// The revision that introduced it.
     pub label: String,
+    /// The hash of that commit. Empty outside git.
+    pub commit: String,
     /// The date and subject line of that commit.
     pub description: String,
     pub snapshot: Snapshot,
@@ -37,11 +39,28 @@ pub struct Version {
     pub placed: PlacedSchema,
     /// The Schema before any later edit of its settings.
     pub as_first_committed: PlacedSchema,
-    /// The Schema after each edit of its level or override that kept this text.
-    pub after_settings_edits: Vec<PlacedSchema>,
+    /// The Schema after each edit of its level or override that kept this text, with its commit. Newest first.
+    after_settings_edits: Vec<(String, PlacedSchema)>,
 }
 
 impl Version {
+    /// The Schema with each level and override that it has had, and the commit that set them. Newest first.
+    pub fn commits(&self) -> impl DoubleEndedIterator<Item = (&str, &PlacedSchema)> {
+        let edits = self.after_settings_edits.iter().map(|(commit, placed)| (commit.as_str(), placed));
+        edits.chain([(self.commit.as_str(), &self.as_first_committed)])
+    }
+
+    /// The same without the commits, and with the other resources of its newest revision too.
+    pub fn revisions(&self) -> impl Iterator<Item = &PlacedSchema> {
+        self.commits().map(|(_, placed)| placed).chain([&self.placed])
+    }
+
+    /// The override that came with this text. A used one may stay in the file for later texts.
+    pub fn own_override(&self, previous: &Version) -> Option<&Override> {
+        let earlier = previous.placed.declared_override();
+        self.commits().filter_map(|(_, placed)| placed.declared_override()).find(|own| Some(*own) != earlier)
+    }
+
     /// The version that a Schema declares. None if no registry would accept its text. References that its revision
     /// lacks are taken from `later`.
     pub fn declared_by(placed: &PlacedSchema, later: &PlacedSchema, label: &str) -> Option<Version> {
@@ -58,6 +77,7 @@ impl Version {
         }
         Some(Version {
             label: label.to_owned(),
+            commit: String::new(),
             description: String::new(),
             snapshot,
             placed: placed.clone(),
@@ -82,9 +102,9 @@ fn may_be_accepted(snapshot: &Snapshot, placed: &PlacedSchema) -> bool {
     }
 }
 
-/// The level that a Schema declares itself, and whether it has an override.
-fn level_and_override(placed: &PlacedSchema) -> Option<(Option<Level>, bool)> {
-    placed.resource.schema().map(|schema| (schema.spec.compatibility, schema.spec.breaking_change.is_some()))
+/// The level that a Schema declares itself, and its override.
+fn level_and_override(placed: &PlacedSchema) -> Option<(Option<Level>, Option<&Override>)> {
+    placed.resource.schema().map(|schema| (schema.spec.compatibility, schema.spec.breaking_change.as_ref()))
 }
 
 fn snapshot_with_later_references(placed: &PlacedSchema, later: &PlacedSchema) -> Option<Snapshot> {
@@ -148,7 +168,7 @@ impl HistorySearch {
                     Some(newer) if !is_new_version(&version.snapshot, &newer.snapshot) => {
                         let later = std::mem::replace(&mut newer.as_first_committed, version.placed);
                         if level_and_override(&later) != level_and_override(placed) {
-                            newer.after_settings_edits.push(later);
+                            newer.after_settings_edits.push((newer.commit.clone(), later));
                         }
                     }
                     _ => self.versions.push(version),
@@ -163,7 +183,8 @@ impl HistorySearch {
     /// Attributes the oldest known version to this commit, until an earlier commit shows the same text.
     fn attribute_to_commit(&mut self, entry: &LogEntry) {
         if let (SearchPosition::Valid(_), Some(version)) = (&self.position, self.versions.last_mut()) {
-            version.label = format!("commit {}", entry.commit);
+            version.label = format!("commit {:.8}", entry.commit);
+            version.commit.clone_from(&entry.commit);
             version.description = entry.description.clone();
         }
     }

@@ -6,7 +6,7 @@ use std::collections::HashMap;
 use std::path::Path;
 use std::rc::Rc;
 
-use crate::api::{Follow, Level, SchemaSpec};
+use crate::api::{Follow, Level, Override, SchemaSpec};
 use crate::reconcile::schema::contract::has_same_entries;
 use crate::reconcile::schema::references::pinned_version;
 use crate::repository::error::CommandError;
@@ -47,6 +47,10 @@ impl PlacedSchema {
     /// Returns its text with the texts that it references. None if the resource is invalid or these do not resolve.
     pub fn snapshot(&self) -> Option<Snapshot> {
         self.catalog.snapshot(&self.resource, self.resource.schema()?).ok()
+    }
+
+    pub fn declared_override(&self) -> Option<&Override> {
+        self.resource.schema()?.spec.breaking_change.as_ref()
     }
 
     /// The subjects of the Schemas that it references, directly or not.

@@ -75,6 +75,9 @@ pub struct Project {
     /// Whether `apply` resets a level or a read-only mode whose declaration was removed, as by a git revert. The
     /// operator reads this field from its registry resource instead.
     pub reset_removed_settings: bool,
+    /// A glob of the git tags from which the schemas are published, such as "v*". `apply` first registers the texts of the
+    /// releases that the registry has missed.
+    pub releases: Option<String>,
     /// Globs of files to skip.
     exclude: Vec<String>,
     /// The namespace of generated resources.
@@ -284,6 +287,12 @@ impl Project {
         };
         if let Some(template) = self.rules.iter().flat_map(|rule| &rule.subject).chain(&self.subject).find(is_unknown) {
             return Some(format!("unknown placeholder in {template:?}; use {{stem}}, {{path}} or {{record}}"));
+        }
+        // Git allows none of these in the name of a tag.
+        let is_no_glob =
+            |glob: &&String| glob.is_empty() || glob.contains(['[', '^', '\\', ' ']) || glob.starts_with("refs/");
+        if let Some(pattern) = self.releases.as_ref().filter(is_no_glob) {
+            return Some(format!("releases: {pattern:?} matches no tag; use a tag's name with * or ?, such as \"v*\""));
         }
         let overrides = self.overrides.iter().map(|entry| (&entry.subject, &entry.reason));
         let mut reasons = overrides.chain(self.acknowledge.iter().map(|entry| (&entry.subject, &entry.reason)));

@@ -206,7 +206,6 @@ impl BlobReader {
 
 /// A commit, with what it changed against its first parent.
 pub struct LogEntry {
-    /// The abbreviated hash.
     pub commit: String,
     /// The date and the subject line.
     pub description: String,
@@ -247,7 +246,7 @@ impl Log {
         let header = field_text(header)?;
         let (hash, description) = header.trim_start_matches(['\n', '\u{1}']).split_once(' ').unwrap_or_default();
         let changes = self.read_changes()?;
-        Ok(Some(LogEntry { commit: hash.chars().take(8).collect(), description: description.to_owned(), changes }))
+        Ok(Some(LogEntry { commit: hash.to_owned(), description: description.to_owned(), changes }))
     }
 
     /// Reads a commit's changes. Each is `:<old mode> <new mode> <old id> <new id> <letter>` and a path.

@@ -283,21 +283,18 @@ async fn idl_comment_with_crlf_is_another_text_for_java() {
 }
 
 #[tokio::test]
-async fn the_guides_loop_fills_a_new_registry_with_every_release() {
+async fn new_registry_gets_every_release() {
     with_project("release-tags", async |project| {
         let mut builds = Vec::new();
-        project.configure("");
+        project.configure("releases: 'v*'");
         for (tag, optional) in [("v1.9", &[][..]), ("v1.10", &["note"])] {
             project.write_schema("parcels-value.avsc", &texts::avro_with_id(optional));
             project.workspace.commit();
             project.workspace.git(&format!("tag {tag}"));
             builds.push(project.build(AvroClass, &[LOOK_UP]).await);
         }
-        let guide = include_str!("../../../docs/guides/clients.md");
-        let script = guide.split("```").find_map(|block| block.strip_prefix("sh\n")).expect("the guide has a script");
 
-        let script = format!("REGISTRY={}\n{script}", project.registry.url());
-        crate::fixture::shell::bash(&project.workspace, &script, &[]).await.ok();
+        project.apply("+ release v1.9: version 1").await;
 
         for build in builds {
             project.expect_right_values(&build).await;

@@ -22,6 +22,7 @@ mod new_policy;
 mod ordinary_histories;
 mod outage;
 mod pipelines;
+mod plan_histories;
 mod recreated_objects;
 mod release_histories;
 mod rollout_histories;

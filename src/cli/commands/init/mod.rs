@@ -21,6 +21,7 @@ use self::adoption::{Adoption, RegistrySource};
 use self::layout::Layout;
 use crate::cli::connect::RegistryFlags;
 use crate::cli::output::{self, message_line};
+use crate::gate::history::tags::Tags;
 use crate::repository::error::CommandError;
 use crate::repository::paths;
 use crate::repository::project::FILE_NAME;
@@ -57,8 +58,8 @@ pub fn run(arguments: &InitArguments) -> Result<u8, CommandError> {
         .refuse_misnamed_file(&Disk::default(), &TreeListing::new())?;
     let registry = RegistrySource { flags: &arguments.connection, patterns: &arguments.subject };
     let layout = Layout::inspect(&directory, arguments.connection.is_given().then_some(&registry))?;
-    let created = std::fs::File::create_new(&file)
-        .and_then(|mut created| created.write_all(template::render_project_file(&layout, &directory).as_bytes()));
+    let text = template::render_project_file(&layout, Tags::local(&directory).suggested_pattern(), &directory);
+    let created = std::fs::File::create_new(&file).and_then(|mut created| created.write_all(text.as_bytes()));
     created.map_err(|error| CommandError::for_file(&name, format!("cannot write it: {error}")))?;
 
     let mut lines = vec![format!("Wrote {name}.")];

@@ -28,7 +28,9 @@ fn environment_as_yaml(environment: &Environment, directory: &Path) -> String {
     format!("{{name: {}, {key}: {}{values}}}", quoted(&environment.name), path(environment.root()))
 }
 
-pub fn render_project_file(layout: &Layout, directory: &Path) -> String {
+pub fn render_project_file(layout: &Layout, releases: Option<&str>, directory: &Path) -> String {
+    let releases =
+        releases.map_or(r##"# releases: "v*""##.to_owned(), |pattern| format!("releases: {}", quoted(pattern)));
     let include = yaml_list("include", layout.roots.iter().map(|root| quoted(&root.path)), "schemas");
     let exclude = yaml_list("exclude", layout.exclude.iter().map(|glob| quoted(glob)), r#""drafts/*""#);
     let subjects = layout.subjects.iter().map(|SubjectRule { path, subject, level, references, .. }| {
@@ -87,6 +89,9 @@ output: {output}
 
 # When a level is no longer declared, as after a git revert, `apply` resets it unless that would loosen it.
 resetRemovedSettings: true
+
+# The git tags of releases. If a registry has missed one, `apply` first registers its texts, for the producers that use it.
+{releases}
 
 # The formats that are registered normalized. Their producers need normalize.schemas=true.
 {normalize}

@@ -18,7 +18,7 @@ const NOTHING_TO_DO: Update = Update::Normalization { advice: Vec::new(), is_due
 pub async fn observe(observed: &Observed, target: &Target, was_edited: bool) -> Result<Update> {
     let connection = &target.session.connection;
     let is_registered = observed.latest().is_some_and(Latest::is_spec) && !observed.settings.is_replica;
-    if !is_registered || !target.session.quirks().normalizes_like_confluent {
+    if !is_registered || target.follows_assumed_version() || !target.session.quirks().normalizes_like_confluent {
         return Ok(NOTHING_TO_DO);
     }
 

@@ -114,7 +114,7 @@ pub async fn read(
         applied_is_there,
         level: level.unwrap_or(UNKNOWN_LEVEL),
         level_is_known: level.is_some(),
-        can_check: !check_would_fail && !target.has_planned_reference(),
+        can_check: !check_would_fail && !target.has_planned_reference() && !target.follows_assumed_version(),
         mode,
         can_make_latest: connection.capabilities().make_latest,
         one_type_a_subject: connection.capabilities().one_type_a_subject,
@@ -299,7 +299,8 @@ async fn locate(
     let contract = equality::compare_contract(baseline, stored.version).await?;
 
     // The texts may differ in a way that the registry ignores, so ask its lookup too.
-    let skips_lookup = has_schema || was_registered || target.has_planned_reference();
+    let skips_lookup =
+        has_schema || was_registered || target.has_planned_reference() || target.follows_assumed_version();
     let looked_up = if skips_lookup { None } else { target.lookup(&target.references).await? };
     // Confluent rewrites Protobuf options, such as `0xFF` to `255`, so compare with its spelling of the spec too.
     if spelling::is_exact(target) {

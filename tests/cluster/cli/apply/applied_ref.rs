@@ -13,7 +13,7 @@ const UNPROVEN: &str = "the registry lacks that commit's text of";
 
 impl Setting {
     /// A repository with a remote, whose first commit is applied and recorded.
-    pub async fn with_ref(flavour: Flavour) -> Setting {
+    async fn with_ref(flavour: Flavour) -> Setting {
         let setting = Setting::on(flavour).await;
         setting.workspace.git("init --quiet --bare --initial-branch=master .git/origin");
         setting.workspace.git("remote add origin .git/origin");
@@ -29,7 +29,7 @@ impl Setting {
     }
 
     /// Runs the pipeline's command. `variables` are assignments for the shell.
-    pub async fn job(&self, variables: &str, more: &str, code: i32, part: &str) -> String {
+    async fn job(&self, variables: &str, more: &str, code: i32, part: &str) -> String {
         let command = format!("{variables} schema-registrar {}", self.line(&format!("--applied-ref {REF} {more}")));
         let output = bash(&self.workspace, &command, &[]).await;
         assert!(output.code == code && output.stdout.contains(part), "{command}: {}\n{}", output.code, output.stdout);

@@ -16,18 +16,14 @@ fn write_orders(setting: &Setting, fields: &str) {
     setting.workspace.write("app/orders.yaml", manifest("cdc.orders", "schemaType: AVRO", &record("Order", fields)));
 }
 
-async fn plan(setting: &Setting, more: &str, code: i32, part: &str) -> String {
-    setting.workspace.expect(&setting.line(more).replacen("apply", "plan", 1), code, part).await
-}
-
 #[tokio::test]
 async fn registry_resource_needs_no_schema_to_set_levels() {
     let setting = Setting::new().await;
     declare(&setting, "compatibility: FULL");
-    plan(&setting, "", 0, "matches no subject").await;
+    setting.plan("", 0, "matches no subject").await;
     setting.register("cdc.orders", "Order", A);
 
-    plan(&setting, "", 3, "cdc.orders: BACKWARD -> FULL").await;
+    setting.plan("", 3, "cdc.orders: BACKWARD -> FULL").await;
     setting.apply_without_writes("", 0, "only --global writes spec.levels").await;
     setting.apply("--global", 0, "cdc.orders").await;
 
@@ -76,7 +72,7 @@ async fn subject_config_takes_precedence(#[case] path: &str) {
     setting.workspace.write("app/level.yaml", resource("SubjectConfig", "cdc.orders", "compatibility: FULL"));
     declare(&setting, "compatibility: NONE, loosen: true");
 
-    assert!(!plan(&setting, path, 3, "cdc.other").await.contains("FULL -> NONE"));
+    assert!(!setting.plan(path, 3, "cdc.other").await.contains("FULL -> NONE"));
     setting.apply(&format!("--global {path}"), 0, "cdc.other").await;
 
     assert_eq!(setting.level("cdc.orders").as_deref(), Some("FULL"));

@@ -13,9 +13,11 @@ mod other_versions;
 mod output;
 mod policies;
 mod predicted;
+mod releases;
 mod requests;
 mod reverts;
 mod rights;
+mod same_plan;
 mod skipped_runs;
 mod writes;
 
@@ -75,6 +77,10 @@ impl Setting {
 
     async fn apply(&self, more: &str, code: i32, part: &str) -> String {
         self.workspace.expect(&self.line(more), code, part).await
+    }
+
+    async fn plan(&self, more: &str, code: i32, part: &str) -> String {
+        self.workspace.expect(&self.line(more).replacen("apply", "plan", 1), code, part).await
     }
 
     /// Like [`apply`](Self::apply), and asserts that the registry gets no write.

@@ -217,8 +217,7 @@ impl History<'_> {
 async fn apply_leaves_the_registry_that_the_operator_leaves(#[case] case: u64, #[case] is_beside_the_operator: bool) {
     let seed = std::env::var("PROPERTY_SEED").map_or(0, |seed| seed.parse().expect("a number")) + case;
     let (stage, of_operator) = Stage::with_fake(&format!("apply-{case}"), Flavour::Confluent).await;
-    // The recommended settings do not pass: `apply` reports a revert as unchanged if the registry forbids its write.
-    let stage = stage.with_preset(Preset::Defaults.unless_overridden());
+    let stage = stage.with_preset(Preset::alternating(case));
     stage.connect_and_wait(json!({"driftCheckSeconds": SHORTEST_DRIFT_CHECK})).await;
     of_operator.judge(engine(Flavour::Confluent));
     of_operator.set_cluster_id(&stage.namespace);

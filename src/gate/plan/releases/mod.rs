@@ -1,0 +1,255 @@
+//! Plans the texts of earlier releases, which `apply` registers before HEAD's so that their producers find them.
+//!
+//! `timeline` reads git and the registry, `order` chooses the texts, `steps` turns them into Schemas, and `search` finds
+//! those that pass.
+
+mod order;
+mod report;
+mod search;
+pub mod steps;
+mod timeline;
+
+use std::collections::{BTreeMap, HashMap, HashSet};
+
+pub use self::report::{Omission, ReleaseReport};
+use self::search::{Attempt, Search};
+use self::steps::{Step, StepBuilder};
+use self::timeline::{Timeline, TimelineReader};
+use super::global::UnwrittenSettings;
+use super::ownership::Ownership;
+use super::planning::{Planner, prediction_of};
+use crate::api::{Adoption, ManagedKind, Schema};
+use crate::gate::history::commits::CommitGraph;
+use crate::gate::history::registered::{live_versions, matching_versions};
+use crate::gate::history::tags::{Release, Tags};
+use crate::reconcile::dry_run::manifests::Manifests;
+use crate::reconcile::dry_run::one_shot::Planned;
+use crate::reconcile::dry_run::prediction::{ExpectedAction, Prediction};
+use crate::reconcile::key_of;
+use crate::repository::error::CommandError;
+use crate::repository::past::revision::{PlacedSchema, Revision, is_new_version};
+use crate::repository::tree::git;
+use crate::schema::Subject;
+
+/// How many releases are read only to name the texts that they have missed.
+const MAX_NAMED_RELEASES: usize = 20;
+
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+pub struct StepId {
+    timeline: usize,
+    text: usize,
+}
+
+#[derive(Default)]
+pub struct Releases {
+    /// The steps of a round are written at once.
+    pub rounds: Vec<Vec<Step>>,
+    /// The input of the run without its Schemas.
+    pub settings: Manifests,
+    pub report: ReleaseReport,
+    /// Why a new version might skip a release, and what to do.
+    pub gap: Option<String>,
+}
+
+pub struct ReleasePlanner<'a> {
+    pub planner: &'a Planner<'a>,
+    pub tags: &'a Tags,
+    pub working_tree: &'a Revision,
+    pub ownership: &'a Ownership,
+    pub withheld: &'a UnwrittenSettings,
+}
+
+type WithReleases<'a> = (&'a PlacedSchema, &'a [Release]);
+
+impl ReleasePlanner<'_> {
+    /// `planned` is the dry run of `manifests` without any release. Both are changed to follow the returned steps.
+    pub async fn plan(&self, manifests: &mut Manifests, planned: &mut Planned) -> Result<Releases, CommandError> {
+        let project_of = |placed: &PlacedSchema| self.working_tree.inventory.project_of(&placed.resource).clone();
+        let mut schemas = self.planner.schemas.to_vec();
+        schemas.retain(|placed| project_of(placed).releases.is_some() && self.may_get_versions(placed, planned));
+        let changed = changed_subjects(&schemas, planned);
+        let mut releases = Releases::default();
+        // The run fails anyway, and a second dry run must not hide that.
+        if planned.predictions.values().any(|prediction| prediction.expected == ExpectedAction::Unknown) {
+            return Ok(releases);
+        }
+        let Some(ancestry) = self.planner.earlier.git_history() else {
+            let gap = "git history is not available; run it in a clone, without --against or standard input";
+            return Ok(Releases { gap: (!changed.is_empty()).then(|| gap.to_owned()), ..releases });
+        };
+        releases.gap = self.tags.gap.clone().filter(|_| !changed.is_empty());
+
+        let graph = &CommitGraph::parse(&git::run(&ancestry.top, &["rev-list", "--parents", "HEAD", "--"])?);
+        let mut by_project = HashMap::new();
+        for project in self.working_tree.inventory.projects.all() {
+            by_project.insert(&project.file, self.tags.releases(project, &ancestry.top, graph)?);
+        }
+        let with_releases = |placed| Some((placed, by_project.get(&project_of(placed).file)?.as_slice()));
+        let mut schemas: Vec<WithReleases<'_>> = schemas.iter().copied().filter_map(with_releases).collect();
+        let pending: Vec<_> = schemas.iter().copied().filter(|(placed, _)| changed.contains(&placed.subject)).collect();
+
+        let connection = &self.planner.remote.session.connection;
+        let reader = TimelineReader { ancestry, graph, working_tree: self.working_tree, connection };
+        let timelines = reader.read(&pending).await?;
+        self.plan_steps(&timelines, graph, manifests, planned, &mut releases).await?;
+
+        let with_timeline: HashSet<_> = timelines.iter().map(|timeline| timeline.head.resource.id).collect();
+        schemas.retain(|(placed, _)| !with_timeline.contains(&placed.resource.id));
+        self.name_missed_texts(&schemas, &reader, &mut releases).await?;
+        Ok(releases)
+    }
+
+    fn may_get_versions(&self, placed: &PlacedSchema, planned: &Planned) -> bool {
+        let Some(prediction) = prediction_of(planned, &placed.resource.key) else { return false };
+        let has_no_subject = placed.resource.source.is_only_inlined && prediction.expected == ExpectedAction::Create;
+        let is_invalid = prediction.expected == ExpectedAction::Invalid;
+        !has_no_subject && !is_invalid && !self.ownership.outdated.contains(&placed.resource.key)
+    }
+
+    async fn plan_steps(
+        &self,
+        timelines: &[Timeline<'_>],
+        graph: &CommitGraph,
+        manifests: &mut Manifests,
+        planned: &mut Planned,
+        releases: &mut Releases,
+    ) -> Result<(), CommandError> {
+        let ReleasePlanner { planner, working_tree, withheld, .. } = *self;
+        // A dry run returns the Schemas in the order of its input.
+        let positions: HashMap<_, _> = manifests.schemas.iter().map(key_of).zip(0..).collect();
+        let heads: Vec<_> = timelines.iter().map(|timeline| timeline.head).collect();
+        let mut schemas = Vec::new();
+        let mut is_edited = false;
+        for timeline in timelines {
+            let position: usize = positions[&timeline.head.resource.key];
+            let schema = &mut manifests.schemas[position];
+            is_edited |= complete_from_history(schema, timeline);
+            schemas.push(Schema { status: planned.schemas[position].status.clone(), ..schema.clone() });
+        }
+        let connection = &planner.remote.session.connection;
+        let builder =
+            StepBuilder { timelines, schemas: &schemas, working_tree, connection, registered: HashMap::new() };
+        let steps = builder.build(graph).await?;
+        if steps.is_empty() && !is_edited {
+            return Ok(());
+        }
+
+        releases.settings = without_schemas(manifests, working_tree);
+        let settings = &releases.settings;
+        let search = Search { planner, withheld, heads: &heads, steps: &steps, settings, results: HashMap::new() };
+        let attempt = search.run(manifests, planned).await?;
+        for (timeline, schema) in schemas.into_iter().enumerate().filter(|(at, _)| attempt.passed.contains_key(at)) {
+            // The report compares with the subject as it is now.
+            let key = key_of(&schema);
+            planned.schemas[positions[&key]].status = schema.status;
+            if let Some(prediction) = planned.predictions.get_mut(&(ManagedKind::Schema, key)) {
+                include_steps(prediction, &attempt, timeline);
+            }
+        }
+        releases.report = ReleaseReport::of(&attempt, steps.values().flatten());
+        releases.rounds = attempt.rounds.iter().map(|round| round.iter().copied().cloned().collect()).collect();
+        Ok(())
+    }
+
+    /// Names the new releases of subjects that have HEAD's text already, as after a revert.
+    async fn name_missed_texts(
+        &self,
+        schemas: &[WithReleases<'_>],
+        reader: &TimelineReader<'_>,
+        releases: &mut Releases,
+    ) -> Result<(), CommandError> {
+        let all = schemas.iter().flat_map(|(_, releases)| *releases);
+        let all: BTreeMap<_, _> = all.map(|release| ((release.position, &release.tag), release)).collect();
+        let written: HashSet<_> = releases.rounds.iter().flatten().flat_map(|step| &step.tags).collect();
+        let mut new = Vec::new();
+        for release in all.into_values().filter(|release| release.hash != reader.ancestry.head) {
+            if !new.is_empty()
+                || written.contains(&release.tag)
+                || self.planner.earlier.is_new(release.position, reader.graph)?
+            {
+                new.push(release);
+            }
+        }
+        for release in &new[new.len().saturating_sub(MAX_NAMED_RELEASES)..] {
+            let revision = reader.ancestry.revision(&release.hash)?;
+            for (placed, _) in schemas.iter().filter(|(_, own)| own.iter().any(|own| own.tag == release.tag)) {
+                let Some(old) = revision.schemas_of_subject(&placed.subject).next() else { continue };
+                let differs =
+                    old.snapshot().zip(placed.snapshot()).is_some_and(|(old, new)| is_new_version(&old, &new));
+                let Some(subject) = Subject::parse(&placed.subject).ok().filter(|_| differs) else { continue };
+                let live = live_versions(&subject, reader.connection).await?;
+                if matching_versions(old, &subject, &live, reader.connection).await?.is_empty() {
+                    releases.report.omit(
+                        placed.resource.key.clone(),
+                        std::slice::from_ref(&release.tag),
+                        &Omission::HeadIsLive,
+                    );
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
+/// The subjects that are not in sync, and those that reference one of them.
+fn changed_subjects(schemas: &[&PlacedSchema], planned: &Planned) -> HashSet<String> {
+    let differs = |placed: &&&PlacedSchema| {
+        prediction_of(planned, &placed.resource.key).is_some_and(|own| own.expected != ExpectedAction::Unchanged)
+    };
+    let mut changed: HashSet<_> = schemas.iter().filter(differs).map(|placed| placed.subject.clone()).collect();
+    for placed in schemas {
+        if !changed.is_empty() && placed.referenced_subjects().iter().any(|subject| changed.contains(subject)) {
+            changed.insert(placed.subject.clone());
+        }
+    }
+    changed
+}
+
+/// Gives today's Schema what only the releases show. Returns whether that has changed it.
+fn complete_from_history(schema: &mut Schema, timeline: &Timeline<'_>) -> bool {
+    let request = timeline.override_of(order::HEAD);
+    // The search for the owner reads only the newest merged branches.
+    let is_ours = timeline.is_at_merged_release && schema.status.is_none();
+    let is_changed = is_ours || request != schema.spec.breaking_change;
+    schema.spec.breaking_change = request;
+    if is_ours {
+        schema.spec.adoption = Adoption::Update;
+    }
+    is_changed
+}
+
+/// A consumer that references a Schema gets that Schema's subject instead.
+fn without_schemas(manifests: &Manifests, working_tree: &Revision) -> Manifests {
+    let mut settings = Manifests { schemas: Vec::new(), ..manifests.clone() };
+    for consumer in &mut settings.consumers {
+        let namespace = key_of(consumer).namespace;
+        for reference in &mut consumer.spec.references {
+            let Some(target) = &reference.schema_ref else { continue };
+            let is_target = |placed: &&PlacedSchema| {
+                placed.resource.key.namespace == namespace && placed.resource.key.name == target.name
+            };
+            if let Some(placed) = working_tree.schemas.iter().find(is_target) {
+                reference.subject = Some(placed.subject.clone());
+                reference.schema_ref = None;
+            }
+        }
+    }
+    settings
+}
+
+/// Makes the prediction for HEAD's text describe the whole run.
+fn include_steps(prediction: &mut Prediction, attempt: &Attempt<'_>, timeline: usize) {
+    let mut steps =
+        attempt.passed[&timeline].iter().map(|(_, passed)| passed).filter(|passed| passed.new_version().is_some());
+    let Some(first) = steps.next() else { return };
+    let has_no_new_text = match prediction.expected {
+        ExpectedAction::Unchanged => true,
+        ExpectedAction::Update => prediction.advice.is_none(),
+        _ => return,
+    };
+    if has_no_new_text {
+        prediction.clone_from(&steps.next_back().unwrap_or(first).prediction);
+    }
+    prediction.expected = first.prediction.expected;
+    prediction.loosening = first.prediction.loosening;
+}

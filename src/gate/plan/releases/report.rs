@@ -1,0 +1,99 @@
+//! Names the releases that are registered first, and those that are left out. No IO.
+
+use std::collections::HashMap;
+
+use super::search::Attempt;
+use super::steps::{Step, name_of};
+use crate::codes::RELEASE_SKIPPED;
+use crate::gate::report::ReportEntry;
+use crate::reconcile::ObjectKey;
+use crate::repository::resources::resource::Resource;
+
+/// Why the text of a release is not registered.
+#[derive(Clone, Debug, PartialEq, thiserror::Error)]
+pub enum Omission {
+    #[error("it was reverted")]
+    Reverted,
+    #[error("somebody has deleted it from the registry")]
+    Deleted,
+    #[error("it is rejected ({0})")]
+    Rejected(String),
+    #[error("its text of the shared type {0:?} is not registered")]
+    SharedType(String),
+    #[error("the present text would not pass after it")]
+    BlocksHead,
+    #[error("it was reverted or replaced, and the present text is registered already")]
+    HeadIsLive,
+}
+
+#[derive(Default)]
+pub struct ReleaseReport(HashMap<ObjectKey, OfSchema>);
+
+#[derive(Default)]
+struct OfSchema {
+    /// The name of each step, and the version that it would become.
+    steps: Vec<(String, i64)>,
+    registered_tags: Vec<String>,
+    omitted: Vec<(Omission, Vec<String>)>,
+}
+
+impl ReleaseReport {
+    pub(super) fn of<'a>(attempt: &Attempt<'_>, all: impl Iterator<Item = &'a Step>) -> ReleaseReport {
+        let mut report = ReleaseReport::default();
+        for (step, passed) in attempt.passed.values().flatten().filter(|(step, _)| !step.is_head()) {
+            let Some(version) = passed.new_version() else { continue };
+            let own = report.0.entry(step.key()).or_default();
+            own.steps.push((step.name.clone(), version));
+            own.registered_tags.extend_from_slice(&step.tags);
+        }
+        for step in all.filter(|step| !step.tags.is_empty()) {
+            if let Some(omission) = attempt.omissions.get(&step.id) {
+                report.omit(step.key(), &step.tags, omission);
+            }
+        }
+        report
+    }
+
+    pub(super) fn omit(&mut self, schema: ObjectKey, tags: &[String], why: &Omission) {
+        let omitted = &mut self.0.entry(schema).or_default().omitted;
+        match omitted.iter_mut().find(|(known, _)| known == why) {
+            Some((_, all)) => all.extend_from_slice(tags),
+            None => omitted.push((why.clone(), tags.to_vec())),
+        }
+    }
+
+    fn of_resource(&self, resource: &Resource) -> Option<&OfSchema> {
+        resource.schema().and(self.0.get(&resource.key))
+    }
+
+    pub fn has_steps(&self, resource: &Resource) -> bool {
+        self.of_resource(resource).is_some_and(|own| !own.steps.is_empty())
+    }
+
+    pub fn list_steps(&self, resource: &Resource, entry: &mut ReportEntry) {
+        // The files do not show whether a manifest goes to `apply` or to a cluster.
+        let of_operator = if resource.source.plain.is_none() { "; the operator would skip it" } else { "" };
+        for (name, version) in self.of_resource(resource).iter().flat_map(|own| &own.steps) {
+            entry.add_write(format!("+ {name}: apply would register it first, as version {version}{of_operator}"));
+        }
+    }
+
+    pub fn warn_of_omissions(&self, resource: &Resource, entry: &mut ReportEntry) {
+        for (why, tags) in self.of_resource(resource).iter().flat_map(|own| &own.omitted) {
+            let message = format!(
+                "the text of {} is left out, because {why}; move its producers to a later release",
+                name_of(tags)
+            );
+            entry.warn_tentatively(RELEASE_SKIPPED, message, resource.document.locate_field("/spec"));
+        }
+    }
+
+    pub fn warn_for_operator(&self, resource: &Resource, entry: &mut ReportEntry) {
+        let Some(own) = self.of_resource(resource).filter(|own| !own.registered_tags.is_empty()) else { return };
+        let message = format!(
+            "the operator registers only the present text, so producers of {} would not find theirs; deploy each release in turn",
+            name_of(&own.registered_tags)
+        );
+        entry.warn_tentatively(RELEASE_SKIPPED, message, resource.document.locate_field("/spec"));
+    }
+}

@@ -1,0 +1,253 @@
+//! Turns the earlier texts of the subjects into Schemas that the operator's loop can plan and register. Reads only.
+
+use std::collections::{BTreeMap, HashMap, HashSet};
+
+use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
+
+use super::order::{Candidate, HEAD, Role};
+use super::timeline::Timeline;
+use super::{Omission, StepId};
+use crate::api::{Adoption, DriftPolicy, Follow, Schema, SchemaReference, SchemaSpec, SchemaType};
+use crate::compat::diff::listed;
+use crate::gate::history::commits::CommitGraph;
+use crate::gate::history::registered::{live_versions, matching_versions};
+use crate::gate::lookup::input::local_schema;
+use crate::gate::lookup::search::is_soft_deleted;
+use crate::reconcile::apply::AppliedRecord;
+use crate::reconcile::dry_run::manifests::Manifests;
+use crate::reconcile::schema::references::pinned_version;
+use crate::reconcile::{Connection, ObjectKey, key_of};
+use crate::registry::Stored;
+use crate::repository::error::CommandError;
+use crate::repository::past::levels::config_resources;
+use crate::repository::past::lineage::Version;
+use crate::repository::past::revision::{PlacedSchema, Revision};
+use crate::schema::Subject;
+
+/// One text to register before the rest of the plan.
+#[derive(Clone)]
+pub struct Step {
+    pub id: StepId,
+    /// Such as `release v1.2`.
+    pub name: String,
+    pub tags: Vec<String>,
+    pub role: Role,
+    pub subject: Subject,
+    /// Today's Schema with that text, and with the status from which the subject's first step continues.
+    pub schema: Schema,
+    /// The references to the versions of other steps, by their index in the spec.
+    pub needs: Vec<(usize, StepId)>,
+    /// The subject's SubjectConfigs and consumers.
+    related: Vec<ObjectKey>,
+    /// Set if it is left out whatever the other steps are.
+    pub omission: Option<Omission>,
+}
+
+/// How far the steps have come, in a dry run or in the registry.
+#[derive(Default)]
+pub struct Progress {
+    pub records: HashMap<ObjectKey, AppliedRecord>,
+    pub versions: HashMap<StepId, i64>,
+}
+
+impl Progress {
+    pub fn add(&mut self, step: &Step, record: AppliedRecord) {
+        self.versions.extend(record.version().map(|version| (step.id, version)));
+        self.records.insert(step.key(), record);
+    }
+
+    /// The input for these steps, which are of different subjects. `settings` has no Schemas.
+    pub fn manifests(&self, steps: &[&Step], settings: &Manifests) -> Manifests {
+        let related: HashSet<_> = steps.iter().flat_map(|step| &step.related).collect();
+        let mut manifests = settings.clone();
+        manifests.configs.retain(|config| related.contains(&key_of(config)));
+        manifests.consumers.retain(|consumer| related.contains(&key_of(consumer)));
+        for step in steps {
+            let mut schema = step.schema.clone();
+            if let Some(record) = self.records.get(&step.key()) {
+                schema.status = Some(record.status());
+            }
+            for (index, needed) in &step.needs {
+                schema.spec.references[*index].version = self.versions.get(needed).copied().and_then(pin);
+            }
+            manifests.schemas.push(schema);
+        }
+        manifests
+    }
+}
+
+impl Step {
+    pub fn key(&self) -> ObjectKey {
+        key_of(&self.schema)
+    }
+
+    /// HEAD's text of a shared type is a step if a release of another subject references it.
+    pub fn is_head(&self) -> bool {
+        self.id.text == HEAD
+    }
+}
+
+fn pin(version: i64) -> Option<IntOrString> {
+    version.try_into().ok().map(IntOrString::Int)
+}
+
+pub struct StepBuilder<'a> {
+    pub timelines: &'a [Timeline<'a>],
+    /// Today's Schema of each timeline, with the status of a plan without steps.
+    pub schemas: &'a [Schema],
+    pub working_tree: &'a Revision,
+    pub connection: &'a Connection,
+    /// The versions of the referenced subjects that have been read.
+    pub registered: HashMap<Subject, Vec<Stored>>,
+}
+
+impl StepBuilder<'_> {
+    /// The steps of each timeline, in their order.
+    pub async fn build(mut self, graph: &CommitGraph) -> Result<BTreeMap<usize, Vec<Step>>, CommandError> {
+        let mut wanted = Vec::new();
+        for (timeline, Timeline { history, .. }) in self.timelines.iter().enumerate() {
+            wanted.extend(history.candidates(graph).into_iter().map(|candidate| (timeline, candidate)));
+        }
+        let mut ids: HashSet<_> =
+            wanted.iter().map(|(timeline, own)| StepId { timeline: *timeline, text: own.text }).collect();
+        let mut steps = BTreeMap::<_, Vec<_>>::new();
+        while !wanted.is_empty() {
+            for (timeline, candidate) in std::mem::take(&mut wanted) {
+                let Some(step) = self.step(timeline, candidate, &ids).await? else { continue };
+                for (_, needed) in step.needs.iter().filter(|(_, needed)| ids.insert(*needed)) {
+                    wanted.push((needed.timeline, Candidate { text: HEAD, tags: Vec::new(), role: Role::Successor }));
+                }
+                steps.entry(timeline).or_default().push(step);
+            }
+        }
+        Ok(steps)
+    }
+
+    async fn step(
+        &mut self,
+        index: usize,
+        candidate: Candidate,
+        ids: &HashSet<StepId>,
+    ) -> Result<Option<Step>, CommandError> {
+        let Candidate { text, tags, role } = candidate;
+        let timeline = &self.timelines[index];
+        let version = &timeline.texts[text];
+        let Some(schema) = earlier_schema(&self.schemas[index], timeline, text) else { return Ok(None) };
+        let consumers = timeline.head.catalog.of_subject("SchemaConsumer", &timeline.head.subject);
+        let mut step = Step {
+            id: StepId { timeline: index, text },
+            name: if tags.is_empty() { format!("{} (for an override)", version.label) } else { name_of(&tags) },
+            tags,
+            role,
+            subject: timeline.subject.clone(),
+            schema,
+            needs: Vec::new(),
+            related: config_resources(timeline.head).chain(consumers).map(|resource| resource.key.clone()).collect(),
+            omission: None,
+        };
+        step.omission = if role == Role::Reverted {
+            Some(Omission::Reverted)
+        } else if text != HEAD && self.was_deleted(timeline, version).await? {
+            Some(Omission::Deleted)
+        } else {
+            self.pin_references(&mut step, version, ids).await?
+        };
+        Ok(Some(step))
+    }
+
+    async fn was_deleted(&self, timeline: &Timeline<'_>, version: &Version) -> Result<bool, CommandError> {
+        let local = local_schema(&version.placed, Some(&timeline.subject), &self.working_tree.inventory);
+        let Some(local) = local.ok().filter(|_| timeline.history.has_versions) else { return Ok(false) };
+        match is_soft_deleted(self.connection, &local).await {
+            Err(failure) if failure.is_denial() => Ok(false),
+            result => Ok(result?),
+        }
+    }
+
+    /// Points each reference at the text that the step's own commit has.
+    async fn pin_references(
+        &mut self,
+        step: &mut Step,
+        version: &Version,
+        ids: &HashSet<StepId>,
+    ) -> Result<Option<Omission>, CommandError> {
+        for (index, reference) in step.schema.spec.references.iter_mut().enumerate() {
+            // Only the registry has the text of any other reference.
+            let Some(target) = referenced_schema(version, reference) else { continue };
+            let timeline = self.timelines.iter().position(|timeline| timeline.has_had(&target.subject));
+            let subject = match timeline {
+                Some(timeline) => &self.timelines[timeline].head.subject,
+                None => todays_subject(&target, self.working_tree),
+            };
+            reference.schema_ref = None;
+            reference.subject = Some(subject.to_owned());
+            reference.follow = Follow::OnOwnChange;
+            if pinned_version(reference).is_some() {
+                continue;
+            }
+
+            let id_in = |timeline: usize| {
+                Some(StepId { timeline, text: self.timelines[timeline].number_of(&target.snapshot()?)? })
+            };
+            if let Some(id) = timeline.and_then(id_in).filter(|id| id.text == HEAD || ids.contains(id)) {
+                step.needs.push((index, id));
+            } else if let Some(number) = self.live_version(&target, subject).await? {
+                reference.version = pin(number);
+            } else {
+                return Ok(Some(Omission::SharedType(reference.name.clone())));
+            }
+        }
+        Ok(None)
+    }
+
+    async fn live_version(&mut self, target: &PlacedSchema, subject: &str) -> Result<Option<i64>, CommandError> {
+        let Ok(subject) = Subject::parse(subject) else { return Ok(None) };
+        if !self.registered.contains_key(&subject) {
+            self.registered.insert(subject.clone(), live_versions(&subject, self.connection).await?);
+        }
+        let found = matching_versions(target, &subject, &self.registered[&subject], self.connection).await?;
+        // After a revert, two versions have the text. A Protobuf serializer finds the first, and sends that number.
+        let is_import = target.resource.schema().is_some_and(|schema| schema.spec.schema_type == SchemaType::Protobuf);
+        Ok(if is_import { found.first() } else { found.last() }.copied())
+    }
+}
+
+pub fn name_of(tags: &[String]) -> String {
+    format!("{} {}", if tags.len() == 1 { "release" } else { "releases" }, listed(tags))
+}
+
+/// Today's Schema with the text, the references, the contract and the override of an earlier commit.
+fn earlier_schema(today: &Schema, timeline: &Timeline<'_>, text: usize) -> Option<Schema> {
+    let version = &timeline.texts[text];
+    let old = &version.placed.resource.schema()?.spec;
+    // A version that git does not have may be newer than this text, unless the text only adds to it.
+    let may_be_older = today.spec.adoption == Adoption::Update && timeline.history.latest.is_none() && text != HEAD;
+    let spec = SchemaSpec {
+        subject: Some(timeline.head.subject.clone()),
+        subject_naming: None,
+        schema_type: old.schema_type,
+        schema: version.snapshot.stored.text.to_string(),
+        schema_from: None,
+        references: old.references.clone(),
+        metadata: old.metadata.clone(),
+        rule_set: old.rule_set.clone(),
+        breaking_change: timeline.override_of(text),
+        adoption: if may_be_older { Adoption::IfAdditive } else { today.spec.adoption },
+        drift_policy: DriftPolicy::Report,
+        ready_when: None,
+        ..today.spec.clone()
+    };
+    Some(Schema { metadata: today.metadata.clone(), spec, status: today.status.clone() })
+}
+
+fn referenced_schema(version: &Version, reference: &SchemaReference) -> Option<PlacedSchema> {
+    let subject = &version.snapshot.references.iter().find(|named| named.name == reference.name)?.stored.subject;
+    let resource = version.placed.catalog.of_subject("Schema", subject).next()?.clone();
+    Some(PlacedSchema { resource, subject: subject.clone(), ..version.placed.clone() })
+}
+
+fn todays_subject<'a>(old: &'a PlacedSchema, working_tree: &'a Revision) -> &'a str {
+    let in_same_file =
+        working_tree.schemas.iter().filter(|own| own.resource.source.plain.is_some() && own.path() == old.path());
+    &working_tree.schemas_of_subject(&old.subject).chain(in_same_file).next().unwrap_or(old).subject
+}

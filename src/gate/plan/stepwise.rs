@@ -1,0 +1,72 @@
+//! Names the commit to apply first, if a rejected change would pass step by step.
+//!
+//! For example, one commit adds a field with a default, and a later one drops the default.
+
+use std::collections::HashMap;
+
+use super::ownership::Ownership;
+use super::request::Request;
+use crate::gate::verdict::offline::{Assumptions, passes_after};
+use crate::gate::verdict::preflight::CheckedResources;
+use crate::repository::error::CommandError;
+use crate::repository::past::lineage::Version;
+use crate::repository::past::revision::{PlacedSchema, has_same_declaration};
+
+/// The search compares every pair of texts.
+const MAX_STEPS: usize = 50;
+
+pub fn name_first_commits(
+    request: &Request<'_>,
+    ownership: &Ownership,
+    checked: &mut CheckedResources,
+) -> Result<(), CommandError> {
+    let rejected = checked.iter_mut().filter(|(_, entry)| entry.is_incompatible);
+    let mut rejected: HashMap<_, _> = rejected.map(|(resource, entry)| (resource.id, entry)).collect();
+    let mut schemas = request.selection.schemas(&request.unit.head);
+    schemas.retain(|placed| {
+        rejected.contains_key(&placed.resource.id) && ownership.records.contains_key(&placed.resource.key)
+    });
+    if schemas.is_empty() {
+        return Ok(());
+    }
+    for (placed, line) in schemas.iter().zip(request.earlier.main_lines(&schemas)?.unwrap_or_default()) {
+        let Some(entry) = rejected.get_mut(&placed.resource.id) else { continue };
+        let registered = &ownership.records[&placed.resource.key].registered;
+        let age = line.iter().take(MAX_STEPS).position(|version| has_same_declaration(&version.snapshot, registered));
+        let assumptions = Assumptions { level: entry.broken_level, profile: request.review.options.profile };
+        if let Some(advice) = age.and_then(|age| advice(placed, &line[..age], &line[age], assumptions)) {
+            entry.set_first_step(advice);
+        }
+    }
+    Ok(())
+}
+
+/// `skipped` has the versions after the `registered` one, newest first.
+fn advice(
+    head: &PlacedSchema,
+    mut skipped: &[Version],
+    registered: &Version,
+    assumptions: Assumptions,
+) -> Option<String> {
+    let text = head.snapshot()?;
+    let mut accepted = vec![registered.clone()];
+    let mut first = None;
+    while !passes_after(head, &text, &accepted, assumptions) {
+        // The longest step registers the fewest versions.
+        let (age, commit) = skipped.iter().enumerate().find_map(|(age, version)| {
+            let passes =
+                |(_, placed): &(&str, &PlacedSchema)| passes_after(placed, &version.snapshot, &accepted, assumptions);
+            Some((age, version.commits().rfind(passes)?.0))
+        })?;
+        let version = &skipped[age];
+        first.get_or_insert((commit, version.own_override(accepted.last()?).is_some()));
+        if has_same_declaration(&version.snapshot, &text) {
+            break;
+        }
+        accepted.push(version.clone());
+        skipped = &skipped[..age];
+    }
+    let (commit, has_override) = first?;
+    let which = if has_override { ", which has an override," } else { "" };
+    Some(format!("the commits pass one after the other, so apply commit {commit:.8}{which} first"))
+}

@@ -1,0 +1,243 @@
+//! With `releases`, the producers of each tag find their schema, however far the registry jumps.
+
+use rstest::rstest;
+use test_support::fake::{Answer, Fault};
+use test_support::harness::Preset;
+
+use super::*;
+
+const KEYS: &str = "include: [schemas]\ncompatibility: BACKWARD\nreleases: 'v*'\n";
+const D: &str = "id:string b:int=0 c:int=0 d:int=0";
+const REGISTER: &str = "POST /subjects/{}/versions";
+
+impl Setting {
+    /// The registry has release v0, whose text is `A`.
+    async fn with_releases(flavour: Flavour, keys: &str) -> Setting {
+        let setting = Setting::on(flavour).await;
+        setting.workspace.write("registrar.yaml", Preset::Recommended.project_file(keys));
+        setting.release("v0", A);
+        setting.apply("--new-registry", 0, "1 new").await;
+        setting
+    }
+
+    fn release(&self, tag: &str, fields: &str) {
+        self.commit_orders(fields);
+        self.workspace.git(&format!("tag --message=release {tag}"));
+    }
+
+    /// Tags a branch from v0, and merges it with the result `merged`.
+    fn hotfix(&self, fields: &str, merged: &str) {
+        self.workspace.git("checkout --quiet --detach v0");
+        self.release("v0.1", fields);
+        self.workspace.git("checkout --quiet master");
+        self.workspace.git("merge --quiet --no-commit --no-ff --strategy=ours v0.1");
+        self.commit_orders(merged);
+    }
+
+    async fn commit_with_override(&self, fields: &str) {
+        self.workspace.write(ORDERS, record("Order", fields));
+        let report = self.workspace.report("check --against-git HEAD").await;
+        let block = report["resources"][0]["override"]["block"].as_str().expect("an offer").replace("WHY THIS", "it");
+        self.workspace
+            .write("registrar.yaml", format!("{}overrides:\n{block}\n", self.workspace.read("registrar.yaml")));
+        self.workspace.commit();
+    }
+
+    async fn at(&self, revision: &str, command: &str) {
+        self.workspace.git(&format!("checkout --quiet {revision}"));
+        self.workspace.expect(&format!("{command} {}", flags(&self.fake.url())), 0, "").await;
+        self.workspace.git("checkout --quiet master");
+    }
+}
+
+#[rstest]
+#[case::jump(&[B, C, D], &[1, 2, 3, 4], "+ release v2")]
+#[case::default_comes_and_goes(&[B, "id:string b:int"], &[1, 2, 2], "+ release v1")]
+#[case::reverted(&[B, A, C], &[1, 3], "release v1 is left out, because it was reverted")]
+#[case::rejected(&["id:int", B, C], &[1, 2, 3], "release v1 is left out, because it is rejected")]
+#[case::blocks_head(&[B, C, "id:string b:int=0 c:string=\"\""], &[1, 2, 3], "v2 is left out, because the present text would not")]
+#[tokio::test]
+async fn registry_gets_the_releases_that_plan_lists(
+    #[values(Flavour::Confluent, Flavour::Karapace)] flavour: Flavour,
+    #[case] texts: &[&str],
+    #[case] sizes: &[usize],
+    #[case] part: &str,
+) {
+    let setting = Setting::with_releases(flavour, KEYS).await;
+    texts.iter().zip(1..).for_each(|(fields, number)| setting.release(&format!("v{number}"), fields));
+
+    assert!(!setting.plan("--against-git v0", 3, part).await.contains("would refuse"));
+    setting.apply("--fail-on advice", 0, part).await;
+
+    assert_eq!(setting.sizes("orders-value"), sizes);
+    setting.apply_without_writes("", 0, "0 warnings").await;
+}
+
+#[tokio::test]
+async fn reverted_release_is_named_although_nothing_is_written() {
+    let setting = Setting::with_releases(Flavour::Confluent, KEYS).await;
+    setting.release("v1", B);
+    setting.release("v2", A);
+    setting.apply_without_writes("--against-git v0", 0, "release v1 is left out").await;
+}
+
+#[tokio::test]
+async fn pre_releases_and_tags_without_the_key_do_not_count() {
+    let setting = Setting::with_releases(Flavour::Confluent, "include: [schemas]").await;
+    setting.release("v1", B);
+    setting.workspace.write("registrar.yaml", KEYS);
+    setting.release("v2.0-rc1", C);
+    setting.release("v2.0", D);
+    setting.apply("", 0, "version 2").await;
+}
+
+#[rstest]
+#[tokio::test]
+async fn hotfix_and_an_override_between_tags_skip_nothing(
+    #[values(Flavour::Confluent, Flavour::Karapace)] flavour: Flavour,
+    #[values("v0", "v0.1", "empty")] start: &str,
+) {
+    let mut setting = Setting::with_releases(flavour, KEYS).await;
+    setting.release("v1", B);
+    setting.hotfix("id:string h:int=0", "id:string b:int=0 h:int=0");
+    setting.commit_with_override("id:int b:int=0 h:int=0").await;
+    setting.workspace.write("registrar.yaml", Preset::Recommended.project_file(KEYS));
+    setting.release("v2", "id:int b:int=0 h:int=0 c:int=0");
+    setting.release("v3", "id:int b:int=0 h:int=0 c:int=0 d:int=0");
+    if start == "empty" {
+        setting.fake = registry(flavour).await;
+        setting.apply_without_writes("", 2, "the registry is empty").await;
+    } else {
+        setting.at(start, "apply").await;
+    }
+
+    setting.apply("--new-registry", 0, "(for an override)").await;
+
+    for tag in ["v0", "v0.1", "v1", "v2", "v3"] {
+        setting.at(tag, "lookup schemas").await;
+    }
+    assert_eq!(setting.level("orders-value").as_deref(), Some("BACKWARD"));
+    setting.apply_without_writes("", 0, "").await;
+}
+
+#[tokio::test]
+async fn hotfix_does_not_hide_a_break() {
+    let setting = Setting::with_releases(Flavour::Confluent, KEYS).await;
+    setting.release("v1", B);
+    setting.apply("", 0, "version 2").await;
+    setting.hotfix("id:string h:int=0", "id:string b:string=\"\" h:int=0");
+    setting.apply_without_writes("", 1, "not BACKWARD compatible").await;
+}
+
+#[rstest]
+#[tokio::test]
+async fn without_the_key_the_commit_to_apply_first_is_named(#[values(true, false)] has_override: bool) {
+    let setting = Setting::with_releases(Flavour::Confluent, "include: [schemas]\ncompatibility: BACKWARD\n").await;
+    if has_override {
+        setting.commit_with_override("id:string b:int").await;
+    } else {
+        setting.commit_orders(B);
+    }
+    setting.commit_orders("id:string b:int c:int=0");
+
+    setting.plan("", 1, "so apply commit").await;
+    let output = setting.apply_without_writes("", 1, "so apply commit").await;
+
+    assert_eq!(output.contains("which has an override"), has_override, "{output}");
+    setting.at(&output.split_once("apply commit ").expect("a commit").1[..8], "apply").await;
+    setting.apply("", 0, "version 3").await;
+}
+
+/// Money changes in v1 and v3, and its user in v2 and v4.
+#[rstest]
+#[tokio::test]
+async fn each_release_keeps_its_shared_type_even_if_a_run_is_interrupted(
+    #[values("avsc", "proto")] extension: &str,
+    #[values(0, 3, 6)] writes_before_failure: usize,
+) {
+    let setting = Setting::new().await;
+    setting.workspace.write("registrar.yaml", format!("{KEYS}normalize: [PROTOBUF]\nreadyWhen: Registered"));
+    let text = |name: &str, first: &str, count: usize| {
+        if extension == "avsc" {
+            return record(
+                name,
+                &format!("a:{first}{}", String::from_iter((0..count).map(|at| format!(" f{at}:int=0")))),
+            );
+        }
+        let import = if first == "Money" { "import \"Money.proto\";\n" } else { "" };
+        let more = String::from_iter((0..count).map(|at| format!("  int32 f{at} = {};\n", at + 2)));
+        format!("syntax = \"proto3\";\n{import}message {name} {{\n  {first} a = 1;\n{more}}}\n")
+    };
+    for number in 0..5_usize {
+        setting.workspace.write(&format!("schemas/Money.{extension}"), text("Money", "string", number.div_ceil(2)));
+        setting.workspace.write(&format!("schemas/orders-value.{extension}"), text("Order", "Money", number / 2));
+        setting.workspace.commit();
+        setting.workspace.git(&format!("tag v{number}"));
+    }
+    setting.fake.fail(REGISTER, writes_before_failure, Fault::Delay(Default::default()));
+    setting.fake.fail(REGISTER, usize::MAX, Fault::Reply(Answer::error(403, 40301, "denied")));
+
+    let output = setting.apply("--new-registry", 2, "the run has stopped at this text").await;
+    assert_eq!(output.matches(", id ").count(), writes_before_failure, "{output}");
+    setting.fake.heal();
+    setting.apply("--new-registry", 0, "registered: version 5").await;
+
+    for number in 0..5 {
+        setting.at(&format!("v{number}"), "lookup schemas").await;
+    }
+    setting.apply_without_writes("", 0, "").await;
+}
+
+#[tokio::test]
+async fn deleted_release_stays_deleted() {
+    let setting = Setting::with_releases(Flavour::Confluent, KEYS).await;
+    setting.release("v1", B);
+    setting.apply("", 0, "version 2").await;
+    setting.fake.behind("DELETE", "/subjects/orders-value/versions/2", Value::Null);
+    setting.release("v2", C);
+    setting.release("v3", D);
+
+    setting.apply_without_writes("--fail-on ReleaseSkipped", 1, "deleted it").await;
+    setting.apply("", 0, "+ release v2: version 3").await;
+}
+
+#[tokio::test]
+async fn clone_without_tags_and_history_fetches_them_or_writes_nothing() {
+    let mut setting = Setting::with_releases(Flavour::Confluent, KEYS).await;
+    setting.release("v1", B);
+    setting.release("v2", C);
+    let origin = std::mem::replace(&mut setting.workspace, Workspace::new());
+    let url = format!("file://{}", origin.0.path().display());
+    setting.workspace.git(&format!("pull --quiet --depth=1 --no-tags {url}"));
+    setting.apply_without_writes("", 2, "releases may be skipped, because this clone is shallow").await;
+    setting.workspace.git("remote add --no-tags origin absent");
+    setting.apply_without_writes("", 2, "the remote's tags cannot be read").await;
+
+    setting.workspace.git(&format!("remote set-url origin {url}"));
+    setting.apply("", 0, "+ release v1").await;
+
+    setting.workspace.git("remote set-url origin absent");
+    setting.commit_orders(D);
+    setting.apply("--disposable", 0, "warning: releases may be skipped").await;
+}
+
+#[tokio::test]
+async fn plan_warns_of_the_releases_that_the_operator_skips() {
+    let setting = Setting::with_releases(Flavour::Confluent, &format!("{KEYS}output: manifests")).await;
+    setting.release("v1", B);
+    setting.release("v2", C);
+    setting.workspace.expect("generate", 0, "").await;
+    setting.plan("", 3, "producers of release v1 would not find theirs").await;
+}
+
+#[rstest]
+#[case("v1.2.0", "\nreleases: \"v*\"")]
+#[case("1.2.0", "\nreleases: \"*.*\"")]
+#[case("vendor", "\n# releases:")]
+#[tokio::test]
+async fn init_writes_the_key_if_tags_are_version_numbers(#[case] tag: &str, #[case] line: &str) {
+    let setting = Setting::new().await;
+    setting.release(tag, A);
+    setting.workspace.expect("init", 0, "Wrote").await;
+    assert!(setting.workspace.read("registrar.yaml").contains(line));
+}
