@@ -8,7 +8,7 @@ use std::rc::Rc;
 use crate::api::Level;
 use crate::repository::past::levels;
 use crate::repository::past::lineage::Version;
-use crate::repository::past::revision::PlacedSchema;
+use crate::repository::past::revision::{PlacedSchema, is_same_version};
 use crate::repository::resources::resource::Role;
 
 /// Whether `level` was declared, without an override, from the commit of `versions[first]` to that of the last version.
@@ -27,6 +27,14 @@ pub fn was_enforced_since(versions: &[Version], first: usize, level: Level, curr
     // level was certainly in force only if the version before had it too.
     let has_config = levels::config_resources(&versions[first].as_first_committed).next().is_some();
     !has_config || versions[..first].last().is_some_and(|before| declares(&before.placed))
+}
+
+/// Whether a later commit has returned to a text from before `versions[position]`, and one after that has an override.
+pub fn was_reverted_and_overridden(versions: &[Version], position: usize) -> bool {
+    let is_return =
+        |later: &Version| versions[..position].iter().any(|old| is_same_version(&old.snapshot, &later.snapshot));
+    let mut since_revert = versions[position + 1..].windows(2).skip_while(|pair| !is_return(&pair[0]));
+    since_revert.any(|pair| pair[1].own_override(&pair[0]).is_some())
 }
 
 /// Whether an earlier revision was read with settings that it did not have, such as a later registrar.yaml.

@@ -1,16 +1,18 @@
 //! Turns errors that a change did not cause into warnings, so that one bad file does not fail every pull request. No IO.
 
 use std::collections::{BTreeSet, HashMap};
+use std::rc::Rc;
 
 use super::judge::Judge;
 use super::offline::Assumptions;
 use super::old_warnings::have_same_documents;
 use super::preflight::CheckedResources;
+use crate::api::Reason;
 use crate::codes;
 use crate::gate::report::{Action, ReportEntry, Severity};
 use crate::repository::past::merge::ResourceMatcher;
 use crate::repository::past::revision::Revision;
-use crate::repository::resources::resource::ResourceId;
+use crate::repository::resources::resource::{Resource, ResourceId};
 
 /// Downgrades the errors of each resource that fails validation in the base in the same way, with the same inputs.
 pub fn excuse_unchanged_failures(
@@ -32,6 +34,10 @@ pub fn excuse_unchanged_failures(
         let Some(old) = counterparts.counterpart_of(new) else { continue };
         let Some(new_catalog) = head_catalogs.get(&new.id) else { continue };
         let Some(old_catalog) = base_catalogs.get(&old.id) else { continue };
+        // Access rules concern a deployed resource, so an unchanged schema file can be denied for the first time.
+        if error_codes(entry).contains(Reason::AccessDenied.as_str()) && is_first_deployed((new, head), (old, base)) {
+            continue;
+        }
         if have_same_documents(&new_catalog.dependency_closure(new), &old_catalog.dependency_closure(old)) {
             unchanged.push((old.id, entry));
         }
@@ -46,6 +52,15 @@ pub fn excuse_unchanged_failures(
             downgrade_errors_to_warnings(entry);
         }
     }
+}
+
+/// Whether the change adds the manifest or the registrar.yaml that deploys a resource.
+fn is_first_deployed((new, head): (&Resource, &Revision), (old, base): (&Resource, &Revision)) -> bool {
+    // A base without registrar.yaml is read with today's.
+    let is_new_project = new.source.project.iter().zip(&old.source.project).any(|(new, old)| Rc::ptr_eq(new, old));
+    is_new_project
+        || old.source.role != new.source.role
+        || (head.has_generated_file(new) && !base.has_generated_file(old))
 }
 
 /// Whether a resource failed by itself, and not in a comparison with an earlier version.

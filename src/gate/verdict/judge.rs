@@ -292,7 +292,10 @@ impl<'a> Judge<'a> {
             );
             // `apply` creates no subject for an Avro type that is only used inside other records. The operator
             // does, if a manifest was generated for it.
-            if entry.action == Action::Create && resource.source.is_only_inlined && !self.has_generated_file(resource) {
+            if entry.action == Action::Create
+                && resource.source.is_only_inlined
+                && !self.head.has_generated_file(resource)
+            {
                 *entry = ReportEntry { action: Action::Unchanged, ..preflight::empty_entry(&set.catalog, resource) };
             }
         }
@@ -308,13 +311,6 @@ impl<'a> Judge<'a> {
             Some((resource.key.clone(), older))
         };
         catalog.of_kind("Schema").filter_map(texts).collect()
-    }
-
-    /// Whether the project's output directory has a manifest for this plain file.
-    fn has_generated_file(&self, resource: &Resource) -> bool {
-        let Some(project) = &resource.source.project else { return false };
-        let Some(output) = &project.output else { return false };
-        self.head.inventory.state_of_file(&output.join(resource.generated_file_name())).is_some()
     }
 
     /// Collects the policies of each Schema, in the form that the reconciler takes.

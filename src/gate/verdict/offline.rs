@@ -217,6 +217,16 @@ impl<'a> SchemaReview<'a> {
             }
             _ => {}
         }
+        if let Some((accepted, earlier)) = accepted.as_ref().zip(reverted_to)
+            && let Some(cause) = accepted.doubt_about(earlier, verdict == Verdict::EarlierVersion)
+        {
+            let message = format!(
+                "this returns to the text in {}, which {cause} may have rejected; git cannot know whether it is \
+                 registered, so check with --registry",
+                earlier.label
+            );
+            details.entry.warn_tentatively(codes::EARLIER_VERSION, message, location_in_text(catalog, resource, None));
+        }
         self.review_consumers(latest, override_effect, &work, &mut details);
         // No version is registered, so the advice on a change does not apply.
         if verdict == Verdict::EarlierVersion || undoes_rejected_commits {
@@ -446,6 +456,15 @@ impl<'a> SchemaReview<'a> {
                     message,
                     location_in_text(&self.placed.catalog, &self.placed.resource, None),
                 );
+            } else if drafts::was_reverted_and_overridden(versions, position)
+                && let Some(violation) = self.violation_shared_with(&base, old, level)
+            {
+                let message = format!(
+                    "{violation}; that text was reverted, and an override has since permitted this; if the registry \
+                     still has it as a version, it rejects this change, so check with --registry"
+                );
+                let location = location_in_text(&self.placed.catalog, &self.placed.resource, None);
+                entry.warn_tentatively(codes::DRAFT_IN_HISTORY, message, location);
             } else {
                 kept.push(old.clone());
             }

@@ -5,8 +5,9 @@
 use std::collections::HashMap;
 use std::path::Path;
 use std::rc::Rc;
+use std::sync::Arc;
 
-use crate::api::{Follow, Level, Override, SchemaSpec};
+use crate::api::{Follow, Level, Override, SchemaPolicy, SchemaSpec};
 use crate::reconcile::schema::contract::has_same_entries;
 use crate::reconcile::schema::references::pinned_version;
 use crate::repository::error::CommandError;
@@ -37,6 +38,7 @@ pub struct PlacedSchema {
     pub project_level: Option<Level>,
     /// Whether its registrar.yaml has `resetRemovedSettings`.
     pub project_resets: bool,
+    pub project_policies: Arc<[SchemaPolicy]>,
 }
 
 impl PlacedSchema {
@@ -140,13 +142,15 @@ impl Revision {
             for resource in own.iter().filter(|resource| resource.kind == "Schema" && resource.is_reported()) {
                 let subject = subject_or_fallback(resource, catalog);
                 let project_level = project_level(resource, &subject, &main_set.catalog, &inventory);
+                let project = inventory.project_of(resource);
                 by_subject.entry(subject.clone()).or_default().push(schemas.len());
                 schemas.push(PlacedSchema {
                     resource: resource.clone(),
                     subject,
                     catalog: catalog.clone(),
                     project_level,
-                    project_resets: inventory.project_of(resource).reset_removed_settings,
+                    project_resets: project.reset_removed_settings,
+                    project_policies: project.policies.clone(),
                 });
             }
         }
@@ -155,6 +159,13 @@ impl Revision {
 
     pub fn schemas_of_subject(&self, subject: &str) -> impl Iterator<Item = &PlacedSchema> + use<'_> {
         self.by_subject.get(subject).into_iter().flatten().map(|at| &self.schemas[*at])
+    }
+
+    /// Whether the project's output directory has a manifest for this plain file.
+    pub fn has_generated_file(&self, resource: &Resource) -> bool {
+        let Some(project) = &resource.source.project else { return false };
+        let Some(output) = &project.output else { return false };
+        self.inventory.state_of_file(&output.join(resource.generated_file_name())).is_some()
     }
 
     /// The catalog in which each resource is checked.

@@ -269,3 +269,21 @@ async fn a_missing_kubeconfig_is_an_error() {
     it.write("orders.yaml", orders(ORIGINAL));
     it.expect("check --cluster", 2, "found no kubeconfig").await;
 }
+
+#[rstest::rstest]
+#[tokio::test]
+async fn denial_fails_the_commit_that_first_deploys_a_file(#[values(false, true)] had_project_file: bool) {
+    let workspace = repository(&format!("first-{had_project_file}"), ROLE).await;
+    workspace.write("schemas/refunds-value.avsc", record("Refund", "id:string"));
+    workspace.commit();
+    workspace.write("registrar.yaml", format!("include: [schemas]\noutput: manifests\nnamespace: default\n{SHARED}"));
+    if had_project_file {
+        workspace.commit();
+    }
+    workspace.expect("generate", 0, "").await;
+
+    workspace.expect("check --cluster --against-git HEAD", 1, "AccessDenied").await;
+
+    workspace.commit();
+    workspace.expect("check --cluster --against-git HEAD", 0, "AlreadyInvalid").await;
+}

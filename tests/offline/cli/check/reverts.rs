@@ -27,6 +27,16 @@ fn order(fields: &str) -> String {
 #[case::earlier_text_was_rejected(
     REGISTERED, [symbols(&["A", "B"]), symbols(&["A"]), symbols(&["A", "B", "C"]), symbols(&["A"])], 1, "not BACKWARD"
 )]
+#[case::returns_to_a_rejected_text(
+    REGISTERED, [order("id:int"), order("id:string"), order("id:boolean"), order("id:string")], 0, "git cannot know"
+)]
+#[case::returns_to_it_compatibly(
+    REGISTERED, [order("id:int"), order("id:string"), order("id:string a:int=0"), order("id:string")], 0, "git cannot know"
+)]
+#[case::policy_may_have_rejected_it(
+    "readyWhen: Registered\npolicies: [{name: p, subjects: ['*'], enforcement: Block, fieldNames: snake_case}]",
+    [order("id:int"), order("id:int aB:int=0"), order("id:string aB:int=0"), order("id:int aB:int=0")], 0, "a policy may have"
+)]
 #[case::two_rejected_commits(
     REGISTERED, [order("id:int"), order("id:string"), order("id:string a:int=0"), order("id:int")], 0, "0 warnings"
 )]
@@ -79,4 +89,24 @@ async fn subject_can_only_be_restored(#[case] subjects: &[&str], #[case] code: i
     }
 
     workspace.expect("check --against-git HEAD~1", code, expected).await;
+}
+
+#[tokio::test]
+async fn override_settles_the_conflict_with_a_reverted_text() {
+    let workspace = Workspace::new();
+    let settings = "include: [schemas]\ncompatibility: FULL_TRANSITIVE\nreadyWhen: Registered\n";
+    workspace.write("registrar.yaml", settings);
+    for fields in ["id:int", "id:int a:int=0", "id:int", "id:int a:boolean=true"] {
+        workspace.commit();
+        workspace.write("schemas/orders-value.avsc", order(fields));
+    }
+    let report = workspace.report("check --against-git HEAD").await;
+    let block = report["resources"][0]["override"]["block"].as_str().expect("an offer").replace("WHY THIS", "it");
+    workspace.write("registrar.yaml", format!("{settings}overrides:\n{block}"));
+    workspace.commit();
+
+    workspace.write("schemas/orders-value.avsc", order("id:int a:boolean=true b:int=0"));
+    workspace.expect("check --against-git HEAD --fail-on advice", 0, "an override has since permitted").await;
+    workspace.write("schemas/orders-value.avsc", order("id:string a:boolean=true"));
+    workspace.expect("check --against-git HEAD", 1, "not FULL_TRANSITIVE").await;
 }
