@@ -106,6 +106,42 @@ fn history() {
     time_check(&workspace, "--against-git HEAD", 50);
 }
 
+/// The processor time of a command and of the git processes that it runs, in hundredths of a second.
+fn processor_time(command: Command, expected: &str) -> f64 {
+    let of_children = || {
+        let stat = std::fs::read_to_string("/proc/self/stat").expect("Linux");
+        stat.split(' ').skip(15).take(2).map(|ticks| ticks.parse::<f64>().expect("a number")).sum::<f64>()
+    };
+    let before = of_children();
+    seconds(command, expected);
+    of_children() - before
+}
+
+/// Each commit has edited one of the 20 files that the change edits.
+fn recommended_settings() {
+    let workspaces = [Preset::Defaults, Preset::Recommended].map(|preset| {
+        let workspace = Workspace::new();
+        let write = |number: usize, version: usize| {
+            let fields: Vec<_> = (0..10 + version).map(|field| format!("field{field}:int=0")).collect();
+            workspace.write(&format!("schemas/s{number}-value.avsc"), record(&format!("R{number}"), &fields.join(" ")));
+        };
+        workspace.write("registrar.yaml", preset.project_file("include: [schemas]"));
+        (0..2000).for_each(|number| write(number, 0));
+        for commit in 0..60 {
+            write(commit % 20, 1 + commit / 20);
+            workspace.commit();
+        }
+        (0..20).for_each(|number| write(number, 9));
+        workspace
+    });
+    let check = |at: usize| processor_time(workspaces[at].command("check --against-git HEAD"), "20 changed");
+    let [defaults, recommended] = medians(11, [&|| check(0), &|| check(1)]);
+    println!(
+        "2000 files and 60 commits: the settings of init take {:.2} times the processor time",
+        recommended / defaults
+    );
+}
+
 /// A file of four messages. All but the first file import that one.
 fn protobuf_file(number: usize, version: usize) -> String {
     let (import, shared) = if number > 0 { ("import \"shop/m0.proto\";\n", "  M0x0 common = 2;\n") } else { ("", "") };
@@ -206,6 +242,7 @@ fn main() {
     manifests();
     policies();
     history();
+    recommended_settings();
     against_buf();
     environments();
     many_kustomizations();

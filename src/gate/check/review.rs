@@ -9,8 +9,10 @@ use super::input::CheckInput;
 use super::options::Options;
 use super::units::ReviewUnit;
 use super::unread::withhold_verdicts;
+use crate::api::ReadyWhen;
 use crate::codes;
 use crate::gate::history::applied::AppliedHistory;
+use crate::gate::history::reverts::possible_reverts;
 use crate::gate::plan::refusals::only_unit;
 use crate::gate::plan::{predicted, preview};
 use crate::gate::remote::{Connect, RegistryConnection, block_on};
@@ -311,9 +313,19 @@ impl Review<'_> {
 
             let scope_by_id: HashMap<_, _> =
                 head.schemas.iter().map(|placed| placed.resource.id).zip(&policy_scopes).collect();
+            let may_involve_revert = |(placed, past): &(&PlacedSchema, &SchemaPast)| {
+                placed.resource.schema().is_some_and(|schema| schema.spec.ready_when == Some(ReadyWhen::Registered))
+                    && SchemaReview::new(placed, past, self.assumptions()).is_some_and(|review| !review.is_unchanged())
+            };
+            let mut changed: Vec<_> =
+                head.schemas.iter().zip(&pasts).filter(may_involve_revert).map(|(placed, _)| placed).collect();
+            // History could only excuse a revert, so a shallow clone still gets a verdict.
+            changed.retain(|_| *has_full_history);
+            let reverts = possible_reverts(&changed, base, self.disk)?;
             let history_notes = base.add_history(head, &mut pasts, |placed, past| {
                 let scope = scope_by_id.get(&placed.resource.id).copied();
-                let needs_all = self.needs_history(placed, past, scope, || *has_full_history);
+                let needs_all = reverts.contains(&placed.resource.id)
+                    || self.needs_history(placed, past, scope, || *has_full_history);
                 Some(if needs_all { HistoryDepth::Subject } else { HistoryDepth::Latest })
             })?;
             notes.extend(history_notes);
@@ -352,10 +364,6 @@ impl Review<'_> {
         has_full_history: impl Fn() -> bool,
     ) -> bool {
         let Some(review) = SchemaReview::new(placed, past, self.assumptions()) else { return false };
-        // History could only excuse a revert, so a shallow clone still gets a verdict.
-        if review.may_involve_revert() && has_full_history() {
-            return true;
-        }
         let Some(scope) = scope.filter(|scope| scope.has_policies()) else { return review.needs_history(|| false) };
         let may_be_revert =
             || !review.is_unchanged() && precedents::is_needed(placed, past, scope) && has_full_history();

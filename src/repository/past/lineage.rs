@@ -224,7 +224,7 @@ struct SearchIndex {
 }
 
 /// Lists the files that a Schema and its references are read from.
-fn input_files(placed: &PlacedSchema) -> Vec<PathBuf> {
+pub fn input_files(placed: &PlacedSchema) -> Vec<PathBuf> {
     let mut files = Vec::new();
     for resource in placed.catalog.dependency_closure(&placed.resource) {
         files.extend_from_slice(&resource.source.inputs);
@@ -340,7 +340,7 @@ pub fn follow_git_history(
     tip: &Revision,
     loader: &Loader,
 ) -> Result<(), CommandError> {
-    let mut log = Log::open(&commit.top, hash)?;
+    let mut log = Log::open(&commit.top, hash, &[])?;
     let mut index = SearchIndex::of_searches(searches);
     // `commit` and `parent` move back together, by undoing the changes of each log entry.
     let mut parent = commit.clone();

@@ -14,6 +14,7 @@ pub mod policies;
 mod relatives;
 pub mod removed_schemas;
 pub mod removed_settings;
+mod repeated_files;
 pub mod revision;
 pub mod schema_past;
 pub mod search;

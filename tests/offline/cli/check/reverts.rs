@@ -110,3 +110,18 @@ async fn override_settles_the_conflict_with_a_reverted_text() {
     workspace.write("schemas/orders-value.avsc", order("id:string a:boolean=true"));
     workspace.expect("check --against-git HEAD", 1, "not FULL_TRANSITIVE").await;
 }
+
+#[tokio::test]
+async fn revert_is_found_after_a_move_and_in_another_layout() {
+    let workspace = Workspace::new();
+    workspace.write("registrar.yaml", format!("include: [schemas]\n{REGISTERED}"));
+    for text in [symbols(&["A"]), symbols(&["A", "B"])] {
+        workspace.write("schemas/old/orders-value.avsc", text);
+        workspace.commit();
+    }
+    workspace.git("mv schemas/old schemas/new");
+    workspace.commit();
+    workspace.write("schemas/new/orders-value.avsc", symbols(&["A"]).replace(',', ",\n"));
+
+    workspace.expect("check --against-git HEAD", 0, PASSES).await;
+}
