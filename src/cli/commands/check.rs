@@ -10,6 +10,7 @@ use crate::cli::values;
 use crate::compat::model::profile::Profile;
 use crate::gate::check;
 use crate::gate::check::options::Options;
+use crate::gate::plan::preview;
 use crate::repository::error::CommandError;
 
 #[derive(clap::Args, Debug)]
@@ -95,7 +96,9 @@ impl CheckArguments {
 }
 
 pub fn run(arguments: &CheckArguments, is_plan: bool) -> Result<u8, CommandError> {
-    let report = check::run(&arguments.options(), is_plan, &async || arguments.connection.connect().await)?;
+    let report = check::run(&arguments.options(), is_plan.then_some(preview::add), &async || {
+        arguments.connection.connect().await
+    })?;
     output::print(&render_report(&report, arguments.output)?)?;
     Ok(report.exit_code(is_plan))
 }

@@ -49,7 +49,7 @@ pub fn run(
     let selection = Selection::of(&unit.head, named_paths);
     let earlier = AppliedHistory::new(unit, &options, applied_revision);
     let tags = earlier.fetch_tags();
-    let review = Review { options: &options, is_plan: true, connect, disk: &disk, input: &input };
+    let review = Review { options: &options, is_plan: true, preview: None, connect, disk: &disk, input: &input };
 
     let is_waived = permissions.new_registry;
     let ref_check = applied_ref.map(|applied_ref| RefCheck {

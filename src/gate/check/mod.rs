@@ -21,7 +21,7 @@ mod without_deployer;
 use std::collections::HashSet;
 
 use self::options::Options;
-use self::review::Review;
+use self::review::{Preview, Review};
 use crate::compat::diff::listed;
 use crate::gate::remote::Connect;
 use crate::gate::report::{Diagnostic, Report};
@@ -30,15 +30,16 @@ use crate::repository::error::CommandError;
 use crate::repository::paths;
 use crate::repository::tree::disk::Disk;
 
-/// Runs `check` or `plan`, and returns its report.
-pub fn run(options: &Options, is_plan: bool, connect: &dyn Connect) -> Result<Report, CommandError> {
+/// Runs `check`, or with a `preview` `plan`, and returns its report.
+pub fn run(options: &Options, preview: Option<Preview>, connect: &dyn Connect) -> Result<Report, CommandError> {
+    let is_plan = preview.is_some();
     let mut disk = Disk::excluding_path(options.against.as_deref().map(paths::absolute));
     if options.against_git.is_some() {
         let checked = options.paths.first().map_or(paths::current_directory(), |path| path);
         disk = disk.with_absent_files(&paths::absolute(checked))?;
     }
     let input = input::read_input(options, &disk, options.asks_a_registry(is_plan))?;
-    let review = Review { options, is_plan, connect, disk: &disk, input: &input };
+    let review = Review { options, is_plan, preview, connect, disk: &disk, input: &input };
     let mut report = review.report_on_all()?;
     report.fail_on = options.fail_on.clone();
     report.is_verbose = options.verbose;

@@ -13,8 +13,7 @@ use crate::api::ReadyWhen;
 use crate::codes;
 use crate::gate::history::applied::AppliedHistory;
 use crate::gate::history::reverts::possible_reverts;
-use crate::gate::plan::refusals::only_unit;
-use crate::gate::plan::{predicted, preview};
+use crate::gate::plan::predicted;
 use crate::gate::remote::{Connect, RegistryConnection, block_on};
 use crate::gate::report::combine;
 use crate::gate::report::{Action, BASE_IS_ASSUMED, Diagnostic, Report, ReportEntry};
@@ -44,10 +43,14 @@ use crate::repository::tree::disk::Disk;
 const POLICIES_ONLY_WARN: &str =
     "policies only warn here, because a violation blocks only if it is new; add --registry, --against or --against-git";
 
+/// Adds what `apply` would do to the verdicts on a unit.
+pub type Preview = fn(&Review<'_>, &ReviewUnit, &mut CheckedResources) -> Result<(), CommandError>;
+
 pub struct Review<'a> {
     pub options: &'a Options,
     /// Whether the command is `plan` or `apply`, as opposed to `check`.
     pub is_plan: bool,
+    pub preview: Option<Preview>,
     pub connect: &'a dyn Connect,
     pub disk: &'a Disk,
     pub input: &'a CheckInput,
@@ -98,23 +101,17 @@ impl Review<'_> {
         let (pasts, policy_scopes) = self.pasts_and_policies(unit, &mut notes)?;
         continued.extend(pasts.iter().flat_map(|past| &past.predecessors).map(|old| old.resource.id));
 
-        let earlier = AppliedHistory::new(unit, self.options, self.options.against_git.clone());
-        // `apply` takes one unit, and never an environment that may not be deployed.
-        let shows_pipeline = self.is_plan
-            && self.asks_a_registry()
-            && only_unit(&self.input.units).is_ok_and(|only| std::ptr::eq(only, unit));
-        let tags = if shows_pipeline { earlier.fetch_tags() } else { None };
         let base_with_pasts = base.map(|base| (&base.tip, pasts.as_slice()));
         let mut judge = Judge::new(head, base_with_pasts, self.assumptions()).with_policies(&policy_scopes);
         let (resets, (mut checked, verdict_notes)) = if self.asks_a_registry() {
             block_on(async {
                 let mut remote = self.connect_for(head).await?;
                 let is_apply = false;
-                let resets = Resets::plan(self.removed_settings(unit, &earlier)?, head, &mut remote, is_apply).await?;
+                let resets = Resets::plan(self.removed_settings(unit)?, head, &mut remote, is_apply).await?;
                 Ok((resets, judge.check_against_registry(&remote, self.is_plan).await?))
             })?
         } else {
-            (Resets::predict(self.removed_settings(unit, &earlier)?), judge.check_offline())
+            (Resets::predict(self.removed_settings(unit)?), judge.check_offline())
         };
         notes.extend(verdict_notes);
 
@@ -138,8 +135,8 @@ impl Review<'_> {
                 self.asks_a_registry(),
             ));
         }
-        if shows_pipeline {
-            preview::add(self, unit, &earlier, tags.as_ref(), &mut checked)?;
+        if let Some(preview) = self.preview {
+            preview(self, unit, &mut checked)?;
         }
         self.add_deployment_warnings(unit, &mut checked, &removed);
         if !self.asks_a_registry() {
@@ -178,17 +175,13 @@ impl Review<'_> {
     }
 
     /// With `--cluster`, the statuses show what was removed, and the operator's own plan deals with it.
-    fn removed_settings(
-        &self,
-        unit: &ReviewUnit,
-        earlier: &AppliedHistory<'_>,
-    ) -> Result<Vec<RemovedSetting>, CommandError> {
+    fn removed_settings(&self, unit: &ReviewUnit) -> Result<Vec<RemovedSetting>, CommandError> {
         let others = LazyCell::new(|| self.input.other_rules.repository_levels(&unit.head));
         if self.options.cluster.is_some() {
             return Ok(Vec::new());
         }
         if self.is_plan {
-            return earlier.removed_settings(&others);
+            return AppliedHistory::new(unit, self.options, self.options.against_git.clone()).removed_settings(&others);
         }
         let base = Vec::from_iter(unit.base.as_ref().map(|base| &base.tip));
         let removed = removed_settings(&base, &[], &unit.head, &|subject| others.may_declare_level_of(subject));

@@ -88,13 +88,22 @@ impl Tags {
         for (tag, hash) in self.commits.iter().filter(|(tag, _)| is_release(tag, pattern)) {
             let Some(position) = graph.position(hash) else { continue };
             let mut names = [file.as_str()].into_iter().chain(former_names.iter().copied());
-            let text = names.find_map(|name| blobs.read(&format!("{hash}:{name}"), MAX_PROJECT_FILE_MIB << 20).ok());
+            let text = names.find_map(|name| read_file(&mut blobs, top, hash, name).transpose()).transpose()?;
             if text.is_some_and(|text| has_key(&text)) {
                 releases.push(Release { tag: tag.clone(), hash: hash.clone(), position });
             }
         }
         releases.sort_by_key(|release| release.position);
         Ok(releases)
+    }
+}
+
+/// None if the commit has no such file. A partial clone may fail to fetch one that it has.
+fn read_file(blobs: &mut BlobReader, top: &Path, commit: &str, name: &str) -> Result<Option<Vec<u8>>, CommandError> {
+    match blobs.read(&format!("{commit}:{name}"), MAX_PROJECT_FILE_MIB << 20) {
+        Ok(text) => Ok(Some(text)),
+        Err(_) if git::run(top, &["ls-tree", commit, "--", name])?.is_empty() => Ok(None),
+        Err(_) => Err(CommandError::Git(format!("cannot read {name} in commit {commit:.8}; clone without --filter"))),
     }
 }
 
@@ -107,7 +116,8 @@ fn has_key(project_file: &[u8]) -> bool {
 
 fn is_release(tag: &str, pattern: &str) -> bool {
     let is_pre_release = tag.split_once('.').is_some_and(|(_, after_major)| after_major.contains('-'));
-    WildMatch::new(pattern).matches(tag) && (!is_pre_release || pattern.contains('-'))
+    let wants_pre_releases = pattern.split_once(['*', '?', '.']).is_some_and(|(_prefix, rest)| rest.contains('-'));
+    WildMatch::new(pattern).matches(tag) && (!is_pre_release || wants_pre_releases)
 }
 
 #[cfg(test)]
@@ -121,6 +131,7 @@ mod tests {
     #[case("latest", "v*", false)]
     #[case("v2.0.0-rc1", "v*", false)]
     #[case("v2.0.0-rc1", "v*-rc*", true)]
+    #[case("schemas-v2.0.0-rc1", "schemas-v*", false)]
     #[case("v2027-01-03", "v*", true)]
     fn pre_release_needs_a_pattern_with_a_dash(#[case] tag: &str, #[case] pattern: &str, #[case] expected: bool) {
         assert_eq!(is_release(tag, pattern), expected);

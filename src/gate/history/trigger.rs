@@ -39,8 +39,9 @@ fn is_pull_request(value: impl Fn(&str) -> String) -> bool {
         || value("BUILD_REASON") == "PullRequest"
         || PULL_REQUEST_NUMBERS.into_iter().any(is_set)
         || BUILT_REFS.into_iter().map(&value).any(is_unmerged)
-        // Outside Jenkins, this name may stand for a ticket.
-        || (is_set("CHANGE_ID") && (is_set("JENKINS_URL") || is_set("CHANGE_TARGET")))
+        // Jenkins. A job's own parameter of this name may hold a ticket.
+        || (is_set("CHANGE_ID") && is_set("CHANGE_TARGET"))
+        || (is_set("JENKINS_URL") && value("CHANGE_ID").parse::<u32>().is_ok())
 }
 
 impl Trigger {
@@ -86,7 +87,7 @@ mod tests {
     #[case::azure_branch("BUILD_REASON=IndividualCI BUILD_SOURCEBRANCH=refs/heads/a", Trigger::Other)]
     #[case::bitbucket("BITBUCKET_PR_ID=7", Trigger::PullRequest)]
     #[case::jenkins("CHANGE_ID=7 CHANGE_TARGET=main", Trigger::PullRequest)]
-    #[case::ticket("CHANGE_ID=CHG7", Trigger::Other)]
+    #[case::ticket("JENKINS_URL=a CHANGE_ID=CHG7", Trigger::Other)]
     fn trigger_follows_from_the_variables(#[case] variables: &str, #[case] expected: Trigger) {
         let variable = |name: &str| {
             variables.split(' ').find_map(|pair| pair.strip_prefix(name)?.strip_prefix('=')).map(str::to_owned)

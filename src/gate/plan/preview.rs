@@ -9,27 +9,30 @@ use super::permissions::Permissions;
 use super::request::Request;
 use super::selection::Selection;
 use super::{Plan, predicted, refusals};
+use crate::api::Reason;
 use crate::codes::APPLY_WOULD_REFUSE;
 use crate::gate::check::review::Review;
 use crate::gate::check::units::ReviewUnit;
 use crate::gate::history::applied::AppliedHistory;
-use crate::gate::history::tags::Tags;
 use crate::gate::remote::block_on;
 use crate::gate::report::{Action, ReportEntry, Severity};
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::gate::verdict::warnings::warn_of_loosenings;
 use crate::repository::error::CommandError;
+use crate::repository::past::levels::declared_in;
 use crate::repository::resources::resource::Resource;
 use crate::repository::scope::InputScope;
 
 /// Plans `unit` as `apply --global` would, and adds the differences to `checked`.
-pub fn add(
-    review: &Review<'_>,
-    unit: &ReviewUnit,
-    earlier: &AppliedHistory<'_>,
-    tags: Option<&Tags>,
-    checked: &mut CheckedResources,
-) -> Result<(), CommandError> {
+pub fn add(review: &Review<'_>, unit: &ReviewUnit, checked: &mut CheckedResources) -> Result<(), CommandError> {
+    // `apply` takes one unit, and never an environment that may not be deployed.
+    let is_applicable = refusals::only_unit(&review.input.units).is_ok_and(|only| std::ptr::eq(only, unit));
+    if !is_applicable || !review.options.asks_a_registry(review.is_plan) {
+        return Ok(());
+    }
+    let earlier = &AppliedHistory::new(unit, review.options, review.options.against_git.clone());
+    let tags = earlier.fetch_tags();
+    let tags = tags.as_ref();
     let projects = unit.head.inventory.projects.all();
     let may_differ = tags.is_some()
         || projects.iter().any(|project| project.global_compatibility.is_some())
@@ -62,7 +65,7 @@ pub fn add(
         return Ok(());
     }
     add_steps(&plan, tags.is_some(), checked);
-    add_global_level(&plan, unit, checked);
+    add_global_level(&plan, unit, earlier, checked);
     // The pipeline's own checkout may have the history that this one lacks.
     if earlier.is_complete() || tags.is_some() {
         add_refusals(&plan, checked);
@@ -83,6 +86,14 @@ fn add_steps(plan: &Plan, has_releases: bool, checked: &mut CheckedResources) {
     for (resource, entry) in checked.iter_mut().filter(|(resource, _)| resource.schema().is_some()) {
         let Some(&planned) = of_pipeline.get(&resource.id) else { continue };
         let is_written = matches!(planned.action, Action::Create | Action::Update);
+        // The base's policies and immutable fields bind a pull request, and `apply` does not see them.
+        let of_base = [Reason::PolicyViolation.as_str(), Reason::InvalidSubject.as_str()];
+        if entry.findings.iter().any(|own| own.severity == Severity::Error && of_base.contains(&own.code.as_str())) {
+            continue;
+        }
+        if entry.action == Action::Rejected && resource.source.plain.is_none() {
+            releases.warn_for_operator(resource, entry);
+        }
         if releases.has_steps(resource) || (has_releases && is_written && planned.action != entry.action) {
             let mut warnings = std::mem::replace(entry, planned.clone()).findings;
             warnings.retain(|own| {
@@ -101,14 +112,22 @@ fn add_steps(plan: &Plan, has_releases: bool, checked: &mut CheckedResources) {
 }
 
 /// Lists the write of `globalCompatibility`, for which the input has no resource.
-fn add_global_level(plan: &Plan, unit: &ReviewUnit, checked: &mut CheckedResources) {
+fn add_global_level(plan: &Plan, unit: &ReviewUnit, earlier: &AppliedHistory<'_>, checked: &mut CheckedResources) {
     let is_in_input = |resource: &Resource| unit.head.inventory.resources.iter().any(|own| own.id == resource.id);
     for (resource, entry) in &plan.checked {
         if resource.registry().is_some() && entry.action == Action::Update && !is_in_input(resource) {
             let summary = "apply --global would set the global level".to_owned();
             let mut entry = ReportEntry { summary, ..entry.clone() };
-            warn_of_loosenings(resource, &mut entry);
-            checked.retain(|(own, _)| own.kind != resource.kind || own.key != resource.key);
+            // A pipeline without `--global` never ends an old difference, so that must not change the exit code.
+            let applied = earlier.applied_revision().ok().flatten();
+            if applied.is_some_and(|applied| declared_in(applied, None) != declared_in(&unit.head, None)) {
+                warn_of_loosenings(resource, &mut entry);
+            } else {
+                entry.action = Action::Valid;
+                entry.writes.clone_from(&entry.changes);
+            }
+            let is_own = |own: &Resource| own.kind == resource.kind && own.key == resource.key;
+            checked.retain(|(own, known)| !is_own(own) || known.action != Action::Valid || !known.findings.is_empty());
             checked.push((resource.clone(), entry));
         }
     }

@@ -79,7 +79,13 @@ impl Request<'_> {
             None => RefProof::default(),
         };
         self.add_guards(&mut checked, &mut planned, &ownership)?;
-        stepwise::name_first_commits(self, &ownership, &mut checked)?;
+        stepwise::name_first_commits(
+            selection.schemas(head),
+            earlier,
+            self.review.options.profile,
+            &ownership,
+            &mut checked,
+        )?;
         for (resource, entry) in &mut checked {
             match entry.action {
                 // The violations may name their versions.

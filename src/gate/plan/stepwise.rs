@@ -5,7 +5,8 @@
 use std::collections::HashMap;
 
 use super::ownership::Ownership;
-use super::request::Request;
+use crate::compat::model::profile::Profile;
+use crate::gate::history::applied::AppliedHistory;
 use crate::gate::verdict::offline::{Assumptions, passes_after};
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::repository::error::CommandError;
@@ -16,24 +17,25 @@ use crate::repository::past::revision::{PlacedSchema, has_same_declaration};
 const MAX_STEPS: usize = 50;
 
 pub fn name_first_commits(
-    request: &Request<'_>,
+    mut schemas: Vec<&PlacedSchema>,
+    earlier: &AppliedHistory<'_>,
+    profile: &'static Profile,
     ownership: &Ownership,
     checked: &mut CheckedResources,
 ) -> Result<(), CommandError> {
     let rejected = checked.iter_mut().filter(|(_, entry)| entry.is_incompatible);
     let mut rejected: HashMap<_, _> = rejected.map(|(resource, entry)| (resource.id, entry)).collect();
-    let mut schemas = request.selection.schemas(&request.unit.head);
     schemas.retain(|placed| {
         rejected.contains_key(&placed.resource.id) && ownership.records.contains_key(&placed.resource.key)
     });
     if schemas.is_empty() {
         return Ok(());
     }
-    for (placed, line) in schemas.iter().zip(request.earlier.main_lines(&schemas)?.unwrap_or_default()) {
+    for (placed, line) in schemas.iter().zip(earlier.main_lines(&schemas)?.unwrap_or_default()) {
         let Some(entry) = rejected.get_mut(&placed.resource.id) else { continue };
         let registered = &ownership.records[&placed.resource.key].registered;
         let age = line.iter().take(MAX_STEPS).position(|version| has_same_declaration(&version.snapshot, registered));
-        let assumptions = Assumptions { level: entry.broken_level, profile: request.review.options.profile };
+        let assumptions = Assumptions { level: entry.broken_level, profile };
         if let Some(advice) = age.and_then(|age| advice(placed, &line[..age], &line[age], assumptions)) {
             entry.set_first_step(advice);
         }

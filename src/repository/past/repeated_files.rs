@@ -8,6 +8,7 @@ use super::origin::{BaseOrigin, Branch};
 use crate::api::SchemaType;
 use crate::repository::error::CommandError;
 use crate::repository::formats::file_names::is_candidate;
+use crate::repository::paths::file_name;
 use crate::repository::tree::git::{BlobReader, ChangedPath, Log};
 use crate::repository::tree::{MAX_MIB, Tree};
 use crate::schema::{CanonicalForm, Fingerprint};
@@ -63,13 +64,18 @@ fn earlier_blobs<'a>(top: &Path, hash: &str, files: &[&'a Path]) -> Result<Blobs
     let mut blobs: Blobs<'_> = files.iter().map(|file| (*file, None)).collect();
     let mut by_path: HashMap<_, _> = files.iter().map(|file| (file.to_path_buf(), *file)).collect();
     let open = |start: &str, by_path: &HashMap<PathBuf, _>| {
-        Log::open(top, start, &Vec::from_iter(by_path.keys().filter(|_| by_path.len() <= MAX_PATHS)))
+        let names = by_path.keys().filter(|_| by_path.len() <= MAX_PATHS).map(|path| file_name(path));
+        Log::open(top, start, &Vec::from_iter(names))
     };
+    let mut deleted = Vec::new();
     let mut log = open(hash, &by_path)?;
     while let Some(entry) = log.next_commit()? {
         let mut moves = Vec::new();
         for change in &entry.changes {
-            let Some(&file) = by_path.get(&change.path) else { continue };
+            let Some(&file) = by_path.get(&change.path) else {
+                deleted.extend(change.is_deleted.then(|| change.path.clone()));
+                continue;
+            };
             let sources = if change.before.is_some() { vec![change] } else { possible_sources(change, &entry.changes) };
             let known = blobs.entry(file).or_default();
             match sources[..] {
@@ -95,6 +101,10 @@ fn earlier_blobs<'a>(top: &Path, hash: &str, files: &[&'a Path]) -> Result<Blobs
             log = open(&format!("{}^", entry.commit), &by_path)?;
         }
     }
+    // One commit may have deleted a file, and a later one added it in another directory.
+    let names: HashSet<_> =
+        deleted.iter().filter(|path| !by_path.contains_key(*path)).map(|path| file_name(path)).collect();
+    blobs.extend(by_path.iter().filter(|(path, _)| names.contains(file_name(path))).map(|(_, file)| (*file, None)));
     Ok(blobs)
 }
 

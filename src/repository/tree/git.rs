@@ -227,12 +227,13 @@ pub struct Log {
 }
 
 impl Log {
-    /// With `paths`, it has only the commits that change one of them, but with all their changes.
-    pub fn open(top: &Path, commit: &str, paths: &[&PathBuf]) -> Result<Log, CommandError> {
-        let flags = "--literal-pathspecs log --first-parent -m --root --raw --full-diff --no-abbrev --no-renames \
+    /// With `names`, it has only the commits that change a file whose path ends so, but with all their changes.
+    pub fn open(top: &Path, commit: &str, names: &[&str]) -> Result<Log, CommandError> {
+        let flags = "log --first-parent -m --root --raw --full-diff --no-abbrev --no-renames \
                      --ignore-submodules=none -z";
         let mut arguments: Vec<_> = flags.split(' ').chain(["--format=%x01%H %as %s", commit, "--"]).collect();
-        arguments.extend(paths.iter().filter_map(|path| path.to_str()));
+        let patterns: Vec<_> = names.iter().map(|name| format!("*{}", name.replace(['[', '\\'], "?"))).collect();
+        arguments.extend(patterns.iter().map(String::as_str));
         let (process, _, output) = GitProcess::start(top, &arguments).map_err(git_error)?;
         Ok(Log { top: top.to_owned(), fields: output.split(0).peekable(), process })
     }

@@ -11,9 +11,9 @@ mod timeline;
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 
-pub use self::report::{Omission, ReleaseReport};
+use self::report::ReleaseReport;
 use self::search::{Attempt, Search};
-use self::steps::{Step, StepBuilder};
+use self::steps::{Omission, Step, StepBuilder};
 use self::timeline::{Timeline, TimelineReader};
 use super::global::UnwrittenSettings;
 use super::ownership::Ownership;
@@ -33,12 +33,6 @@ use crate::schema::Subject;
 
 /// How many releases are read only to name the texts that they have missed.
 const MAX_NAMED_RELEASES: usize = 20;
-
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
-pub struct StepId {
-    timeline: usize,
-    text: usize,
-}
 
 #[derive(Default)]
 pub struct Releases {
@@ -70,7 +64,8 @@ impl ReleasePlanner<'_> {
         let changed = changed_subjects(&schemas, planned);
         let mut releases = Releases::default();
         // The run fails anyway, and a second dry run must not hide that.
-        if planned.predictions.values().any(|prediction| prediction.expected == ExpectedAction::Unknown) {
+        let mut written = planned.predictions.iter().filter(|((kind, _), _)| *kind != ManagedKind::SchemaConsumer);
+        if written.any(|(_, prediction)| prediction.expected == ExpectedAction::Unknown) {
             return Ok(releases);
         }
         let Some(ancestry) = self.planner.earlier.git_history() else {

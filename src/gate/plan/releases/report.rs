@@ -3,28 +3,11 @@
 use std::collections::HashMap;
 
 use super::search::Attempt;
-use super::steps::{Step, name_of};
+use super::steps::{Omission, Step, name_of};
 use crate::codes::RELEASE_SKIPPED;
 use crate::gate::report::ReportEntry;
 use crate::reconcile::ObjectKey;
 use crate::repository::resources::resource::Resource;
-
-/// Why the text of a release is not registered.
-#[derive(Clone, Debug, PartialEq, thiserror::Error)]
-pub enum Omission {
-    #[error("it was reverted")]
-    Reverted,
-    #[error("somebody has deleted it from the registry")]
-    Deleted,
-    #[error("it is rejected ({0})")]
-    Rejected(String),
-    #[error("its text of the shared type {0:?} is not registered")]
-    SharedType(String),
-    #[error("the present text would not pass after it")]
-    BlocksHead,
-    #[error("it was reverted or replaced, and the present text is registered already")]
-    HeadIsLive,
-}
 
 #[derive(Default)]
 pub struct ReleaseReport(HashMap<ObjectKey, OfSchema>);

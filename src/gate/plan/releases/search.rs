@@ -7,8 +7,7 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 use std::sync::Arc;
 
 use super::order::Role;
-use super::steps::{Progress, Step};
-use super::{Omission, StepId};
+use super::steps::{Omission, Progress, Step, StepId};
 use crate::api::{LastApplied, ManagedKind, Reason, Schema};
 use crate::gate::plan::global::UnwrittenSettings;
 use crate::gate::plan::planning::{Planner, prediction_of};
@@ -66,6 +65,7 @@ impl<'a> Search<'a> {
     pub async fn run(mut self, manifests: &mut Manifests, planned: &mut Planned) -> Result<Attempt<'a>, CommandError> {
         let all = || self.steps.values().flatten();
         let mut omitted: Omissions = all().filter_map(|step| Some((step.id, step.omission.clone()?))).collect();
+        omitted.extend(self.needless_commits(&omitted, manifests, planned).await?);
         let parallel: Omissions =
             all().filter(|step| step.role == Role::Parallel).map(|step| (step.id, Omission::BlocksHead)).collect();
         // A hotfix lacks the newest fields, so a break of those would pass after it. The verdicts without it come first.
@@ -86,6 +86,40 @@ impl<'a> Search<'a> {
         let attempt = self.until_head_passes(omitted, manifests, planned).await?;
         *manifests = attempt.continued(manifests);
         Ok(attempt)
+    }
+
+    /// The untagged texts of the subjects whose releases and present text pass without them.
+    async fn needless_commits(
+        &mut self,
+        omitted: &Omissions,
+        manifests: &Manifests,
+        planned: &mut Planned,
+    ) -> Result<Omissions, CommandError> {
+        let all = self.steps.values().flatten();
+        let untagged = all.clone().filter(|step| step.tags.is_empty() && !step.is_head());
+        // No tag has them, so the cause is never shown.
+        let mut needless: Omissions = untagged.map(|step| (step.id, Omission::BlocksHead)).collect();
+        if needless.is_empty() {
+            return Ok(needless);
+        }
+        let mut without = omitted.clone();
+        without.extend(needless.clone());
+        without
+            .extend(all.clone().filter(|step| step.role == Role::Parallel).map(|step| (step.id, Omission::BlocksHead)));
+        let attempt = self.attempt(without.clone()).await?;
+        *planned = self.planner.plan_again(&attempt.continued(manifests), std::mem::take(planned), self.heads).await?;
+
+        let mut stuck: HashSet<_> =
+            attempt.omissions.keys().filter(|id| !without.contains_key(id)).map(|id| id.timeline).collect();
+        stuck.extend((0..self.heads.len()).filter(|timeline| self.fails(*timeline, &attempt, planned)));
+        // A Schema seems to pass while its shared type is stuck, and needs that type's texts if it is stuck itself.
+        let links: Vec<_> =
+            all.flat_map(|step| step.needs.iter().map(|(_, needed)| [step.id.timeline, needed.timeline])).collect();
+        while let Some(link) = links.iter().find(|[one, other]| stuck.contains(one) != stuck.contains(other)) {
+            stuck.extend(link);
+        }
+        needless.retain(|id, _| !stuck.contains(&id.timeline));
+        Ok(needless)
     }
 
     /// Leaves out one step after the other. If that does not help a subject, its rejection is the one after all steps.
@@ -183,6 +217,7 @@ impl<'a> Search<'a> {
             }
             let result = match rejection(&prediction, schema.spec.breaking_change.is_some()) {
                 Some(why) => Err(why),
+                None if prediction.is_rollback => Err("the registry takes it for an earlier version".to_owned()),
                 None => Ok(Passed::of(step, schema, prediction)),
             };
             self.results.insert(attempt.situation(step), result);
@@ -255,7 +290,10 @@ impl<'a> Attempt<'a> {
 
     /// Returns whether the step lacks one.
     fn omit_without_shared_types(&mut self, step: &Step) -> bool {
-        let missing = step.needs.iter().find(|(_, needed)| !self.progress.versions.contains_key(needed));
+        let missing = step
+            .needs
+            .iter()
+            .find(|(index, needed)| !step.is_pinned(*index) && !self.progress.versions.contains_key(needed));
         if let Some((index, _)) = missing {
             self.omissions.insert(step.id, Omission::SharedType(step.schema.spec.references[*index].name.clone()));
         }

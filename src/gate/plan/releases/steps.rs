@@ -6,7 +6,6 @@ use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
 
 use super::order::{Candidate, HEAD, Role};
 use super::timeline::Timeline;
-use super::{Omission, StepId};
 use crate::api::{Adoption, DriftPolicy, Follow, Schema, SchemaReference, SchemaSpec, SchemaType};
 use crate::compat::diff::listed;
 use crate::gate::history::commits::CommitGraph;
@@ -23,6 +22,29 @@ use crate::repository::past::levels::config_resources;
 use crate::repository::past::lineage::Version;
 use crate::repository::past::revision::{PlacedSchema, Revision};
 use crate::schema::Subject;
+
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+pub struct StepId {
+    pub(super) timeline: usize,
+    text: usize,
+}
+
+/// Why the text of a release is not registered.
+#[derive(Clone, Debug, PartialEq, thiserror::Error)]
+pub enum Omission {
+    #[error("it was reverted")]
+    Reverted,
+    #[error("somebody has deleted it from the registry")]
+    Deleted,
+    #[error("it is rejected ({0})")]
+    Rejected(String),
+    #[error("its text of the shared type {0:?} is not registered")]
+    SharedType(String),
+    #[error("the present text would not pass after it")]
+    BlocksHead,
+    #[error("it was reverted or replaced, and the present text is registered already")]
+    HeadIsLive,
+}
 
 /// One text to register before the rest of the plan.
 #[derive(Clone)]
@@ -68,7 +90,9 @@ impl Progress {
                 schema.status = Some(record.status());
             }
             for (index, needed) in &step.needs {
-                schema.spec.references[*index].version = self.versions.get(needed).copied().and_then(pin);
+                if !step.is_pinned(*index) {
+                    schema.spec.references[*index].version = self.versions.get(needed).copied().and_then(pin);
+                }
             }
             manifests.schemas.push(schema);
         }
@@ -79,6 +103,11 @@ impl Progress {
 impl Step {
     pub fn key(&self) -> ObjectKey {
         key_of(&self.schema)
+    }
+
+    /// A reference with a number of its own only waits for the step that it needs.
+    pub(super) fn is_pinned(&self, reference: usize) -> bool {
+        pinned_version(&self.schema.spec.references[reference]).is_some()
     }
 
     /// HEAD's text of a shared type is a step if a release of another subject references it.
@@ -156,6 +185,10 @@ impl StepBuilder<'_> {
     }
 
     async fn was_deleted(&self, timeline: &Timeline<'_>, version: &Version) -> Result<bool, CommandError> {
+        // Only its own text is compared with the deleted versions, and that may be live with other shared types.
+        if timeline.history.live.iter().any(|live| timeline.texts[*live].snapshot.has_same_text(&version.snapshot)) {
+            return Ok(false);
+        }
         let local = local_schema(&version.placed, Some(&timeline.subject), &self.working_tree.inventory);
         let Some(local) = local.ok().filter(|_| timeline.history.has_versions) else { return Ok(false) };
         match is_soft_deleted(self.connection, &local).await {
@@ -182,19 +215,17 @@ impl StepBuilder<'_> {
             reference.schema_ref = None;
             reference.subject = Some(subject.to_owned());
             reference.follow = Follow::OnOwnChange;
-            if pinned_version(reference).is_some() {
-                continue;
-            }
 
             let id_in = |timeline: usize| {
                 Some(StepId { timeline, text: self.timelines[timeline].number_of(&target.snapshot()?)? })
             };
             if let Some(id) = timeline.and_then(id_in).filter(|id| id.text == HEAD || ids.contains(id)) {
                 step.needs.push((index, id));
-            } else if let Some(number) = self.live_version(&target, subject).await? {
+            } else if pinned_version(reference).is_none() {
+                let Some(number) = self.live_version(&target, subject).await? else {
+                    return Ok(Some(Omission::SharedType(reference.name.clone())));
+                };
                 reference.version = pin(number);
-            } else {
-                return Ok(Some(Omission::SharedType(reference.name.clone())));
             }
         }
         Ok(None)

@@ -1,9 +1,9 @@
 //! Reads the texts that a subject has had in git, and which of them the registry has.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, HashMap, HashSet};
 
 use super::order::{Edit, HEAD, SubjectHistory};
-use crate::api::Override;
+use crate::api::{Follow, Override};
 use crate::gate::history::commits::CommitGraph;
 use crate::gate::history::registered::{live_versions, matching_versions};
 use crate::gate::history::tags::Release;
@@ -79,9 +79,41 @@ impl TimelineReader<'_> {
                 }
             }
         }
+        self.read_shared_types_at_tags(&mut timelines)?;
         self.add_merged_releases(&mut timelines).await?;
         add_shared_types_of_overrides(&mut timelines);
         Ok(timelines)
+    }
+
+    /// Without `follow: Always`, one text has had several shared types. Those of its first release count.
+    fn read_shared_types_at_tags(&self, timelines: &mut [Timeline<'_>]) -> Result<(), CommandError> {
+        let mut wanted = BTreeMap::<_, Vec<_>>::new();
+        for (index, timeline) in timelines.iter().enumerate() {
+            let mut seen = HashSet::from([HEAD]);
+            for release in timeline.releases.iter().filter(|release| self.graph.is_first_parent(release.position)) {
+                let Some(edit) = timeline.edit_at(release.position).filter(|edit| seen.insert(edit.text)) else {
+                    continue;
+                };
+                let schema = timeline.texts[edit.text].placed.resource.schema();
+                let mut references = schema.iter().flat_map(|schema| &schema.spec.references);
+                if references.any(|reference| reference.follow != Follow::Always)
+                    && !timeline.history.is_superseded(edit.commit, self.graph)
+                {
+                    wanted.entry(&release.hash).or_default().push((index, edit.text));
+                }
+            }
+        }
+        for (hash, texts) in wanted {
+            let heads: Vec<_> = texts.iter().map(|(index, _)| timelines[*index].head).collect();
+            for ((index, text), version) in
+                texts.into_iter().zip(self.ancestry.versions_at(hash, self.working_tree, &heads)?)
+            {
+                if let Some(version) = version {
+                    timelines[index].texts[text] = version;
+                }
+            }
+        }
+        Ok(())
     }
 
     /// Adds the releases on merged branches. Each costs a revision, so only those are read that may still be needed.
@@ -131,7 +163,12 @@ impl Timeline<'_> {
     pub fn override_of(&self, text: usize) -> Option<Override> {
         let declared = self.texts[text].placed.declared_override();
         let committed = self.overrides.get(&text);
-        if text == HEAD { declared.or(committed) } else { committed.or(declared) }.cloned()
+        if text != HEAD {
+            return committed.or(declared).cloned();
+        }
+        // Unless the present text was released, the removal may have withdrawn the permission.
+        let is_released = self.history.released.iter().any(|(edit, _)| edit.text == HEAD);
+        declared.or(committed.filter(|_| is_released)).cloned()
     }
 
     /// Whether its file has or had this subject.

@@ -3,6 +3,7 @@
 use rstest::rstest;
 use test_support::fake::{Answer, Fault};
 use test_support::harness::Preset;
+use test_support::harness::workspace::manifest;
 
 use super::*;
 
@@ -67,7 +68,7 @@ async fn registry_gets_the_releases_that_plan_lists(
     texts.iter().zip(1..).for_each(|(fields, number)| setting.release(&format!("v{number}"), fields));
 
     assert!(!setting.plan("--against-git v0", 3, part).await.contains("would refuse"));
-    setting.apply("--fail-on advice", 0, part).await;
+    setting.apply(if part.contains("left out") { "--fail-on advice" } else { "" }, 0, part).await;
 
     assert_eq!(setting.sizes("orders-value"), sizes);
     setting.apply_without_writes("", 0, "0 warnings").await;
@@ -240,4 +241,51 @@ async fn init_writes_the_key_if_tags_are_version_numbers(#[case] tag: &str, #[ca
     setting.release(tag, A);
     setting.workspace.expect("init", 0, "Wrote").await;
     assert!(setting.workspace.read("registrar.yaml").contains(line));
+}
+
+#[tokio::test]
+async fn override_that_no_release_needs_is_not_carried_out() {
+    let setting = Setting::with_releases(Flavour::Confluent, KEYS).await;
+    setting.commit_with_override("id:string b:int").await;
+    setting.workspace.write("registrar.yaml", KEYS);
+    setting.workspace.commit();
+    setting.apply_without_writes("", 1, "not BACKWARD compatible").await;
+
+    setting.release("v1", B);
+
+    setting.apply("", 0, "registered: version 2").await;
+}
+
+#[tokio::test]
+async fn policy_of_the_base_still_fails_the_plan() {
+    let policy = "policies: [{name: p, subjects: ['*'], enforcement: Block, fieldNames: snake_case}]";
+    let setting = Setting::with_releases(Flavour::Confluent, &format!("{KEYS}{policy}")).await;
+    setting.workspace.write("registrar.yaml", KEYS);
+    setting.commit_orders("id:string userId:int=0");
+    setting.plan("--against-git v0", 1, "PolicyViolation").await;
+}
+
+/// Money changes in every release. Its user comes in v1, and changes in v3.
+#[rstest]
+#[case::on_its_own_change("schemaRef: {name: money}")]
+#[case::pinned("subject: money, version: 2")]
+#[tokio::test]
+async fn manifest_references_the_shared_type_of_its_release(#[case] target: &str) {
+    let setting = Setting::new().await;
+    setting.workspace.write("registrar.yaml", "releases: 'v*'");
+    for (number, money) in [A, B, C, D].into_iter().enumerate() {
+        setting.workspace.write("money.yaml", manifest("money", "schemaType: AVRO", &record("Money", money)));
+        let text = record("Order", if number < 3 { "total:Money" } else { "total:Money b:int=0" });
+        if number > 0 {
+            setting
+                .workspace
+                .write("orders.yaml", manifest("orders", &format!("references: [{{name: Money, {target}}}]"), &text));
+        }
+        setting.workspace.commit();
+        setting.workspace.git(&format!("tag v{number}"));
+    }
+
+    setting.apply("--new-registry", 0, "+ releases v1").await;
+
+    setting.at("v1", "lookup .").await;
 }

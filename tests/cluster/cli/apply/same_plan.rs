@@ -96,6 +96,8 @@ async fn loosened_global_level_is_planned() {
     setting.workspace.commit();
 
     setting.plan("", 3, "loosens the global level from BACKWARD to NONE").await;
+    setting.workspace.commit();
+    setting.plan("", 0, "apply --global would set the global level").await;
     setting.apply("--global", 0, "loosens the global level from BACKWARD to NONE").await;
     setting.plan("", 0, "0 warnings").await;
 }
@@ -120,12 +122,16 @@ async fn refusal_says_that_a_colleagues_none_stays() {
 
 #[tokio::test]
 async fn reset_that_cannot_be_planned_is_an_error() {
-    let setting = Setting::with_manifest("compatibility: NONE").await;
+    let setting = Setting::new().await;
+    setting.register("orders", "Order", A);
+    setting.workspace.write("orders.yaml", resource("SubjectConfig", "orders", "compatibility: NONE"));
     setting.workspace.write("registrar.yaml", "resetRemovedSettings: true");
     setting.workspace.write(
         "registry.yaml",
         resource("SchemaRegistry", "default", "urls: ['http://a'], resetRemovedSettings: true"),
     );
+    setting.workspace.commit();
+    setting.apply("", 0, "applied").await;
     setting.workspace.remove("orders.yaml");
     setting.workspace.commit();
     setting.plan("", 3, "would reset").await;

@@ -111,15 +111,20 @@ async fn override_settles_the_conflict_with_a_reverted_text() {
     workspace.expect("check --against-git HEAD", 1, "not FULL_TRANSITIVE").await;
 }
 
+#[rstest]
 #[tokio::test]
-async fn revert_is_found_after_a_move_and_in_another_layout() {
+async fn revert_is_found_after_a_move_and_in_another_layout(#[values(false, true)] takes_two_commits: bool) {
     let workspace = Workspace::new();
     workspace.write("registrar.yaml", format!("include: [schemas]\n{REGISTERED}"));
     for text in [symbols(&["A"]), symbols(&["A", "B"])] {
         workspace.write("schemas/old/orders-value.avsc", text);
         workspace.commit();
     }
-    workspace.git("mv schemas/old schemas/new");
+    workspace.remove("schemas/old/orders-value.avsc");
+    if takes_two_commits {
+        workspace.commit();
+    }
+    workspace.write("schemas/new/orders-value.avsc", symbols(&["A", "B"]));
     workspace.commit();
     workspace.write("schemas/new/orders-value.avsc", symbols(&["A"]).replace(',', ",\n"));
 
