@@ -123,9 +123,11 @@ impl Writes {
             lines.push(format!("+ {}: version {version}, id {id}", step.name));
         }
         match result.ending {
-            JobOutcome::Failed(_) => lines.push(format!("- {}: the run has stopped at this text", step.name)),
+            JobOutcome::Failed(_) | JobOutcome::Left(Some(_)) => {
+                lines.push(format!("- {}: the run has stopped at this text", step.name))
+            }
             JobOutcome::InSync(_) => result.ending = JobOutcome::Left(None),
-            JobOutcome::Left(_) => {}
+            JobOutcome::Left(None) => {}
         }
     }
 

@@ -3,6 +3,7 @@
 //! The verdicts and the exit code of `plan` are the operator's, unless there are releases. Whatever only `apply` refuses becomes a warning.
 
 use std::collections::HashMap;
+use std::rc::Rc;
 
 use super::decision::Decision;
 use super::permissions::Permissions;
@@ -10,7 +11,7 @@ use super::request::Request;
 use super::selection::Selection;
 use super::{Plan, predicted, refusals};
 use crate::api::Reason;
-use crate::codes::APPLY_WOULD_REFUSE;
+use crate::codes::{APPLY_WOULD_REFUSE, is_command_line_warning};
 use crate::gate::check::review::Review;
 use crate::gate::check::units::ReviewUnit;
 use crate::gate::history::applied::AppliedHistory;
@@ -20,6 +21,8 @@ use crate::gate::verdict::preflight::CheckedResources;
 use crate::gate::verdict::warnings::warn_of_loosenings;
 use crate::repository::error::CommandError;
 use crate::repository::past::levels::declared_in;
+use crate::repository::past::revision::Revision;
+use crate::repository::project::Project;
 use crate::repository::resources::resource::Resource;
 use crate::repository::scope::InputScope;
 
@@ -97,7 +100,9 @@ fn add_steps(plan: &Plan, has_releases: bool, checked: &mut CheckedResources) {
         if releases.has_steps(resource) || (has_releases && is_written && planned.action != entry.action) {
             let mut warnings = std::mem::replace(entry, planned.clone()).findings;
             warnings.retain(|own| {
-                own.severity == Severity::Warning && planned.findings.iter().all(|new| new.code != own.code)
+                own.severity == Severity::Warning
+                    && is_command_line_warning(&own.code)
+                    && planned.findings.iter().all(|new| new.code != own.code)
             });
             entry.findings.extend(warnings);
             if is_written {
@@ -120,7 +125,7 @@ fn add_global_level(plan: &Plan, unit: &ReviewUnit, earlier: &AppliedHistory<'_>
             let mut entry = ReportEntry { summary, ..entry.clone() };
             // A pipeline without `--global` never ends an old difference, so that must not change the exit code.
             let applied = earlier.applied_revision().ok().flatten();
-            if applied.is_some_and(|applied| declared_in(applied, None) != declared_in(&unit.head, None)) {
+            if applied.is_some_and(|applied| has_other_global_level(applied, &unit.head)) {
                 warn_of_loosenings(resource, &mut entry);
             } else {
                 entry.action = Action::Valid;
@@ -131,6 +136,12 @@ fn add_global_level(plan: &Plan, unit: &ReviewUnit, earlier: &AppliedHistory<'_>
             checked.push((resource.clone(), entry));
         }
     }
+}
+
+fn has_other_global_level(applied: &Revision, head: &Revision) -> bool {
+    // A commit without registrar.yaml is read with today's.
+    let is_new = |project: &Rc<Project>| applied.inventory.projects.all().iter().any(|old| Rc::ptr_eq(old, project));
+    declared_in(applied, None) != declared_in(head, None) || head.inventory.projects.all().iter().any(is_new)
 }
 
 fn add_refusals(plan: &Plan, checked: &mut CheckedResources) {

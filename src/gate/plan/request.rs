@@ -21,6 +21,7 @@ use crate::gate::history::tags::Tags;
 use crate::gate::remote::RegistryConnection;
 use crate::gate::report::Action;
 use crate::gate::verdict::manifests::valid_manifests;
+use crate::gate::verdict::offline::Assumptions;
 use crate::gate::verdict::policies::Policies;
 use crate::gate::verdict::precedents::content_of;
 use crate::gate::verdict::preflight::{CheckedResources, check_resources};
@@ -83,6 +84,7 @@ impl Request<'_> {
             selection.schemas(head),
             earlier,
             self.review.options.profile,
+            remote.session.connection.capabilities().make_latest,
             &ownership,
             &mut checked,
         )?;
@@ -181,7 +183,9 @@ impl Request<'_> {
         let (mut planned, ownership) = planner.plan(manifests).await?;
         let Some(tags) = self.tags else { return Ok((planned, ownership, Releases::default())) };
         let working_tree = &self.unit.head;
-        let of_releases = ReleasePlanner { planner: &planner, tags, working_tree, ownership: &ownership, withheld };
+        let assumptions = Assumptions { level: None, profile: self.review.options.profile };
+        let of_releases =
+            ReleasePlanner { planner: &planner, assumptions, tags, working_tree, ownership: &ownership, withheld };
         let releases = of_releases.plan(manifests, &mut planned).await?;
         Ok((planned, ownership, releases))
     }

@@ -20,6 +20,7 @@ pub fn name_first_commits(
     mut schemas: Vec<&PlacedSchema>,
     earlier: &AppliedHistory<'_>,
     profile: &'static Profile,
+    can_make_latest: bool,
     ownership: &Ownership,
     checked: &mut CheckedResources,
 ) -> Result<(), CommandError> {
@@ -36,7 +37,13 @@ pub fn name_first_commits(
         let registered = &ownership.records[&placed.resource.key].registered;
         let age = line.iter().take(MAX_STEPS).position(|version| has_same_declaration(&version.snapshot, registered));
         let assumptions = Assumptions { level: entry.broken_level, profile };
-        if let Some(advice) = age.and_then(|age| advice(placed, &line[..age], &line[age], assumptions)) {
+        let Some(age) = age else { continue };
+        let mut skipped = line[..age].to_vec();
+        // Applying a revert would change nothing in such a registry.
+        skipped.retain(|own| {
+            can_make_latest || !line[age..].iter().any(|old| has_same_declaration(&old.snapshot, &own.snapshot))
+        });
+        if let Some(advice) = advice(placed, &skipped, &line[age], assumptions) {
             entry.set_first_step(advice);
         }
     }

@@ -88,6 +88,19 @@ pub fn passes_after(placed: &PlacedSchema, text: &Snapshot, versions: &[Version]
     SchemaReview { placed, schema, snapshot: text.clone(), past: None, assumptions }.passes_after(versions)
 }
 
+/// Compares a text with one `old` version, at the levels that `placed` has.
+pub fn compare(
+    placed: &PlacedSchema,
+    text: &Snapshot,
+    old: &Version,
+    assumptions: Assumptions,
+) -> Option<(ComparisonInput, Evaluation)> {
+    let review =
+        SchemaReview { placed, schema: placed.resource.schema()?, snapshot: text.clone(), past: None, assumptions };
+    let result = review.evaluate_levels(std::slice::from_ref(old), review.levels_to_pass());
+    Some((result.work, result.evaluation))
+}
+
 impl<'a> SchemaReview<'a> {
     /// Returns None if the Schema's text or references cannot be resolved.
     pub fn new(placed: &'a PlacedSchema, past: &'a SchemaPast, assumptions: Assumptions) -> Option<SchemaReview<'a>> {

@@ -79,7 +79,7 @@ pub enum JobOutcome {
     InSync(Box<Registration>),
     /// The registry rejected it, or kept failing.
     Failed(Box<Prediction>),
-    /// The run ended first. It has the reason if the resource was waiting for another one.
+    /// The run ended first. It has the reason if the resource was waiting for another one, or was under way.
     Left(Option<String>),
 }
 
@@ -157,6 +157,9 @@ impl<K: Managed, S: Default> Job<K, S> {
             (Stage::Failed, Some(problem)) => JobOutcome::Failed(problem),
             (Stage::Retrying, Some(problem)) => {
                 JobOutcome::Failed(Box::new(Prediction { expected: ExpectedAction::Unknown, ..*problem }))
+            }
+            (Stage::Retrying, None) => {
+                JobOutcome::Left(Some("it was interrupted, and its write may be stored".to_owned()))
             }
             (_, problem) => JobOutcome::Left(problem.map(|problem| problem.verdict.message)),
         };

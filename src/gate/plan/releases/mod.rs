@@ -3,36 +3,34 @@
 //! `timeline` reads git and the registry, `order` chooses the texts, `steps` turns them into Schemas, and `search` finds
 //! those that pass.
 
+mod missed;
 mod order;
+mod overrides;
 mod report;
 mod search;
 pub mod steps;
 mod timeline;
 
-use std::collections::{BTreeMap, HashMap, HashSet};
+use std::collections::{HashMap, HashSet};
 
 use self::report::ReleaseReport;
 use self::search::{Attempt, Search};
-use self::steps::{Omission, Step, StepBuilder};
+use self::steps::{Step, StepBuilder};
 use self::timeline::{Timeline, TimelineReader};
 use super::global::UnwrittenSettings;
 use super::ownership::Ownership;
 use super::planning::{Planner, prediction_of};
 use crate::api::{Adoption, ManagedKind, Schema};
 use crate::gate::history::commits::CommitGraph;
-use crate::gate::history::registered::{live_versions, matching_versions};
-use crate::gate::history::tags::{Release, Tags};
+use crate::gate::history::tags::Tags;
+use crate::gate::verdict::offline::Assumptions;
 use crate::reconcile::dry_run::manifests::Manifests;
 use crate::reconcile::dry_run::one_shot::Planned;
 use crate::reconcile::dry_run::prediction::{ExpectedAction, Prediction};
 use crate::reconcile::key_of;
 use crate::repository::error::CommandError;
-use crate::repository::past::revision::{PlacedSchema, Revision, is_new_version};
+use crate::repository::past::revision::{PlacedSchema, Revision};
 use crate::repository::tree::git;
-use crate::schema::Subject;
-
-/// How many releases are read only to name the texts that they have missed.
-const MAX_NAMED_RELEASES: usize = 20;
 
 #[derive(Default)]
 pub struct Releases {
@@ -47,13 +45,12 @@ pub struct Releases {
 
 pub struct ReleasePlanner<'a> {
     pub planner: &'a Planner<'a>,
+    pub assumptions: Assumptions,
     pub tags: &'a Tags,
     pub working_tree: &'a Revision,
     pub ownership: &'a Ownership,
     pub withheld: &'a UnwrittenSettings,
 }
-
-type WithReleases<'a> = (&'a PlacedSchema, &'a [Release]);
 
 impl ReleasePlanner<'_> {
     /// `planned` is the dry run of `manifests` without any release. Both are changed to follow the returned steps.
@@ -80,7 +77,7 @@ impl ReleasePlanner<'_> {
             by_project.insert(&project.file, self.tags.releases(project, &ancestry.top, graph)?);
         }
         let with_releases = |placed| Some((placed, by_project.get(&project_of(placed).file)?.as_slice()));
-        let mut schemas: Vec<WithReleases<'_>> = schemas.iter().copied().filter_map(with_releases).collect();
+        let schemas: Vec<_> = schemas.iter().copied().filter_map(with_releases).collect();
         let pending: Vec<_> = schemas.iter().copied().filter(|(placed, _)| changed.contains(&placed.subject)).collect();
 
         let connection = &self.planner.remote.session.connection;
@@ -88,9 +85,9 @@ impl ReleasePlanner<'_> {
         let timelines = reader.read(&pending).await?;
         self.plan_steps(&timelines, graph, manifests, planned, &mut releases).await?;
 
-        let with_timeline: HashSet<_> = timelines.iter().map(|timeline| timeline.head.resource.id).collect();
-        schemas.retain(|(placed, _)| !with_timeline.contains(&placed.resource.id));
-        self.name_missed_texts(&schemas, &reader, &mut releases).await?;
+        let written: HashSet<_> = releases.rounds.iter().flatten().flat_map(|step| &step.tags).collect();
+        let new = missed::new_releases(&schemas, &written, self.planner.earlier, &reader)?;
+        missed::name_texts(&new, &schemas, &timelines, &reader, &mut releases.report).await?;
         Ok(releases)
     }
 
@@ -124,7 +121,7 @@ impl ReleasePlanner<'_> {
         let connection = &planner.remote.session.connection;
         let builder =
             StepBuilder { timelines, schemas: &schemas, working_tree, connection, registered: HashMap::new() };
-        let steps = builder.build(graph).await?;
+        let steps = builder.build(graph, self.assumptions).await?;
         if steps.is_empty() && !is_edited {
             return Ok(());
         }
@@ -143,45 +140,6 @@ impl ReleasePlanner<'_> {
         }
         releases.report = ReleaseReport::of(&attempt, steps.values().flatten());
         releases.rounds = attempt.rounds.iter().map(|round| round.iter().copied().cloned().collect()).collect();
-        Ok(())
-    }
-
-    /// Names the new releases of subjects that have HEAD's text already, as after a revert.
-    async fn name_missed_texts(
-        &self,
-        schemas: &[WithReleases<'_>],
-        reader: &TimelineReader<'_>,
-        releases: &mut Releases,
-    ) -> Result<(), CommandError> {
-        let all = schemas.iter().flat_map(|(_, releases)| *releases);
-        let all: BTreeMap<_, _> = all.map(|release| ((release.position, &release.tag), release)).collect();
-        let written: HashSet<_> = releases.rounds.iter().flatten().flat_map(|step| &step.tags).collect();
-        let mut new = Vec::new();
-        for release in all.into_values().filter(|release| release.hash != reader.ancestry.head) {
-            if !new.is_empty()
-                || written.contains(&release.tag)
-                || self.planner.earlier.is_new(release.position, reader.graph)?
-            {
-                new.push(release);
-            }
-        }
-        for release in &new[new.len().saturating_sub(MAX_NAMED_RELEASES)..] {
-            let revision = reader.ancestry.revision(&release.hash)?;
-            for (placed, _) in schemas.iter().filter(|(_, own)| own.iter().any(|own| own.tag == release.tag)) {
-                let Some(old) = revision.schemas_of_subject(&placed.subject).next() else { continue };
-                let differs =
-                    old.snapshot().zip(placed.snapshot()).is_some_and(|(old, new)| is_new_version(&old, &new));
-                let Some(subject) = Subject::parse(&placed.subject).ok().filter(|_| differs) else { continue };
-                let live = live_versions(&subject, reader.connection).await?;
-                if matching_versions(old, &subject, &live, reader.connection).await?.is_empty() {
-                    releases.report.omit(
-                        placed.resource.key.clone(),
-                        std::slice::from_ref(&release.tag),
-                        &Omission::HeadIsLive,
-                    );
-                }
-            }
-        }
         Ok(())
     }
 }

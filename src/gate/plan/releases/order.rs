@@ -48,8 +48,14 @@ pub enum Role {
     Reverted,
 }
 
+impl Candidate {
+    pub fn head() -> Candidate {
+        Candidate { text: HEAD, tags: Vec::new(), role: Role::Successor }
+    }
+}
+
 impl SubjectHistory {
-    fn first_commit(&self, text: usize) -> Option<usize> {
+    pub fn first_commit(&self, text: usize) -> Option<usize> {
         let edits = self.main_line.iter().chain(self.released.iter().map(|(edit, _)| edit));
         edits.filter(|edit| edit.text == text).map(|edit| edit.commit).min()
     }

@@ -63,8 +63,10 @@ impl ReleaseReport {
 
     pub fn warn_of_omissions(&self, resource: &Resource, entry: &mut ReportEntry) {
         for (why, tags) in self.of_resource(resource).iter().flat_map(|own| &own.omitted) {
+            // The warning for a removed file stands on another Schema of its project.
+            let which = if matches!(why, Omission::NoSubject(_)) { "another schema" } else { "the text" };
             let message = format!(
-                "the text of {} is left out, because {why}; move its producers to a later release",
+                "{which} of {} is left out, because {why}; move its producers to a later release",
                 name_of(tags)
             );
             entry.warn_tentatively(RELEASE_SKIPPED, message, resource.document.locate_field("/spec"));

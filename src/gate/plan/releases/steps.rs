@@ -5,13 +5,15 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
 
 use super::order::{Candidate, HEAD, Role};
+use super::overrides;
 use super::timeline::Timeline;
-use crate::api::{Adoption, DriftPolicy, Follow, Schema, SchemaReference, SchemaSpec, SchemaType};
+use crate::api::{Adoption, DriftPolicy, Follow, Override, Schema, SchemaReference, SchemaSpec, SchemaType};
 use crate::compat::diff::listed;
 use crate::gate::history::commits::CommitGraph;
 use crate::gate::history::registered::{live_versions, matching_versions};
 use crate::gate::lookup::input::local_schema;
 use crate::gate::lookup::search::is_soft_deleted;
+use crate::gate::verdict::offline::Assumptions;
 use crate::reconcile::apply::AppliedRecord;
 use crate::reconcile::dry_run::manifests::Manifests;
 use crate::reconcile::schema::references::pinned_version;
@@ -44,6 +46,8 @@ pub enum Omission {
     BlocksHead,
     #[error("it was reverted or replaced, and the present text is registered already")]
     HeadIsLive,
+    #[error("no file has its subject {0:?} any more")]
+    NoSubject(String),
 }
 
 /// One text to register before the rest of the plan.
@@ -59,6 +63,10 @@ pub struct Step {
     pub schema: Schema,
     /// The references to the versions of other steps, by their index in the spec.
     pub needs: Vec<(usize, StepId)>,
+    /// The text of the subject's latest version before the run.
+    latest: Option<usize>,
+    /// Its override for each other text that it may replace.
+    other_overrides: HashMap<usize, Override>,
     /// The subject's SubjectConfigs and consumers.
     related: Vec<ObjectKey>,
     /// Set if it is left out whatever the other steps are.
@@ -70,11 +78,14 @@ pub struct Step {
 pub struct Progress {
     pub records: HashMap<ObjectKey, AppliedRecord>,
     pub versions: HashMap<StepId, i64>,
+    /// By timeline.
+    latest_texts: HashMap<usize, usize>,
 }
 
 impl Progress {
     pub fn add(&mut self, step: &Step, record: AppliedRecord) {
         self.versions.extend(record.version().map(|version| (step.id, version)));
+        self.latest_texts.insert(step.id.timeline, step.id.text);
         self.records.insert(step.key(), record);
     }
 
@@ -88,6 +99,10 @@ impl Progress {
             let mut schema = step.schema.clone();
             if let Some(record) = self.records.get(&step.key()) {
                 schema.status = Some(record.status());
+            }
+            let latest = self.latest_texts.get(&step.id.timeline).or(step.latest.as_ref());
+            if let Some(request) = latest.and_then(|latest| step.other_overrides.get(latest)) {
+                schema.spec.breaking_change = Some(request.clone());
             }
             for (index, needed) in &step.needs {
                 if !step.is_pinned(*index) {
@@ -110,7 +125,7 @@ impl Step {
         pinned_version(&self.schema.spec.references[reference]).is_some()
     }
 
-    /// HEAD's text of a shared type is a step if a release of another subject references it.
+    /// HEAD's text is a step if a release of another subject references it, or if its override is carried.
     pub fn is_head(&self) -> bool {
         self.id.text == HEAD
     }
@@ -132,19 +147,27 @@ pub struct StepBuilder<'a> {
 
 impl StepBuilder<'_> {
     /// The steps of each timeline, in their order.
-    pub async fn build(mut self, graph: &CommitGraph) -> Result<BTreeMap<usize, Vec<Step>>, CommandError> {
+    pub async fn build(
+        mut self,
+        graph: &CommitGraph,
+        assumptions: Assumptions,
+    ) -> Result<BTreeMap<usize, Vec<Step>>, CommandError> {
         let mut wanted = Vec::new();
-        for (timeline, Timeline { history, .. }) in self.timelines.iter().enumerate() {
-            wanted.extend(history.candidates(graph).into_iter().map(|candidate| (timeline, candidate)));
+        let mut carried = Vec::new();
+        for (index, timeline) in self.timelines.iter().enumerate() {
+            let mut candidates = timeline.history.candidates(graph);
+            carried.push(overrides::carry(timeline, &mut candidates, graph, assumptions));
+            wanted.extend(candidates.into_iter().map(|candidate| (index, candidate)));
         }
         let mut ids: HashSet<_> =
             wanted.iter().map(|(timeline, own)| StepId { timeline: *timeline, text: own.text }).collect();
         let mut steps = BTreeMap::<_, Vec<_>>::new();
         while !wanted.is_empty() {
             for (timeline, candidate) in std::mem::take(&mut wanted) {
-                let Some(step) = self.step(timeline, candidate, &ids).await? else { continue };
+                let Some(mut step) = self.step(timeline, candidate, &ids).await? else { continue };
+                step.other_overrides = carried[timeline].remove(&step.id.text).unwrap_or_default();
                 for (_, needed) in step.needs.iter().filter(|(_, needed)| ids.insert(*needed)) {
-                    wanted.push((needed.timeline, Candidate { text: HEAD, tags: Vec::new(), role: Role::Successor }));
+                    wanted.push((needed.timeline, Candidate::head()));
                 }
                 steps.entry(timeline).or_default().push(step);
             }
@@ -171,6 +194,8 @@ impl StepBuilder<'_> {
             subject: timeline.subject.clone(),
             schema,
             needs: Vec::new(),
+            latest: timeline.history.latest,
+            other_overrides: HashMap::new(),
             related: config_resources(timeline.head).chain(consumers).map(|resource| resource.key.clone()).collect(),
             omission: None,
         };
@@ -207,8 +232,14 @@ impl StepBuilder<'_> {
         for (index, reference) in step.schema.spec.references.iter_mut().enumerate() {
             // Only the registry has the text of any other reference.
             let Some(target) = referenced_schema(version, reference) else { continue };
-            let timeline = self.timelines.iter().position(|timeline| timeline.has_had(&target.subject));
+            // A Protobuf serializer looks for an import under its path, so today's subject would not help it.
+            let is_import =
+                step.schema.spec.schema_type == SchemaType::Protobuf && target.subject.ends_with(&reference.name);
+            let timeline = self.timelines.iter().position(|timeline| {
+                if is_import { timeline.head.subject == target.subject } else { timeline.has_had(&target.subject) }
+            });
             let subject = match timeline {
+                None if is_import => &target.subject,
                 Some(timeline) => &self.timelines[timeline].head.subject,
                 None => todays_subject(&target, self.working_tree),
             };

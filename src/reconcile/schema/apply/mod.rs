@@ -116,7 +116,7 @@ impl Application<'_> {
                 let mut failure = RegistryFailure { is_of_subject: true, ..failure };
                 // Each retry would lower the level again, so pause after an error that a retry will not fix.
                 let is_permanent = !failure.is_transient();
-                if is_lowered && is_permanent {
+                if is_lowered && is_permanent && self.target.session.env.run.watches_resources {
                     let pause = OverridePause::after(failure, self.observed.generation);
                     failure = pause.failure();
                     self.state.override_pause = Some(Box::new(pause));

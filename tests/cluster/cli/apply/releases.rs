@@ -2,8 +2,8 @@
 
 use rstest::rstest;
 use test_support::fake::{Answer, Fault};
-use test_support::harness::Preset;
 use test_support::harness::workspace::manifest;
+use test_support::harness::{Preset, Process, TIMEOUT};
 
 use super::*;
 
@@ -288,4 +288,93 @@ async fn manifest_references_the_shared_type_of_its_release(#[case] target: &str
     setting.apply("--new-registry", 0, "+ releases v1").await;
 
     setting.at("v1", "lookup .").await;
+}
+
+#[rstest]
+#[tokio::test]
+async fn override_follows_a_reverted_version(
+    #[values(Flavour::Confluent, Flavour::Karapace)] flavour: Flavour,
+    #[values(false, true)] has_later_release: bool,
+) {
+    let setting = Setting::with_releases(flavour, KEYS).await;
+    setting.release("v1", B);
+    setting.apply("", 0, "version 2").await;
+    setting.release("v2", A);
+    setting.commit_with_override("id:int").await;
+    setting.release("v3", "id:int");
+    if has_later_release {
+        setting.release("v4", "id:int c:int=0");
+    }
+
+    setting.plan("", 3, "1 changed").await;
+    setting.apply("", 0, "version 3, id").await;
+
+    setting.at("v3", "lookup schemas").await;
+}
+
+#[tokio::test]
+async fn override_does_not_cover_a_further_break_of_a_reverted_version() {
+    let setting = Setting::with_releases(Flavour::Karapace, KEYS).await;
+    setting.release("v1", B);
+    setting.apply("", 0, "version 2").await;
+    setting.release("v2", A);
+    setting.commit_with_override("id:int b:boolean=true").await;
+
+    let output = setting.apply_without_writes("", 1, r#"field "b""#).await;
+
+    assert!(!output.contains("apply commit"), "{output}");
+}
+
+#[rstest]
+#[tokio::test]
+async fn hotfix_from_before_an_override_is_registered(#[values("v0", "v0.1")] start: &str) {
+    let setting = Setting::with_releases(Flavour::Confluent, KEYS).await;
+    setting.release("v1", B);
+    setting.commit_with_override("id:int b:int=0").await;
+    setting.release("v2", "id:int b:int=0");
+    setting.hotfix("id:string h:int=0", "id:int b:int=0 h:int=0");
+    setting.at(start, "apply").await;
+
+    setting.apply("--fail-on ReleaseSkipped", 0, "registered: version 5").await;
+}
+
+#[tokio::test]
+async fn release_of_a_removed_file_is_named() {
+    let setting = Setting::with_releases(Flavour::Confluent, KEYS).await;
+    setting.workspace.write("schemas/users-value.avsc", record("User", A));
+    setting.release("v1", A);
+    setting.workspace.remove("schemas/users-value.avsc");
+    setting.release("v2", A);
+    setting.apply("--against-git v0 --fail-on ReleaseSkipped", 1, r#"no file has its subject "users-value""#).await;
+}
+
+#[tokio::test]
+async fn release_whose_import_has_moved_is_named() {
+    let setting = Setting::with_releases(Flavour::Confluent, KEYS).await;
+    for (tag, import) in [("v1", "old/money.proto"), ("v2", "new/money.proto")] {
+        setting.workspace.git("rm --quiet --ignore-unmatch schemas/old/money.proto");
+        setting.workspace.write(&format!("schemas/{import}"), "syntax = \"proto3\";\nmessage Money { int32 a = 1; }\n");
+        let user = format!("syntax = \"proto3\";\nimport \"{import}\";\nmessage Bill {{ Money total = 1; }}\n");
+        setting.workspace.write("schemas/bills-value.proto", user);
+        setting.release(tag, A);
+    }
+    setting.apply("--against-git v0", 0, r#"shared type "old/money.proto" is not registered"#).await;
+}
+
+#[tokio::test]
+async fn interrupted_run_names_the_release_that_was_under_way() {
+    let setting = Setting::with_releases(Flavour::Confluent, KEYS).await;
+    setting.release("v1", B);
+    setting.release("v2", C);
+    setting.fake.fail(REGISTER, 1, Fault::DoneNeverAnswer);
+    let mut process =
+        Process::start("apply", setting.workspace.command(&setting.line("")), &setting.workspace.0.join(".git/log"));
+    setting.fake.until_count(REGISTER, 2).await;
+
+    process.signal("TERM");
+    process.exit(TIMEOUT).await;
+
+    let output = setting.workspace.read(".git/log");
+    assert!(output.contains("its write may be stored") && output.contains("- release v1"), "{output}");
+    setting.apply("", 0, "registered: version 3").await;
 }
