@@ -63,8 +63,11 @@ fn github_annotations(report: &Report, root: &RepositoryRoot) -> Vec<String> {
             .flat_map(OverrideOffer::edits)
             .map(|offer| format!("{}: {} {}", entry.title(), offer.instruction, offer.block))
     });
-    let is_listed = |entry: &&ReportEntry| entry.applied.is_some_and(|applied| applied.written || report.is_verbose);
-    let applied = report.entries.iter().filter(is_listed).map(ReportEntry::heading);
+    let is_listed = |entry: &&ReportEntry| {
+        !entry.writes.is_empty() || entry.applied.is_some_and(|applied| applied.written || report.is_verbose)
+    };
+    let with_writes = |entry: &ReportEntry| [&[entry.heading()], entry.further_writes()].concat();
+    let applied = report.entries.iter().filter(is_listed).flat_map(with_writes);
     // A log line that starts with `::` or contains `##[` would be a command.
     let log = applied
         .chain(offers)

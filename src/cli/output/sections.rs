@@ -96,9 +96,9 @@ impl<'a> Block<'a> {
         cause.finding.environments_unless(self.entry.map_or(&[], |entry| &entry.environments))
     }
 
-    /// The settings that the resource would write. A Schema's other changes only retell the diff.
+    /// The settings that the resource would write.
     pub fn planned_settings(&self) -> &'a [String] {
-        self.entry.map_or(&[], |entry| if entry.kind == "Schema" { &entry.writes } else { &entry.changes })
+        self.entry.map_or(&[], ReportEntry::further_writes)
     }
 
     /// The records that demonstrate a printed finding.

@@ -136,7 +136,7 @@ pub fn report_settings(checked: &mut CheckedResources, writes: &Writes) {
             mark_unfinished(entry, done);
             entry.changes.clear();
             for change in writes.global_levels.iter().filter(|_| has_global) {
-                entry.changes.push(format!("~ compatibility: {change}"));
+                entry.add_write(format!("~ compatibility: {change}"));
                 entry.loosenings.extend(change.is_loosening().then_some((None, *change)));
             }
         }

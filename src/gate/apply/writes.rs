@@ -115,6 +115,10 @@ impl Writes {
         if let JobOutcome::InSync(registration) = &result.ending {
             progress.add(step, registration.record.clone());
         }
+        // The advice is about an earlier text, and about references that only the step has pinned.
+        if let JobOutcome::Failed(prediction) = &mut result.ending {
+            prediction.advice = None;
+        }
         if step.is_head() {
             return;
         }

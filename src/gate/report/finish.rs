@@ -16,7 +16,8 @@ const KEYS_OF_FIELDS: [(&str, &str); 8] = [
 ];
 
 /// Replacements for the words that mean nothing without a cluster.
-const WITHOUT_OPERATOR: [(&str, &str); 7] = [
+const WITHOUT_OPERATOR: [(&str, &str); 8] = [
+    ("set spec.auth on the SchemaRegistry", "give credentials, as --help describes"),
     ("the operator's check", "schema-registrar's own check"),
     ("the operator finds", "schema-registrar finds"),
     ("the operator cannot check", "schema-registrar cannot check"),

@@ -340,6 +340,11 @@ impl ReportEntry {
         self.first_step = Some(advice);
     }
 
+    /// The writes that the summary does not name. A Schema's other changes only retell the diff.
+    pub fn further_writes(&self) -> &[String] {
+        if self.kind == "Schema" { &self.writes } else { &self.changes }
+    }
+
     /// Lists a write that the summary does not name.
     pub fn add_write(&mut self, line: String) {
         self.changes.push(line.clone());

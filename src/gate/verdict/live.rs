@@ -345,10 +345,9 @@ fn report_planned_outcome(prediction: Prediction, details: &mut EntryDetails<'_>
         details.add_advice(advice);
     }
 
-    let is_overridden = details.resource.schema().is_some_and(|schema| schema.spec.breaking_change.is_some());
     if let Some(work) = prediction.compared
         && prediction.is_unverified
-        && !is_overridden
+        && !prediction.is_overridden
     {
         report_estimate(&work, details);
     }

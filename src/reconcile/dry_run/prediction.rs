@@ -55,6 +55,8 @@ pub struct Prediction {
     pub(crate) denied_check: Option<DeniedCheck>,
     /// Whether neither the registry nor the engine gave a verdict.
     pub is_unverified: bool,
+    /// Whether `spec.override` names this change, and not an earlier one.
+    pub(crate) is_overridden: bool,
     /// Whether an older version would become the latest again.
     pub is_rollback: bool,
     /// The warning that the Schema would be Ready at a version that is not the latest.
@@ -114,6 +116,7 @@ impl Prediction {
             caveat: None,
             denied_check: None,
             is_unverified: false,
+            is_overridden: false,
             is_rollback: false,
             earlier_version: None,
             adoption_problem: None,
@@ -144,6 +147,7 @@ impl Prediction {
         let plan = &outcome.plan;
         let mut prediction = Prediction {
             obstacles: observed.settings.findability.as_ref().map(|found| found.obstacles.clone()),
+            is_overridden: observed.is_overridden(),
             is_rollback: matches!(plan, Plan::Planned(Step::Register(Change::Rollback(_)))),
             adoption_problem: external::adoption_problem(observed, plan),
             references: observed.inputs.resolved.clone().unwrap_or_default(),

@@ -112,9 +112,12 @@ async fn late_loosening_of_an_entry_gets_its_warning() {
     levels.fake.queue_writes();
     levels.declare("entry", Some("NONE")).await;
     levels.fake.until_count(SET_LEVEL, 2).await;
-    levels.stage.pass_drift_checks().await;
+    // Otherwise the read-back of a repeated write might find the level.
+    levels.fake.stop();
+    levels.stage.until_registry_is("default", "False", "RegistryUnavailable").await;
 
     levels.fake.store_queued(|_| ());
+    levels.fake.restart().await;
 
     levels.until_loosened("entry", "from BACKWARD to NONE").await;
     levels.stage.end().await;

@@ -9,6 +9,7 @@ use std::sync::Arc;
 use super::order::Role;
 use super::steps::{Omission, Progress, Step, StepId};
 use crate::api::{LastApplied, ManagedKind, Reason, Schema};
+use crate::compat::advice::Code;
 use crate::gate::plan::global::UnwrittenSettings;
 use crate::gate::plan::planning::{Planner, prediction_of};
 use crate::gate::verdict::live::plan_resources;
@@ -165,8 +166,7 @@ impl<'a> Search<'a> {
         let head = self.heads[timeline];
         let Some(prediction) = prediction_of(planned, &head.resource.key) else { return false };
         let is_behind = matches!(prediction.verdict.reason, Reason::EarlierVersion | Reason::Superseded);
-        rejection(prediction, head.declared_override().is_some()).is_some()
-            || (is_behind && attempt.passed.contains_key(&timeline))
+        rejection(prediction).is_some() || (is_behind && attempt.passed.contains_key(&timeline))
     }
 
     async fn attempt(&mut self, omissions: Omissions) -> Result<Attempt<'a>, CommandError> {
@@ -215,7 +215,7 @@ impl<'a> Search<'a> {
                 let (subject, message) = (step.subject.as_str(), &prediction.verdict.message);
                 return Err(CommandError::Usage(format!("the releases of {subject:?} cannot be planned: {message}")));
             }
-            let result = match rejection(&prediction, schema.spec.breaking_change.is_some()) {
+            let result = match rejection(&prediction) {
                 Some(why) => Err(why),
                 None if prediction.is_rollback => Err("the registry takes it for an earlier version".to_owned()),
                 None => Ok(Passed::of(step, schema, prediction)),
@@ -226,7 +226,7 @@ impl<'a> Search<'a> {
     }
 }
 
-fn rejection(prediction: &Prediction, has_override: bool) -> Option<String> {
+fn rejection(prediction: &Prediction) -> Option<String> {
     use ExpectedAction::{Blocked, Incompatible, Invalid};
     if matches!(prediction.expected, Blocked | Incompatible | Invalid) {
         let violation = prediction.violations.first().map(|violation| &violation.message);
@@ -234,13 +234,17 @@ fn rejection(prediction: &Prediction, has_override: bool) -> Option<String> {
         return Some(cause.unwrap_or(&prediction.verdict.message).clone());
     }
     // The registry cannot check it in advance, so the closest known rules decide.
-    let work = prediction.compared.as_ref().filter(|_| prediction.is_unverified && !has_override)?;
+    let work = prediction.compared.as_ref().filter(|_| prediction.is_unverified && !prediction.is_overridden)?;
     work.evaluate().violations.into_iter().next().map(|violation| violation.message)
 }
 
 impl Passed {
     /// `planned` is the step's Schema with the status of its dry run.
-    fn of(step: &Step, planned: &Schema, prediction: Prediction) -> Passed {
+    fn of(step: &Step, planned: &Schema, mut prediction: Prediction) -> Passed {
+        // Only the step has pinned its references, and not the user.
+        if let Some(advice) = &mut prediction.advice {
+            advice.retain(|advice| !matches!(advice.code.parse(), Ok(Code::PinnedReferenceNotPortable)));
+        }
         let status = planned.status.clone().unwrap_or_default();
         let next = Version::new(status.latest_version.unwrap_or(0) + 1);
         let (Some(fingerprint), Some(version)) = (status.candidate.clone(), next) else {

@@ -188,7 +188,11 @@ impl StepBuilder<'_> {
         let consumers = timeline.head.catalog.of_subject("SchemaConsumer", &timeline.head.subject);
         let mut step = Step {
             id: StepId { timeline: index, text },
-            name: if tags.is_empty() { format!("{} (for an override)", version.label) } else { name_of(&tags) },
+            name: match (tags.is_empty(), timeline.has_own_override(text)) {
+                (true, _) => format!("{} (for an override)", version.label),
+                (false, true) => format!("{} (with its override)", name_of(&tags)),
+                (false, false) => name_of(&tags),
+            },
             tags,
             role,
             subject: timeline.subject.clone(),

@@ -171,6 +171,10 @@ impl Timeline<'_> {
         declared.or(committed.filter(|_| is_released)).cloned()
     }
 
+    pub fn has_own_override(&self, text: usize) -> bool {
+        self.overrides.contains_key(&text)
+    }
+
     /// Whether its file has or had this subject.
     pub fn has_had(&self, subject: &str) -> bool {
         self.texts.iter().flat_map(Version::revisions).any(|placed| placed.subject == subject)

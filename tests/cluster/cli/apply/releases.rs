@@ -178,7 +178,8 @@ async fn each_release_keeps_its_shared_type_even_if_a_run_is_interrupted(
     setting.fake.fail(REGISTER, writes_before_failure, Fault::Delay(Default::default()));
     setting.fake.fail(REGISTER, usize::MAX, Fault::Reply(Answer::error(403, 40301, "denied")));
 
-    let output = setting.apply("--new-registry", 2, "the run has stopped at this text").await;
+    let output = setting.apply("--new-registry -o github", 2, "the run has stopped at this text").await;
+    assert!(!output.contains("Pinned"), "{output}");
     assert_eq!(output.matches(", id ").count(), writes_before_failure, "{output}");
     setting.fake.heal();
     setting.apply("--new-registry", 0, "registered: version 5").await;
@@ -335,7 +336,7 @@ async fn hotfix_from_before_an_override_is_registered(#[values("v0", "v0.1")] st
     setting.hotfix("id:string h:int=0", "id:int b:int=0 h:int=0");
     setting.at(start, "apply").await;
 
-    setting.apply("--fail-on ReleaseSkipped", 0, "registered: version 5").await;
+    setting.apply("--fail-on ReleaseSkipped", 0, "v2 (with its override): version 4").await;
 }
 
 #[tokio::test]
@@ -351,14 +352,19 @@ async fn release_of_a_removed_file_is_named() {
 #[tokio::test]
 async fn release_whose_import_has_moved_is_named() {
     let setting = Setting::with_releases(Flavour::Confluent, KEYS).await;
-    for (tag, import) in [("v1", "old/money.proto"), ("v2", "new/money.proto")] {
+    let header = "syntax = \"proto3\";\npackage shop;\n";
+    for (tag, folder, field) in [("v1", "old", ""), ("v2", "old", "int32 b = 2;"), ("v3", "new", "int32 b = 2;")] {
         setting.workspace.git("rm --quiet --ignore-unmatch schemas/old/money.proto");
-        setting.workspace.write(&format!("schemas/{import}"), "syntax = \"proto3\";\nmessage Money { int32 a = 1; }\n");
-        let user = format!("syntax = \"proto3\";\nimport \"{import}\";\nmessage Bill {{ Money total = 1; }}\n");
+        setting.workspace.write(
+            &format!("schemas/{folder}/money.proto"),
+            format!("{header}message Money {{ int32 a = 1; {field} }}"),
+        );
+        let user = format!("{header}import \"{folder}/money.proto\";\nmessage Bill {{ Money total = 1; }}");
         setting.workspace.write("schemas/bills-value.proto", user);
         setting.release(tag, A);
     }
-    setting.apply("--against-git v0", 0, r#"shared type "old/money.proto" is not registered"#).await;
+    setting.at("v1", "apply").await;
+    setting.apply("--against-git v1", 0, r#"shared type "old/money.proto" is not registered"#).await;
 }
 
 #[tokio::test]
@@ -377,4 +383,26 @@ async fn interrupted_run_names_the_release_that_was_under_way() {
     let output = setting.workspace.read(".git/log");
     assert!(output.contains("its write may be stored") && output.contains("- release v1"), "{output}");
     setting.apply("", 0, "registered: version 3").await;
+}
+
+/// Karapace cannot check against versions that it does not have yet, so the closest known rules decide.
+#[tokio::test]
+async fn used_override_does_not_excuse_the_next_text_in_the_plan() {
+    let setting = Setting::with_releases(Flavour::Karapace, &KEYS.replace("BACKWARD", "BACKWARD_TRANSITIVE")).await;
+    let write = |fields| {
+        setting
+            .workspace
+            .write("schemas/bills-value.proto", format!("syntax = \"proto3\";\nmessage Bill {{ {fields} }}"))
+    };
+    write("int32 a = 1;");
+    setting.release("v1", A);
+    setting.apply("", 0, "1 new").await;
+    write("string a = 1;");
+    setting.commit_with_override(A).await;
+    setting.release("v2", A);
+    write("string a = 1; int32 b = 2;");
+    setting.release("v3", A);
+
+    setting.plan("", 1, "BACKWARD_TRANSITIVE").await;
+    setting.apply_without_writes("", 1, "BACKWARD_TRANSITIVE").await;
 }
