@@ -59,7 +59,7 @@ pub fn add(review: &Review<'_>, unit: &ReviewUnit, checked: &mut CheckedResource
         Ok(plan) => plan,
         Err(error) if tags.is_some() => return Err(error),
         Err(error) => {
-            warn_of_run(checked, &[error.to_string()]);
+            warn_of_run(checked, "apply could not be planned, so it may fail", &[error.to_string()]);
             return Ok(());
         }
     };
@@ -159,7 +159,7 @@ fn add_refusals(plan: &Plan, checked: &mut CheckedResources) {
     if let Decision::Refuse(reasons) = &plan.decision
         && !checked.iter().any(|(_, entry)| has_warning(entry))
     {
-        warn_of_run(checked, reasons);
+        warn_of_run(checked, "apply would refuse to run", reasons);
     }
 }
 
@@ -168,11 +168,11 @@ fn has_warning(entry: &ReportEntry) -> bool {
 }
 
 /// These reasons concern the whole run, so they go on the first resource that it would write.
-fn warn_of_run(checked: &mut CheckedResources, reasons: &[String]) {
+fn warn_of_run(checked: &mut CheckedResources, result: &str, reasons: &[String]) {
     let first = checked.iter_mut().min_by_key(|(_, entry)| !matches!(entry.action, Action::Create | Action::Update));
     let Some((resource, entry)) = first else { return };
     for why in reasons {
-        let message = format!("apply would refuse to run: {why}");
+        let message = format!("{result}: {why}");
         entry.warn_tentatively(APPLY_WOULD_REFUSE, message, resource.document.locate_field("/spec"));
     }
 }

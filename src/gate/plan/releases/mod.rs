@@ -69,7 +69,13 @@ impl ReleasePlanner<'_> {
             let gap = "git history is not available; run it in a clone, without --against or standard input";
             return Ok(Releases { gap: (!changed.is_empty()).then(|| gap.to_owned()), ..releases });
         };
-        releases.gap = self.tags.gap.clone().filter(|_| !changed.is_empty());
+        if !changed.is_empty() {
+            releases.gap = self.tags.gap.clone();
+            if schemas.iter().any(|placed| !project_of(placed).file.starts_with(&ancestry.top)) {
+                releases.gap =
+                    Some("the project file is outside the repository, so no tag has it; commit it there".to_owned());
+            }
+        }
 
         let graph = &CommitGraph::parse(&git::run(&ancestry.top, &["rev-list", "--parents", "HEAD", "--"])?);
         let mut by_project = HashMap::new();

@@ -108,7 +108,7 @@ impl<'a> Search<'a> {
         without
             .extend(all.clone().filter(|step| step.role == Role::Parallel).map(|step| (step.id, Omission::BlocksHead)));
         let attempt = self.attempt(without.clone()).await?;
-        *planned = self.planner.plan_again(&attempt.continued(manifests), std::mem::take(planned), self.heads).await?;
+        self.plan_head(&attempt, manifests, planned).await?;
 
         let mut stuck: HashSet<_> =
             attempt.omissions.keys().filter(|id| !without.contains_key(id)).map(|id| id.timeline).collect();
@@ -134,8 +134,7 @@ impl<'a> Search<'a> {
         let mut given_up = HashSet::new();
         loop {
             let attempt = self.attempt(blocking.clone().into_iter().chain(omitted.clone()).collect()).await?;
-            *planned =
-                self.planner.plan_again(&attempt.continued(manifests), std::mem::take(planned), self.heads).await?;
+            self.plan_head(&attempt, manifests, planned).await?;
 
             let failing: Vec<_> =
                 (0..self.heads.len()).filter(|timeline| self.fails(*timeline, &attempt, planned)).collect();
@@ -161,7 +160,22 @@ impl<'a> Search<'a> {
         }
     }
 
-    /// Whether HEAD's text would not become the latest version. An error of the registry is no reason to skip a release.
+    async fn plan_head(
+        &self,
+        attempt: &Attempt<'_>,
+        manifests: &Manifests,
+        planned: &mut Planned,
+    ) -> Result<(), CommandError> {
+        *planned = self.planner.plan_again(&attempt.continued(manifests), std::mem::take(planned), self.heads).await?;
+        for head in self.heads {
+            if let Some(prediction) = prediction_of(planned, &head.resource.key) {
+                require_verdict(prediction, &head.subject)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Whether HEAD's text would not become the latest version.
     fn fails(&self, timeline: usize, attempt: &Attempt<'_>, planned: &Planned) -> bool {
         let head = self.heads[timeline];
         let Some(prediction) = prediction_of(planned, &head.resource.key) else { return false };
@@ -211,10 +225,7 @@ impl<'a> Search<'a> {
         self.withheld.add_rejections(&manifests, &mut planned, remote).await?;
         for (step, schema) in steps.iter().zip(&planned.schemas) {
             let Some(prediction) = planned.predictions.remove(&(ManagedKind::Schema, step.key())) else { continue };
-            if prediction.expected == ExpectedAction::Unknown {
-                let (subject, message) = (step.subject.as_str(), &prediction.verdict.message);
-                return Err(CommandError::Usage(format!("the releases of {subject:?} cannot be planned: {message}")));
-            }
+            require_verdict(&prediction, step.subject.as_str())?;
             let result = match rejection(&prediction) {
                 Some(why) => Err(why),
                 None if prediction.is_rollback => Err("the registry takes it for an earlier version".to_owned()),
@@ -224,6 +235,14 @@ impl<'a> Search<'a> {
         }
         Ok(())
     }
+}
+
+/// As a rejection, an error of the registry would skip a release. As a pass, it would let a hotfix hide a break.
+fn require_verdict(prediction: &Prediction, subject: &str) -> Result<(), CommandError> {
+    if prediction.expected != ExpectedAction::Unknown {
+        return Ok(());
+    }
+    Err(CommandError::Usage(format!("the releases of {subject:?} cannot be planned: {}", prediction.verdict.message)))
 }
 
 fn rejection(prediction: &Prediction) -> Option<String> {

@@ -128,6 +128,16 @@ async fn hotfix_does_not_hide_a_break() {
     setting.apply("", 0, "version 2").await;
     setting.hotfix("id:string h:int=0", "id:string b:string=\"\" h:int=0");
     setting.apply_without_writes("", 1, "not BACKWARD compatible").await;
+
+    // Nor does it if any one of the dry runs gets no verdict.
+    let route = "GET /config/{}";
+    for earlier in 0..setting.fake.count(route) {
+        setting.fake.heal();
+        setting.fake.fail(route, earlier, Fault::Delay(Default::default()));
+        setting.fake.fail(route, 1, Fault::Reply(Answer::error(500, 50001, "store")));
+        let output = setting.workspace.pipe(&setting.line(""), "").await;
+        assert!(output.code != 0 && writes(&setting.fake).is_empty(), "after {earlier} reads: {}", output.stdout);
+    }
 }
 
 #[rstest]
@@ -405,4 +415,17 @@ async fn used_override_does_not_excuse_the_next_text_in_the_plan() {
 
     setting.plan("", 1, "BACKWARD_TRANSITIVE").await;
     setting.apply_without_writes("", 1, "BACKWARD_TRANSITIVE").await;
+}
+
+#[tokio::test]
+async fn project_file_outside_the_repository_skips_no_release() {
+    let setting = Setting::with_history(&[A]).await;
+    setting.release("v1", B);
+    setting.release("v2", C);
+    let elsewhere = Workspace::new();
+    elsewhere.write("registrar.yaml", "releases: 'v*'");
+
+    let flag = format!("--config {}", elsewhere.0.join("registrar.yaml").display());
+
+    setting.apply_without_writes(&flag, 2, "outside the repository").await;
 }
