@@ -95,7 +95,7 @@ async fn declared_level_returns_after_a_late_one(#[values("schema", "config")] p
     levels.stage.until_message(kind, "orders", "may still arrive").await;
     levels.declare(place, Some("FULL")).await;
     levels.fake.heal();
-    levels.stage.until(kind, "orders", "Ready", TIMEOUT, |it| it.is("Ready")).await;
+    levels.stage.until(kind, "orders", "Ready", TIMEOUT, |snapshot| snapshot.is("Ready")).await;
 
     recover(&levels);
 
@@ -254,8 +254,10 @@ async fn unanswered_writes_do_not_stall_a_schema(#[case] name: &str, #[case] fau
     levels.stage.register("orders", WITH_COUPON, 2).await;
 
     let history = levels.stage.record.history("Schema", "orders");
-    assert!(history.iter().any(|it| it.message().contains("may still arrive")));
-    assert!(history.iter().all(|it| !it.is("Stalled") && !it.message().contains("nothing was written")));
+    assert!(history.iter().any(|snapshot| snapshot.message().contains("may still arrive")));
+    assert!(
+        history.iter().all(|snapshot| !snapshot.is("Stalled") && !snapshot.message().contains("nothing was written"))
+    );
     levels.stage.end().await;
 }
 

@@ -55,7 +55,8 @@ async fn reset_warns_if_the_earlier_level_is_unknown(#[case] place: &str, #[case
     levels.stage.registry.set_level(&levels.subject, "NONE").await;
     levels.declare(place, Some("NONE")).await;
     if place == "config" {
-        let has_finalizer = |it: &crate::fixture::snapshot::Snapshot| it.object["metadata"]["finalizers"].is_array();
+        let has_finalizer =
+            |snapshot: &crate::fixture::snapshot::Snapshot| snapshot.object["metadata"]["finalizers"].is_array();
         levels.stage.until("SubjectConfig", "orders", "held", TIMEOUT, has_finalizer).await;
     }
     levels.stage.until_schema_is("orders", "True", "InSync").await;
@@ -87,7 +88,9 @@ async fn schema_that_is_deleted_while_no_operator_runs_leaves_a_warning() {
     let stage = &levels.stage;
     loosen_by_schema(&levels).await;
     stage
-        .until("SchemaRegistry", "default", "told", TIMEOUT, |it| it.object["status"]["loosenedSubjects"].is_array())
+        .until("SchemaRegistry", "default", "told", TIMEOUT, |snapshot| {
+            snapshot.object["status"]["loosenedSubjects"].is_array()
+        })
         .await;
 
     world.kill_operator().await;
@@ -100,7 +103,8 @@ async fn schema_that_is_deleted_while_no_operator_runs_leaves_a_warning() {
 
 #[tokio::test]
 async fn new_subject_gets_another_direction_together_with_its_first_version() {
-    let (stage, _fake) = Stage::with_timed_fake("record-forward", Flavour::Confluent, |it| it.grace = NEVER).await;
+    let (stage, _fake) =
+        Stage::with_timed_fake("record-forward", Flavour::Confluent, |timings| timings.grace = NEVER).await;
 
     stage.apply_schema("orders", V1, json!({"compatibility": "FORWARD"})).await;
 

@@ -21,7 +21,7 @@ async fn rejected_schema_keeps_its_verdict_until_it_is_edited() {
     stage.pass_drift_checks().await;
 
     let history = stage.record.history("Schema", "orders");
-    assert!(history.iter().all(|it| it.reason() != "RegistryUnavailable"));
+    assert!(history.iter().all(|snapshot| snapshot.reason() != "RegistryUnavailable"));
     levels.fake.stop();
     stage.apply(&stage.schema("orders", WITH_COUPON)).await;
     stage.until_schema_is("orders", "False", "RegistryUnavailable").await;
@@ -41,7 +41,7 @@ async fn registry_stays_connected_while_only_writes_time_out() {
     futures::future::join_all(names.iter().map(|name| stage.register(name, V1, 1))).await;
 
     let history = stage.record.history("SchemaRegistry", "default");
-    assert!(history.iter().all(|it| it.reason() != "RegistryUnavailable"));
+    assert!(history.iter().all(|snapshot| snapshot.reason() != "RegistryUnavailable"));
     levels.stage.end().await;
 }
 

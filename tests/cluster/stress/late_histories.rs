@@ -40,7 +40,8 @@ impl Declared {
 
     async fn is_in_force(&self, stage: &Stage<'_>) -> Result<(), String> {
         let subject = stage.subject(&self.name);
-        let status = stage.settled("Schema", &self.name, |it| it.is("Ready")).map_err(|it| it.to_string())?;
+        let status =
+            stage.settled("Schema", &self.name, |snapshot| snapshot.is("Ready")).map_err(|why| why.to_string())?;
         let latest = stage.registry.version(&subject, "latest").await.unwrap_or_default();
         let parsed = |text: &str| text.parse::<Value>().ok();
         let has_text = latest["schema"].as_str().and_then(parsed) == parsed(&self.text);
@@ -54,7 +55,7 @@ async fn commit(stage: &Stage<'_>, all: &[Declared]) {
         stage.apply_schema(name, text, level.map_or(json!({}), |level| json!({"compatibility": level}))).await;
     }
     for declared in all {
-        stage.until("Schema", &declared.name, "tried", TIMEOUT, |it| it.reason() != "Progressing").await;
+        stage.until("Schema", &declared.name, "tried", TIMEOUT, |snapshot| snapshot.reason() != "Progressing").await;
     }
 }
 

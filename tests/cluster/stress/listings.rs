@@ -53,7 +53,8 @@ async fn drift_checks_do_not_repeat_a_listing_that_costs_too_much(#[case] flavou
     // A listing would spare the Schemas these reads.
     fake.until_count("GET /subjects/{}/versions", SCHEMAS + 1).await;
     let log = fake.log();
-    let listings = log.iter().filter(|it| it.request.flag("latestOnly") && it.request.param("offset") == Some("0"));
+    let listings =
+        log.iter().filter(|logged| logged.request.flag("latestOnly") && logged.request.param("offset") == Some("0"));
     assert_eq!(listings.count(), 1);
     stage.end_without_vetting().await;
 }

@@ -67,7 +67,8 @@ pub async fn name_texts(
                 ),
                 _ => continue,
             };
-            let (Some(shown_on), Ok(subject)) = (shown_on, Subject::parse(&old.subject)) else { continue };
+            let Some(shown_on) = shown_on else { continue };
+            let Ok(subject) = Subject::parse(&old.subject) else { continue };
             let live = live_versions(&subject, reader.connection).await?;
             if matching_versions(old, &subject, &live, reader.connection).await?.is_empty() {
                 report.omit(shown_on.resource.key.clone(), std::slice::from_ref(&release.tag), &why);

@@ -29,10 +29,12 @@ pub fn carry(
     let mut carried = CarriedOverrides::new();
     let mut all_permitted = HashSet::new();
     for pair in history.main_line.windows(2) {
-        let (replaced, edit) = (pair[0].text, pair[1]);
+        let replaced = pair[0].text;
+        let edit = pair[1];
         let is_wanted = |own: &Candidate| own.text == edit.text && own.role != Role::Reverted;
         let position = candidates.iter().position(is_wanted).or((edit.text == HEAD).then_some(candidates.len()));
-        let (Some(mut position), Some(request)) = (position, timeline.override_of(edit.text)) else { continue };
+        let Some(mut position) = position else { continue };
+        let Some(request) = timeline.override_of(edit.text) else { continue };
         let Some((permitted, work)) = breaks(edit.text, replaced) else { continue };
         let snapshot = |text: usize| &timeline.texts[text].snapshot;
         if override_names_change(&request, snapshot(edit.text), snapshot(replaced), &work) != Some(true) {

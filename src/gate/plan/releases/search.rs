@@ -252,8 +252,11 @@ fn rejection(prediction: &Prediction) -> Option<String> {
         let cause = violation.or(prediction.adoption_problem.as_ref().map(|problem| &problem.cause));
         return Some(cause.unwrap_or(&prediction.verdict.message).clone());
     }
+    if !prediction.is_unverified || prediction.is_overridden {
+        return None;
+    }
     // The registry cannot check it in advance, so the closest known rules decide.
-    let work = prediction.compared.as_ref().filter(|_| prediction.is_unverified && !prediction.is_overridden)?;
+    let work = prediction.compared.as_ref()?;
     work.evaluate().violations.into_iter().next().map(|violation| violation.message)
 }
 

@@ -214,12 +214,15 @@ impl StepBuilder<'_> {
     }
 
     async fn was_deleted(&self, timeline: &Timeline<'_>, version: &Version) -> Result<bool, CommandError> {
+        if !timeline.history.has_versions {
+            return Ok(false);
+        }
         // Only its own text is compared with the deleted versions, and that may be live with other shared types.
         if timeline.history.live.iter().any(|live| timeline.texts[*live].snapshot.has_same_text(&version.snapshot)) {
             return Ok(false);
         }
         let local = local_schema(&version.placed, Some(&timeline.subject), &self.working_tree.inventory);
-        let Some(local) = local.ok().filter(|_| timeline.history.has_versions) else { return Ok(false) };
+        let Ok(local) = local else { return Ok(false) };
         match is_soft_deleted(self.connection, &local).await {
             Err(failure) if failure.is_denial() => Ok(false),
             result => Ok(result?),

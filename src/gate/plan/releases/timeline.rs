@@ -44,19 +44,16 @@ impl TimelineReader<'_> {
     ) -> Result<Vec<Timeline<'a>>, CommandError> {
         let mut timelines = Vec::new();
         for &(head, releases) in schemas {
-            let (Ok(subject), Some(text)) = (Subject::parse(&head.subject), Version::declared_by(head, head, ""))
-            else {
-                continue;
-            };
+            let Ok(subject) = Subject::parse(&head.subject) else { continue };
+            let Some(text) = Version::declared_by(head, head, "") else { continue };
             let registered = live_versions(&subject, self.connection).await?;
             let history = SubjectHistory { has_versions: !registered.is_empty(), ..SubjectHistory::default() };
-            let (texts, overrides) = (vec![text], HashMap::new());
             let mut timeline = Timeline {
                 head,
                 subject,
                 releases,
-                texts,
-                overrides,
+                texts: vec![text],
+                overrides: HashMap::new(),
                 history,
                 is_at_merged_release: false,
                 registered,
@@ -168,7 +165,7 @@ impl Timeline<'_> {
         }
         // Unless the present text was released, the removal may have withdrawn the permission.
         let is_released = self.history.released.iter().any(|(edit, _)| edit.text == HEAD);
-        declared.or(committed.filter(|_| is_released)).cloned()
+        if is_released { declared.or(committed).cloned() } else { declared.cloned() }
     }
 
     pub fn has_own_override(&self, text: usize) -> bool {

@@ -62,9 +62,11 @@ impl Cell<'_> {
     async fn until_one_of(&self, reasons: &[Reason], latest: Option<Option<i64>>) {
         let what = format!("{reasons:?} ({})", self.title());
         self.stage
-            .until("Schema", &self.name, &what, TIMEOUT, |it| {
-                let has_read = latest.is_none_or(|latest| it.latest() == latest);
-                has_read && !it.is("Reconciling") && reasons.iter().any(|reason| it.reason() == reason.as_str())
+            .until("Schema", &self.name, &what, TIMEOUT, |snapshot| {
+                let has_read = latest.is_none_or(|latest| snapshot.latest() == latest);
+                has_read
+                    && !snapshot.is("Reconciling")
+                    && reasons.iter().any(|reason| snapshot.reason() == reason.as_str())
             })
             .await;
     }
@@ -125,8 +127,9 @@ impl Cell<'_> {
         if matches!(self.event, Event::VersionDeleted { .. } | Event::SubjectDeleted { .. }) && !may_register {
             let what = format!("aware of its deleted version ({})", self.title());
             self.stage
-                .until("Schema", &self.name, &what, TIMEOUT, |it| {
-                    it.reason() == "VersionMissing" || it.message().contains("was deleted, so its producers")
+                .until("Schema", &self.name, &what, TIMEOUT, |snapshot| {
+                    snapshot.reason() == "VersionMissing"
+                        || snapshot.message().contains("was deleted, so its producers")
                 })
                 .await;
         }
@@ -137,13 +140,14 @@ impl Cell<'_> {
         let is_lost = self.stage.registry.send(Method::GET, &format!("/schemas/ids/{id}"), None).await.status == 404;
         let what = format!("aware of id {id} ({})", self.title());
         self.stage
-            .until("Schema", &self.name, &what, TIMEOUT, |it| {
-                let status = &it.object["status"];
-                let is_reported = status["missingVersions"].as_array().into_iter().flatten().any(|it| it["id"] == *id);
+            .until("Schema", &self.name, &what, TIMEOUT, |snapshot| {
+                let status = &snapshot.object["status"];
+                let is_reported =
+                    status["missingVersions"].as_array().into_iter().flatten().any(|missing| missing["id"] == *id);
                 // Without a usable text, only the registry resource reports the id in lastApplied.
                 let is_recorded = !self.state.is_ready() && status["lastApplied"]["id"] == *id;
                 // A rejected edit may have been registered between the soft and the permanent delete.
-                !is_lost || is_reported || is_recorded || (self.state == State::Rejected && it.is("Ready"))
+                !is_lost || is_reported || is_recorded || (self.state == State::Rejected && snapshot.is("Ready"))
             })
             .await;
     }
@@ -151,7 +155,8 @@ impl Cell<'_> {
     /// Another client sets NONE.
     pub async fn holds_its_level(&self) {
         let is_adopted = self.state.is_ready() || self.event != Event::LostStatus;
-        let has_row = reasons_after(self.state, self.event, self.reason).into_iter().all(|it| row_of(it).is_some());
+        let has_row =
+            reasons_after(self.state, self.event, self.reason).into_iter().all(|reason| row_of(reason).is_some());
         if !is_adopted || !has_row || matches!(self.event, Event::SubjectDeleted { .. }) {
             return;
         }
@@ -162,7 +167,9 @@ impl Cell<'_> {
         })
         .await;
         self.stage
-            .until("Schema", &self.name, LEVEL, TIMEOUT, |it| it.text("/status/compatibility/level") == LEVEL)
+            .until("Schema", &self.name, LEVEL, TIMEOUT, |snapshot| {
+                snapshot.text("/status/compatibility/level") == LEVEL
+            })
             .await;
     }
 }

@@ -69,7 +69,8 @@ async fn every_state_keeps_every_duty(#[values(Flavour::Confluent, Flavour::Kara
     let count = cells.len() as u64;
     let verdicts = |cell: &Cell<'_>| {
         let history = stage.record.history("Schema", &cell.name);
-        let mut all: Vec<_> = history.iter().map(|it| (it.reason().to_owned(), it.is("Stalled"))).collect();
+        let mut all: Vec<_> =
+            history.iter().map(|snapshot| (snapshot.reason().to_owned(), snapshot.is("Stalled"))).collect();
         all.dedup();
         all
     };
@@ -98,7 +99,7 @@ async fn restart_with_100_rejected_schemas_writes_no_status_and_no_event() {
     for name in &names {
         stage.until_schema_is(name, "False", "Incompatible").await;
     }
-    let warnings = async || stage.all_events().await.iter().filter(|it| it.starts_with("Warning")).count();
+    let warnings = async || stage.all_events().await.iter().filter(|event| event.starts_with("Warning")).count();
     until("the warnings", TIMEOUT, async || (warnings().await >= names.len()).then_some(()).ok_or("too few")).await;
     let before = (stage.record.all().len(), stage.all_events().await.len());
 
