@@ -94,7 +94,7 @@ test-soak:
 test-random:
 	PROPERTY_SEED=$(or $(SEED),$(shell date +%s)) cargo test --locked --test offline -- properties:: soundness:: hidden_breaks::
 	PROPERTY_SEED=$(or $(SEED),$(shell date +%s)) cargo test --locked --test cluster random_losses
-	PROPERTY_SEED=$(or $(SEED),$(shell date +%s)) cargo test --locked --test cluster -- stress::gate stress::bindings stress::apply_histories stress::plan_histories stress::layouts
+	PROPERTY_SEED=$(or $(SEED),$(shell date +%s)) cargo test --locked --test cluster -- stress::gate stress::bindings stress::apply_histories stress::plan_histories stress::layouts project_subjects
 	HISTORY_SEED=$(or $(SEED),$(shell date +%s)) HISTORY_SECONDS=$(or $(HISTORY_SECONDS),1200) HISTORY_REGISTRY="$$REGISTRY_URL" \
 		cargo test --locked --test cluster random_histories -- --nocapture
 	HISTORY_SEED=$(or $(SEED),$(shell date +%s)) HISTORY_SECONDS=$(or $(HISTORY_SECONDS),600) \
@@ -112,7 +112,7 @@ docs:
 ## address: replaces the placeholder in the manual and the chart with the repository that Cargo.toml names
 address:
 	name=$$(sed -n 's|^repository = "https://github.com/\(.*\)"$$|\1|p' Cargo.toml) && test -n "$$name" && \
-		git grep -l OWNER/schema-registrar -- SECURITY.md docs charts | xargs -r sed -i "s|OWNER/schema-registrar|$$name|g"
+		git grep -l OWNER/schema-registrar -- SECURITY.md docs charts examples | xargs -r sed -i "s|OWNER/schema-registrar|$$name|g"
 
 IMAGE ?= schema-registrar:$(shell sed -n 's/^appVersion: //p' charts/schema-registrar/Chart.yaml)
 

@@ -27,7 +27,7 @@ schemas:
       fi
       git -c credential.helper='!f() { echo username=gitlab-ci-token; echo "password=$CI_JOB_TOKEN"; }; f' \
         fetch --quiet "$target" "$CI_MERGE_REQUEST_TARGET_BRANCH_NAME"
-      schema-registrar check --render --against-git FETCH_HEAD -o junit | tee schemas.xml
+      schema-registrar check --render --against-git FETCH_HEAD --fail-on StaleOutput,NotDeployed -o junit | tee schemas.xml
   artifacts:
     when: always
     reports:

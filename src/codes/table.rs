@@ -545,7 +545,7 @@ other_findings! {
         reporter: CommandLine, audience: Author,
         remedy: "declare a level for the rejected environment too",
     }
-    /// A new Schema is in a file that no kustomization lists and no deployer applies.
+    /// A new Schema, or a generated one that changes, is in a file that no kustomization lists and no deployer applies.
     NOT_DEPLOYED = "NotDeployed" {
         reporter: CommandLine, audience: Author,
         remedy: "add the file to `resources`, or move it",
@@ -621,10 +621,10 @@ other_findings! {
         reporter: CommandLine, audience: Author,
         remedy: "check once with `--registry`, and then acknowledge the warning",
     }
-    /// A generated resource is missing, or differs from its source.
+    /// A generated resource is missing, or differs from its source, in the result of the merge.
     STALE_OUTPUT = "StaleOutput" {
         reporter: CommandLine, audience: Author,
-        remedy: "run `schema-registrar generate`",
+        remedy: "bring the branch up to date, and run `schema-registrar generate`",
     }
     /// An entry of `registrar.yaml` matches no file, subject or advice code, or an earlier rule keeps it from being
     /// applied.

@@ -30,6 +30,10 @@ pub(super) enum Diagnosis {
     NotTls,
     #[error("it did not answer plain HTTP; if this port uses TLS, change the URL to https://")]
     NotHttp,
+    #[error(
+        "it did not answer plain HTTP; if this port uses TLS, change the URL to https://; in a service mesh, an init container needs native sidecars"
+    )]
+    NotHttpInPod,
     #[error("the DNS lookup failed; check the host name in the URL")]
     Dns,
     #[error(
@@ -55,6 +59,7 @@ pub(super) fn diagnose(error: &reqwest::Error, url: &Url) -> (Cause, Option<Diag
         _ if error.is_connect() && PROXY.for_url(url.as_str()).is_some() => Some(Diagnosis::Proxy),
         Cause::Dns if is_in_pod() && url.domain().is_some_and(|host| !host.contains('.')) => Some(Diagnosis::ShortName),
         Cause::Dns => Some(Diagnosis::Dns),
+        Cause::Reset if url.scheme() == "http" && is_in_pod() => Some(Diagnosis::NotHttpInPod),
         Cause::Reset if url.scheme() == "http" => Some(Diagnosis::NotHttp),
         _ => None,
     };

@@ -223,6 +223,18 @@ impl RegistryError {
         }
     }
 
+    /// Whether the registry gave no answer, or a gateway says so. An unknown host or a TLS error is more likely a wrong
+    /// setting.
+    pub(crate) fn is_silence(&self) -> bool {
+        match self {
+            RegistryError::Unreachable { cause, .. } => !matches!(cause, Cause::Dns | Cause::Tls),
+            RegistryError::Overloaded { status, .. } | RegistryError::Failing { status, code: None, .. } => {
+                (502..=504).contains(status)
+            }
+            _ => false,
+        }
+    }
+
     /// Whether the error may be specific to the requested subject.
     pub fn is_of_subject(&self) -> bool {
         matches!(

@@ -74,6 +74,11 @@ impl Subject {
         Some(self.0.strip_prefix(":.")?.split_once(':')?.0).filter(|context| !context.is_empty())
     }
 
+    /// The name within its context.
+    pub(crate) fn without_context(&self) -> &str {
+        self.0.strip_prefix(":.").and_then(|rest| rest.split_once(':')).map_or(&self.0, |(_, name)| name)
+    }
+
     /// The full name of a subject that this one references. An unqualified name is in this subject's context.
     pub(crate) fn qualify(&self, referenced: &str) -> String {
         match self.context() {

@@ -12,8 +12,8 @@ use crate::cli::output::columns::align_columns;
 use crate::cli::output::files::write_atomically;
 use crate::cli::output::{self, Format, escape_controls_in_json, message_line};
 use crate::gate::lookup::input::{self, Input, LocalSchema};
-use crate::gate::lookup::outcome::{FoundVersion, LookupOutcome};
-use crate::gate::lookup::wait::look_up_all;
+use crate::gate::lookup::outcome::{FoundVersion, Likeness, LookupOutcome};
+use crate::gate::lookup::wait::{Conclusion, Limits, look_up_all};
 use crate::repository::error::CommandError;
 use crate::repository::formats::source::is_standard_input;
 use crate::schema::Subject;
@@ -26,8 +26,8 @@ const MAX_FILE_NAME: usize = 240;
 
 #[derive(clap::Args, Debug)]
 pub struct LookupArguments {
-    /// Schema files with their shared types, Schema manifests, or directories of them.
-    #[arg(value_name = "PATH", required = true)]
+    /// Schema files with their shared types, Schema manifests, or directories of them. Default: include in registrar.yaml.
+    #[arg(value_name = "PATH")]
     paths: Vec<PathBuf>,
     /// How long to wait for a missing version, or for a registry that is unavailable.
     #[arg(long, value_name = "SECONDS", default_value_t = 0, value_parser = clap::value_parser!(u32).range(..=86_400))]
@@ -35,6 +35,12 @@ pub struct LookupArguments {
     /// The subject, if there is a single schema. Default: from its manifest, registrar.yaml or its file's name.
     #[arg(long, value_name = "NAME", value_parser = Subject::parse)]
     subject: Option<Subject>,
+    /// The schema context of the subjects.
+    #[arg(long, value_name = "NAME", env = "SCHEMA_REGISTRAR_CONTEXT", value_parser = parse_context)]
+    context: Option<String>,
+    /// Passes with a warning if the registry has given no answer for this long. A missing version is then awaited without a limit.
+    #[arg(long, value_name = "SECONDS", conflicts_with = "ids_to", value_parser = clap::value_parser!(u32).range(..=86_400))]
+    allow_outage: Option<u32>,
     /// Once all are found, writes a file for each subject with its id.
     #[arg(long, value_name = "DIR")]
     ids_to: Option<PathBuf>,
@@ -43,6 +49,13 @@ pub struct LookupArguments {
     output: Format,
     #[command(flatten)]
     connection: RegistryFlags,
+}
+
+/// Returns the name without its leading dot. An empty one is the default context, as in a variable that is not set.
+fn parse_context(text: &str) -> Result<String, &'static str> {
+    let name = text.trim_start_matches('.');
+    let is_valid = name.chars().all(|character| character.is_ascii_alphanumeric() || "-_.".contains(character));
+    is_valid.then(|| name.to_owned()).ok_or("expected letters, digits, dots, hyphens and underscores, such as staging")
 }
 
 pub fn run(arguments: &LookupArguments) -> Result<u8, CommandError> {
@@ -65,15 +78,20 @@ pub fn run(arguments: &LookupArguments) -> Result<u8, CommandError> {
 }
 
 async fn look_up(arguments: &LookupArguments) -> Result<u8, CommandError> {
-    let Input { schemas, warnings } = input::read(&arguments.paths, arguments.subject.as_ref())?;
-    warnings.iter().for_each(|warning| eprintln!("warning: {}", message_line(warning)));
+    let context = arguments.context.as_deref().filter(|name| !name.is_empty());
+    let Input { schemas, warnings } = input::read(&arguments.paths, arguments.subject.as_ref(), context)?;
+    warnings.iter().for_each(|warning| output::print_warning(warning));
     if arguments.ids_to.is_some() {
-        schemas.iter().try_for_each(|schema| id_file_name(&schema.subject).map(drop))?;
+        schemas.iter().try_for_each(|schema| id_file_name(&schema.subject, context).map(drop))?;
     }
 
     let connection = arguments.connection.connect_without_probe()?;
-    let announce = |line: &str| eprintln!("waiting up to {} s: {}", arguments.wait, message_line(line));
-    let outcomes = look_up_all(&connection, &schemas, Duration::from_secs(arguments.wait.into()), announce).await?;
+    let seconds = |count: u32| Duration::from_secs(count.into());
+    let limits = Limits { wait: seconds(arguments.wait), allowed_outage: arguments.allow_outage.map(seconds) };
+    let outcomes = match look_up_all(&connection, &schemas, limits, announce).await? {
+        Conclusion::Answered(outcomes) => outcomes,
+        Conclusion::AllowedOutage(error) => return report_outage(&error, arguments.output),
+    };
     let results: Vec<_> = schemas.iter().zip(&outcomes).collect();
     let found: Vec<_> =
         results.iter().filter_map(|(schema, outcome)| Some((*schema, outcome.as_ref().ok()?))).collect();
@@ -81,7 +99,7 @@ async fn look_up(arguments: &LookupArguments) -> Result<u8, CommandError> {
     if let Some(directory) = &arguments.ids_to
         && is_complete
     {
-        write_ids(directory, &found)?;
+        write_ids(directory, &found, context)?;
     }
 
     match arguments.output {
@@ -102,6 +120,21 @@ async fn look_up(arguments: &LookupArguments) -> Result<u8, CommandError> {
     Ok(u8::from(!is_complete))
 }
 
+fn announce(limit: Option<Duration>, line: &str) {
+    let limit = limit.map_or("without a limit".to_owned(), |limit| format!("up to {} s", limit.as_secs()));
+    eprintln!("waiting {limit}: {}", message_line(line));
+}
+
+fn report_outage(error: &CommandError, format: Format) -> Result<u8, CommandError> {
+    let error = message_line(&error.to_string());
+    eprintln!("warning: {error}; passing because of --allow-outage, although no schema is known to be registered");
+    if matches!(format, Format::Json) {
+        let report = json!({"found": false, "schemas": [], "outage": error});
+        output::print(&escape_controls_in_json(&format!("{report:#}\n")))?;
+    }
+    Ok(0)
+}
+
 fn table(found: &[(&LocalSchema, &FoundVersion)]) -> String {
     if found.is_empty() {
         return String::new();
@@ -112,8 +145,10 @@ fn table(found: &[(&LocalSchema, &FoundVersion)]) -> String {
         if found.version != found.latest {
             notes.push(format!("the latest is version {}", found.latest));
         }
-        if !found.is_equal {
-            notes.push("differs in a way that the registry ignores".to_owned());
+        match found.likeness {
+            Likeness::Equal => {}
+            Likeness::SameToRegistry => notes.push("differs in a way that the registry ignores".to_owned()),
+            Likeness::SameButForJava => notes.push("differs in properties such as avro.java.string".to_owned()),
         }
         rows.push(vec![
             schema.subject.shown().into_owned(),
@@ -133,17 +168,21 @@ fn json_entry(schema: &LocalSchema, outcome: &LookupOutcome) -> Value {
             entry["version"] = json!(found.version.number());
             entry["id"] = json!(found.id.0);
             entry["latestVersion"] = json!(found.latest.number());
-            entry["equal"] = json!(found.is_equal);
+            entry["equal"] = json!(found.likeness == Likeness::Equal);
         }
         Err(missing) => entry["message"] = json!(missing.message(schema)),
     }
     entry
 }
 
-fn write_ids(directory: &Path, found: &[(&LocalSchema, &FoundVersion)]) -> Result<(), CommandError> {
+fn write_ids(
+    directory: &Path,
+    found: &[(&LocalSchema, &FoundVersion)],
+    context: Option<&str>,
+) -> Result<(), CommandError> {
     let mut files = BTreeMap::new();
     for (schema, found) in found {
-        if let Some((other, id)) = files.insert(id_file_name(&schema.subject)?, (&schema.file, found.id))
+        if let Some((other, id)) = files.insert(id_file_name(&schema.subject, context)?, (&schema.file, found.id))
             && id != found.id
         {
             return Err(CommandError::Usage(format!(
@@ -158,8 +197,11 @@ fn write_ids(directory: &Path, found: &[(&LocalSchema, &FoundVersion)]) -> Resul
 }
 
 /// Percent-encodes a subject, so that it is the name of a visible file, and of no other subject's.
-fn id_file_name(subject: &Subject) -> Result<String, CommandError> {
-    let mut name = utf8_percent_encode(subject.without_default_context(), ENCODED).to_string();
+///
+/// The `context` of the command is left out, so that an application reads the same file in every environment.
+fn id_file_name(subject: &Subject, context: Option<&str>) -> Result<String, CommandError> {
+    let relative = if context.is_some() { subject.without_context() } else { subject.without_default_context() };
+    let mut name = utf8_percent_encode(relative, ENCODED).to_string();
     if name.starts_with('.') {
         name.replace_range(..1, "%2E");
     }
@@ -185,6 +227,6 @@ mod tests {
     #[case(":.:..", Some("%2E."))]
     #[case(&"/".repeat(81), None)]
     fn a_subject_stays_a_file_name(#[case] subject: &str, #[case] expected: Option<&str>) {
-        assert_eq!(id_file_name(&Subject::parse(subject).unwrap()).ok().as_deref(), expected);
+        assert_eq!(id_file_name(&Subject::parse(subject).unwrap(), None).ok().as_deref(), expected);
     }
 }

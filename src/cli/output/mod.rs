@@ -112,6 +112,10 @@ pub fn message_line(text: &str) -> String {
     line
 }
 
+pub fn print_warning(text: &str) {
+    eprintln!("warning: {}", message_line(text));
+}
+
 /// Replaces control characters without changing byte offsets.
 pub fn replace_control_characters(text: &str) -> String {
     // The renderer handles ASCII controls. A C1 control is two bytes long in UTF-8, like its replacement.

@@ -23,7 +23,9 @@ use crate::gate::verdict::policies::{self, Policies};
 use crate::gate::verdict::precedents;
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::gate::verdict::resets::Resets;
-use crate::gate::verdict::{already_invalid, deployment, file_outcomes, old_warnings, undeclared, warnings};
+use crate::gate::verdict::{
+    already_invalid, deployment, file_outcomes, generated_files, old_warnings, undeclared, warnings,
+};
 use crate::policy::{PolicyScope, PolicySet};
 use crate::repository::error::CommandError;
 use crate::repository::inventory::Inventory;
@@ -151,6 +153,7 @@ impl Review<'_> {
             if let Some(base) = base {
                 file_outcomes::mark_old_warnings(&mut project_warnings, head, &base.tip, &rendered_subjects);
             }
+            file_outcomes::attach_findings(&mut files, self.stale_output(head, base)?);
             file_outcomes::attach_findings(&mut files, project_warnings);
         }
 
@@ -167,6 +170,22 @@ impl Review<'_> {
             combine::label_with_environment(&mut report, name);
         }
         Ok(report)
+    }
+
+    /// Two changes may each have current manifests, while their merge does not.
+    fn stale_output(&self, head: &Revision, base: Option<&Base>) -> Result<Vec<Diagnostic>, CommandError> {
+        if let Some(base) = base
+            && (head.has_generated_files() || base.tip.has_generated_files())
+            && let Some(merged) = base.merged_files(self.disk)?
+        {
+            return Ok(generated_files::warnings_after_merge(
+                &merged,
+                &head.inventory,
+                &base.tip.inventory,
+                &base.label,
+            ));
+        }
+        Ok(generated_files::warnings(&head.inventory, || Some(&base?.tip.inventory)))
     }
 
     pub async fn connect_for(&self, head: &Revision) -> Result<RegistryConnection, CommandError> {
@@ -207,7 +226,7 @@ impl Review<'_> {
         match unit.environment {
             Some(_) if unit.is_guessed_from_copies => deployment::warn_of_conflicting_copies(checked),
             Some(_) => deployment::warn_of_moved_subjects(checked, removed),
-            None => self.warn_of_undeployed_schemas(checked),
+            None => self.warn_of_undeployed_schemas(unit, checked),
         }
     }
 
@@ -236,16 +255,27 @@ impl Review<'_> {
         self.input.has_only_known_deployers || folders.any(|folder| Kustomization::file_in(self.disk, folder).is_some())
     }
 
-    fn warn_of_undeployed_schemas(&self, checked: &mut CheckedResources) {
+    fn warn_of_undeployed_schemas(&self, unit: &ReviewUnit, checked: &mut CheckedResources) {
         let Some(gaps) = &self.input.gaps else { return };
-        for (resource, entry) in checked {
-            if resource.kind != "Schema" || entry.action != Action::Create {
-                continue;
-            }
+        let before = unit.base.as_ref().and_then(Base::inventory_before_change);
+        let deployed_folders: HashSet<_> = gaps.deployed_files.iter().map(|file| paths::parent(file)).collect();
+        for (resource, entry) in checked.iter_mut().filter(|(resource, _)| resource.kind == "Schema") {
             let ResourceSource { role, overlay, path, .. } = &resource.source;
-            let is_unlisted = *role == Role::Manifest && overlay.is_none() && !gaps.deployed_files.contains(path);
-            if is_unlisted && self.needs_to_be_listed(path) {
-                deployment::warn_of_undeployed_schema(resource, entry);
+            if *role == Role::Manifest {
+                let is_unlisted = overlay.is_none() && !gaps.deployed_files.contains(path);
+                if entry.action == Action::Create && is_unlisted && self.needs_to_be_listed(path) {
+                    deployment::warn_of_undeployed_schema(resource, entry, None);
+                }
+            } else if *role == Role::Included
+                && let Some(manifest) = unit.head.generated_file(resource)
+            {
+                let is_new = before.is_some_and(|before| before.state_of_file(&manifest).is_none());
+                let is_unlisted =
+                    (is_new || entry.action == Action::Update) && !gaps.deployed_files.contains(&manifest);
+                let are_others_listed = deployed_folders.contains(paths::parent(&manifest));
+                if is_unlisted && (are_others_listed || self.needs_to_be_listed(&manifest)) {
+                    deployment::warn_of_undeployed_schema(resource, entry, Some(&manifest));
+                }
             }
         }
     }

@@ -449,7 +449,7 @@ fn subjects_in(schemas: &[&PlacedSchema], lines: &VersionHistories) -> BTreeMap<
 fn is_still_declared(old: &PlacedSchema) -> bool {
     let source = &old.resource.source;
     let is_paused = old.resource.schema().is_some_and(is_paused);
-    let is_applied = !(source.is_unnamed() || source.is_only_inlined || source.role == Role::Incidental || is_paused);
+    let is_applied = !(source.is_unnamed() || source.is_only_inlined() || source.role == Role::Incidental || is_paused);
     let has_valid_text = || Version::declared_by(old, old, "").is_some();
     is_applied && source.path.exists() && has_valid_text()
 }

@@ -3,8 +3,8 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use super::input::LocalSchema;
-use super::outcome::Mismatch;
+use super::input::{LocalSchema, with_inlined_types};
+use super::outcome::{Likeness, Mismatch};
 use crate::api::{Reason, ReferenceStatus, SchemaReference, SchemaType};
 use crate::compat::diff::{Changes, Content};
 use crate::reconcile::common::naming::record_name;
@@ -22,9 +22,7 @@ use crate::schema::order::has_same_order;
 use crate::schema::{CanonicalForm, Subject};
 
 pub enum Match {
-    Equal,
-    /// A text differs in a way that the registry ignores or rewrites, such as a `doc` on Apicurio.
-    SameToRegistry,
+    Found(Likeness),
     Different(Mismatch),
 }
 
@@ -45,46 +43,76 @@ impl<'a> VersionMatcher<'a> {
     }
 
     pub async fn compare(&mut self, stored: &Stored) -> Result<Match> {
-        let local = self.local;
-        let mut result = self.compare_text(&local.own, stored).await?;
-        if matches!(result, Match::Different(_)) {
-            return Ok(result);
-        }
-
-        if !local.shared_types.is_empty() || !local.external_references.is_empty() {
-            let referenced = references::resolve(&stored.subject, &stored.references, self.connection, None).await?;
-            let referenced = match referenced {
-                Ok(referenced) => referenced,
-                Err(Unresolved::Unreadable { why }) => {
-                    return Err(RegistryFailure::permanent(
-                        Reason::RegistryError,
-                        format!("a shared type cannot be compared, because {why}"),
-                    ));
-                }
-                Err(_) => return Ok(Match::Different(Mismatch::Unresolved)),
-            };
-            let other_type = |name: &str| Match::Different(Mismatch::SharedType { name: name.to_owned() });
-            let mut external = local.external_references.iter();
-            if let Some(reference) = external.find(|reference| !has_reference(&local.subject, &referenced, reference)) {
-                return Ok(other_type(&reference.name));
-            }
-            for shared in &local.shared_types {
-                let Some(registered) = counterpart(shared, &referenced) else { return Ok(other_type(&shared.name)) };
-                match self.compare_text(&shared.stored, registered).await? {
-                    Match::Equal => {}
-                    Match::SameToRegistry => result = Match::SameToRegistry,
-                    Match::Different(_) => return Ok(other_type(&shared.name)),
-                }
-            }
-        }
-
+        let likeness = match self.compare_types(stored).await? {
+            Match::Found(likeness) => likeness,
+            different => return Ok(different),
+        };
         let contract = self.compare_contract(stored).await?;
         if !contract.holds() {
             let Changes { added, removed, changed } = contract.difference.changes();
             let changes = Changes { added: removed, removed: added, changed };
             return Ok(Match::Different(Mismatch::Contract { changes, lacks_only_rules: contract.lacks_only_rules() }));
         }
-        Ok(if contract.is_dropped { Match::SameToRegistry } else { result })
+        Ok(Match::Found(if contract.is_dropped { likeness.max(Likeness::SameToRegistry) } else { likeness }))
+    }
+
+    /// Compares the text and its shared types.
+    async fn compare_types(&mut self, stored: &Stored) -> Result<Match> {
+        let Some(ours) = &self.local.inlined else { return self.compare_with_references(stored).await };
+        if stored.references.is_empty() {
+            return self.compare_text(ours, stored).await;
+        }
+        let result = self.compare_with_references(stored).await?;
+        if matches!(result, Match::Different(_))
+            && let Some(theirs) = self.inline_references(stored).await?
+            && let found @ Match::Found(_) = self.compare_text(ours, &theirs).await?
+        {
+            return Ok(found);
+        }
+        Ok(result)
+    }
+
+    /// None if a reference cannot be read. Another version may still match.
+    async fn inline_references(&self, stored: &Stored) -> Result<Option<Stored>> {
+        match references::resolve(&stored.subject, &stored.references, self.connection, None).await {
+            Ok(Ok(referenced)) => Ok(with_inlined_types(stored, &referenced)),
+            Err(failure) if failure.is_transient() => Err(failure),
+            Ok(Err(_)) | Err(_) => Ok(None),
+        }
+    }
+
+    async fn compare_with_references(&mut self, stored: &Stored) -> Result<Match> {
+        let local = self.local;
+        let mut likeness = match self.compare_text(&local.own, stored).await? {
+            Match::Found(likeness) if !local.shared_types.is_empty() || !local.external_references.is_empty() => {
+                likeness
+            }
+            result => return Ok(result),
+        };
+
+        let referenced = match references::resolve(&stored.subject, &stored.references, self.connection, None).await? {
+            Ok(referenced) => referenced,
+            Err(Unresolved::Unreadable { why }) => {
+                return Err(RegistryFailure::permanent(
+                    Reason::RegistryError,
+                    format!("a shared type cannot be compared, because {why}"),
+                ));
+            }
+            Err(_) => return Ok(Match::Different(Mismatch::Unresolved)),
+        };
+        let other_type = |name: &str| Match::Different(Mismatch::SharedType { name: name.to_owned() });
+        let mut external = local.external_references.iter();
+        if let Some(reference) = external.find(|reference| !has_reference(&local.subject, &referenced, reference)) {
+            return Ok(other_type(&reference.name));
+        }
+        for shared in &local.shared_types {
+            let Some(registered) = counterpart(shared, &referenced) else { return Ok(other_type(&shared.name)) };
+            match self.compare_text(&shared.stored, registered).await? {
+                Match::Found(of_shared_type) => likeness = likeness.max(of_shared_type),
+                Match::Different(_) => return Ok(other_type(&shared.name)),
+            }
+        }
+        Ok(Match::Found(likeness))
     }
 
     /// Compares two texts, without the content of their references.
@@ -92,7 +120,7 @@ impl<'a> VersionMatcher<'a> {
         let unrelated = Match::Different(Mismatch::Text(Changes::default()));
         let (Some(our_form), Some(their_form)) = (self.form(ours), self.form(theirs)) else { return Ok(unrelated) };
         if our_form == their_form {
-            return Ok(Match::Equal);
+            return Ok(Match::Found(Likeness::Equal));
         }
         if ours.schema_type != theirs.schema_type {
             return Ok(unrelated);
@@ -104,7 +132,12 @@ impl<'a> VersionMatcher<'a> {
             && let Some(found) = self.look_up(ours, theirs).await?
             && self.form(&found).is_some_and(|form| form == their_form)
         {
-            return Ok(Match::SameToRegistry);
+            return Ok(Match::Found(Likeness::SameToRegistry));
+        }
+        if self.local.ignores_java_properties
+            && our_form.clone().without_java_properties() == their_form.clone().without_java_properties()
+        {
+            return Ok(Match::Found(Likeness::SameButForJava));
         }
         let contents = Content::of(&their_form).zip(Content::of(&our_form));
         let changes = contents.map(|(theirs, ours)| theirs.changes_to(&ours)).unwrap_or_default();

@@ -1,7 +1,8 @@
 //! Reads the schemas to look up from files and manifests.
 
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 use std::path::{Path, PathBuf};
+use std::rc::Rc;
 
 use crate::api::{DriftPolicy, Schema, SchemaReference, SchemaType};
 use crate::compat::diff::listed;
@@ -10,6 +11,7 @@ use crate::compat::model::profile::CONFLUENT_8_3;
 use crate::gate::verdict::details::location_in_text;
 use crate::gate::verdict::invalid::{SchemaErrorCause, find_first_error};
 use crate::reconcile::InputError;
+use crate::reconcile::common::naming::in_context;
 use crate::reconcile::history::references::NamedReference;
 use crate::reconcile::schema::contract;
 use crate::reconcile::schema::references::pinned_version;
@@ -17,18 +19,22 @@ use crate::registry::Stored;
 use crate::registry::contract::Contract;
 use crate::repository::error::CommandError;
 use crate::repository::formats::file_names::is_schema_name;
+use crate::repository::inventory::classify::NOT_A_SCHEMA;
 use crate::repository::inventory::reader::FileClassifier;
 use crate::repository::inventory::{FileState, Inventory};
 use crate::repository::past::revision::{PlacedSchema, Revision};
 use crate::repository::paths;
+use crate::repository::project::names_a_subject;
+use crate::repository::references::inline::inline_texts;
 use crate::repository::resources::catalog::Snapshot;
-use crate::repository::resources::resource::{Role, TypedResource};
+use crate::repository::resources::resource::{Role, TypedResource, Usage};
 use crate::repository::scope::InputScope;
 use crate::repository::tree::Omission;
 use crate::repository::tree::disk::Disk;
 use crate::schema::{Reading, Subject};
 
 /// A schema to look up.
+#[derive(Clone)]
 pub struct LocalSchema {
     /// The file's name in messages.
     pub file: String,
@@ -41,6 +47,10 @@ pub struct LocalSchema {
     pub(super) shared_types: Vec<NamedReference>,
     /// The references whose text only the registry has.
     pub(super) external_references: Vec<SchemaReference>,
+    /// The text with its shared types written out, if no project says whether they are inlined or referenced.
+    pub(super) inlined: Option<Stored>,
+    /// Whether a version matches that differs only in properties such as `avro.java.string`.
+    pub(super) ignores_java_properties: bool,
     pub(super) contract: Contract,
     /// Whether a version may have metadata and rules beside the declared ones.
     pub(super) allows_extra_entries: bool,
@@ -54,14 +64,16 @@ pub struct Input {
     pub warnings: Vec<String>,
 }
 
-/// Reads the schemas at or below `named`. `subject` replaces the subject of the only one.
-pub fn read(named: &[PathBuf], subject: Option<&Subject>) -> Result<Input, CommandError> {
-    let scope = InputScope::new(named, None)?;
+/// Reads the schemas at or below `named`, or else those of the nearest project. `subject` replaces the subject of the
+/// only one, and `context` is that of all subjects.
+pub fn read(named: &[PathBuf], subject: Option<&Subject>, context: Option<&str>) -> Result<Input, CommandError> {
+    let scope = if named.is_empty() { scope_of_project()? } else { InputScope::new(named, None)? };
     let inventory = Inventory::load(Disk::WHOLE, &mut FileClassifier::default(), &scope)?.require_complete()?;
-    let warnings = skipped_files(&inventory, &scope)?;
+    let mut warnings = skipped_files(&inventory, &scope)?;
     let revision = Revision::new(inventory, None);
 
     let mut selected = select(&revision, &scope);
+    warnings.extend(leave_out_copies(&mut selected));
     if subject.is_some() {
         // A project may give one file several subjects.
         selected.dedup_by(|one, other| is_same_plain_schema(one, other));
@@ -84,12 +96,58 @@ pub fn read(named: &[PathBuf], subject: Option<&Subject>) -> Result<Input, Comma
         return Err(CommandError::Several(errors));
     }
 
-    let schemas = selected.into_iter().map(|placed| local_schema(placed, subject, &revision.inventory));
-    Ok(Input { schemas: schemas.collect::<Result<_, _>>()?, warnings })
+    let mut schemas = Vec::new();
+    for placed in selected {
+        schemas.push(for_producer(local_schema(placed, subject, &revision.inventory)?, placed, context)?);
+    }
+    Ok(Input { schemas, warnings })
+}
+
+fn scope_of_project() -> Result<InputScope, CommandError> {
+    let mut project = InputScope::default().single_project(Disk::WHOLE)?;
+    if project.include.is_empty() {
+        let why = "name the schema files, or run lookup in a directory whose registrar.yaml has include";
+        return Err(CommandError::Usage(why.to_owned()));
+    }
+    // An image needs only the files that its application writes.
+    Rc::make_mut(&mut project).consumers.clear();
+    Ok(InputScope { paths: project.include.clone(), config: Some(project), ..InputScope::default() })
+}
+
+/// A producer can use any version that describes the same data. `apply` needs the very text, as proof of a write.
+fn for_producer(
+    mut local: LocalSchema,
+    placed: &PlacedSchema,
+    context: Option<&str>,
+) -> Result<LocalSchema, CommandError> {
+    local.ignores_java_properties = true;
+    if placed.resource.is_outside_project() && local.external_references.is_empty() {
+        local.inlined = with_inlined_types(&local.own, &local.shared_types);
+    }
+    let invalid = |why: String| CommandError::for_file(&local.file, why);
+    let subject = local.subject.as_str();
+    let qualified = in_context(subject.to_owned(), context).map_err(|_| {
+        invalid(format!("subject {subject:?} names another context than --context; remove one of the two"))
+    })?;
+    local.subject = Subject::parse(&qualified).map_err(|error| invalid(error.to_string()))?;
+    Ok(local)
+}
+
+/// An Avro text without references, with the `shared` types written into it.
+pub(super) fn with_inlined_types(stored: &Stored, shared: &[NamedReference]) -> Option<Stored> {
+    if stored.schema_type != SchemaType::Avro {
+        return None;
+    }
+    let text = inline_texts(&stored.text, shared.iter().map(|named| &*named.stored.text))?;
+    Some(Stored { text: text.as_ref().into(), references: Vec::new(), ..stored.clone() })
 }
 
 fn is_named(path: &Path, scope: &InputScope) -> bool {
     scope.paths.iter().any(|named| path.starts_with(named))
+}
+
+fn is_named_after_a_subject(path: &Path) -> bool {
+    names_a_subject(&path.file_stem().unwrap_or_default().to_string_lossy())
 }
 
 /// The kubelet keeps a volume's files in directories such as `..data`, and links each of them into the volume's root.
@@ -109,6 +167,9 @@ fn skipped_files(inventory: &Inventory, scope: &InputScope) -> Result<Vec<String
             FileState::Invalid { error, .. } => error.why.clone(),
             FileState::Omitted(why) if is_schema_name(path) => why.to_string(),
             FileState::Skipped(why) => why.clone(),
+            FileState::Unrelated(why) if why == NOT_A_SCHEMA && is_named_after_a_subject(path) => {
+                format!("it is {why}; if it is a JSON Schema, add $schema")
+            }
             FileState::Incomplete(_) => "it is a template or a patch; use the rendered manifest".to_owned(),
             _ => continue,
         };
@@ -147,34 +208,57 @@ fn select<'a>(revision: &'a Revision, scope: &InputScope) -> Vec<&'a PlacedSchem
     selected
 }
 
-/// The schemas that others reference, and the Avro types that others define inline.
+/// The files that the selected schemas use. A shared type is looked up itself only if none of its users is.
+#[derive(Default)]
 struct SharedTypes<'a> {
     referenced: HashSet<PathBuf>,
-    inlined: HashSet<&'a String>,
+    /// The sources of the texts. An IDL file is its own source, because its records are inlined in each other.
+    sources: HashSet<&'a PathBuf>,
 }
 
 impl<'a> SharedTypes<'a> {
     fn of(users: &[&'a PlacedSchema]) -> SharedTypes<'a> {
-        let mut shared = SharedTypes { referenced: HashSet::new(), inlined: HashSet::new() };
+        let mut shared = SharedTypes::default();
         for user in users {
             let inputs = user.catalog.dependency_closure(&user.resource);
             let other_files = inputs.iter().map(|input| &input.source.path).filter(|path| *path != user.path());
             shared.referenced.extend(other_files.cloned());
-            if let Some(plain) = &user.resource.source.plain {
-                let is_nested = |name: &&String| plain.body.record.as_ref() != Some(*name);
-                shared.inlined.extend(plain.body.defines.iter().filter(is_nested));
+            let source = &user.resource.source;
+            if !source.is_only_inlined() {
+                shared.sources.extend(source.inputs.iter().chain([&source.path]));
             }
         }
         shared
     }
 
-    /// Whether a schema is only a part of others, and has not been given a subject.
     fn has(&self, placed: &PlacedSchema) -> bool {
         let source = &placed.resource.source;
-        let record = source.plain.as_ref().and_then(|plain| plain.body.record.as_ref());
-        source.has_default_subject
-            && (self.referenced.contains(&source.path) || record.is_some_and(|record| self.inlined.contains(record)))
+        match source.usage {
+            Usage::Part | Usage::PartWithManifest => self.sources.contains(&source.path),
+            Usage::Reference | Usage::Subject => source.has_default_subject && self.referenced.contains(&source.path),
+        }
     }
+}
+
+/// Leaves out each file without a subject whose type another file defines too, and returns a warning for it.
+fn leave_out_copies(selected: &mut Vec<&PlacedSchema>) -> Vec<String> {
+    let mut nested = HashMap::new();
+    for plain in selected.iter().filter_map(|placed| placed.resource.source.plain.as_deref()) {
+        let names = plain.body.defines.iter().filter(|name| plain.body.record.as_ref() != Some(name));
+        nested.extend(names.map(|name| (name.clone(), paths::display(&plain.path))));
+    }
+    let mut warnings = Vec::new();
+    selected.retain(|placed| {
+        let source = &placed.resource.source;
+        let record = source.plain.as_ref().and_then(|plain| plain.body.record.as_ref());
+        let Some(other) = record.and_then(|record| nested.get(record)).filter(|_| source.is_unnamed()) else {
+            return true;
+        };
+        let file = paths::display(placed.path());
+        warnings.push(format!("{file}: skipped: nothing names its subject, and {other} defines its type too"));
+        false
+    });
+    warnings
 }
 
 fn is_same_plain_schema(one: &PlacedSchema, other: &PlacedSchema) -> bool {
@@ -225,6 +309,8 @@ pub fn local_schema(
         own: snapshot.stored,
         shared_types,
         external_references,
+        inlined: None,
+        ignores_java_properties: false,
         contract: contract::declared(&schema.spec),
         allows_extra_entries: schema.spec.drift_policy == DriftPolicy::Ignore,
         defect,

@@ -14,8 +14,17 @@ pub struct FoundVersion {
     pub version: Version,
     pub id: SchemaId,
     pub latest: Version,
-    /// False if the texts differ, and the registry's lookup takes one for the other.
-    pub is_equal: bool,
+    pub likeness: Likeness,
+}
+
+/// How closely a version matches a file. The closest comes first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Likeness {
+    Equal,
+    /// A text differs in a way that the registry ignores or rewrites, such as a `doc` on Apicurio.
+    SameToRegistry,
+    /// The texts differ in properties such as `avro.java.string`, which change nothing in the data.
+    SameButForJava,
 }
 
 #[derive(Clone, Debug)]
@@ -24,6 +33,8 @@ pub enum Missing {
     Subject { may_be_hidden: bool },
     /// No version matches. `version` is the closest one.
     Version { version: Version, mismatch: Mismatch },
+    /// A version in another context matches. None is the default context.
+    InOtherContext { context: Option<String>, here: Box<Missing> },
 }
 
 /// Why a version is not the local schema. The changes lead from the version to the file.
@@ -67,6 +78,13 @@ impl Missing {
                     "subject {subject:?} has no version with this schema ({}); {}",
                     detail(*version, mismatch),
                     remedy(mismatch)
+                )
+            }
+            Missing::InOtherContext { context, here } => {
+                let place = context.as_ref().map_or("the default context".into(), |name| format!("context {name:?}"));
+                format!(
+                    "{}; {place} has this text, so check that --context is that of your Schema",
+                    here.message(schema)
                 )
             }
         }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::comparison::{Match, VersionMatcher};
 use super::input::LocalSchema;
-use super::outcome::{FoundVersion, LookupOutcome, Mismatch, Missing};
+use super::outcome::{FoundVersion, Likeness, LookupOutcome, Mismatch, Missing};
 use crate::reconcile::{Connection, Result};
 use crate::schema::{SchemaId, Version};
 
@@ -15,7 +15,7 @@ pub struct VersionSearch {
 }
 
 impl VersionSearch {
-    /// Finds the newest version that equals the schema, or else the newest that the registry takes for it.
+    /// Finds the newest version that equals the schema, or else the newest of those that are most like it.
     pub async fn run(&mut self, connection: &Connection, local: &LocalSchema) -> Result<LookupOutcome> {
         let versions = connection.versions(&local.subject).await?;
         // Only now, so that a wrong password costs one failed login.
@@ -29,7 +29,7 @@ impl VersionSearch {
         };
 
         let mut comparison = VersionMatcher::new(connection, local);
-        let mut same_to_registry = None;
+        let mut similar = Vec::new();
         for &version in versions.iter().rev() {
             // A permanent delete frees version numbers. Reading the newest known one again shows whether that happened.
             let is_settled = version < latest && Some(version) < last_compared;
@@ -41,16 +41,16 @@ impl VersionSearch {
                 self.different.retain(|known, _| *known > version);
             }
 
-            let found = |is_equal| FoundVersion { version, id: stored.id, latest, is_equal };
+            let found = |likeness| FoundVersion { version, id: stored.id, latest, likeness };
             match comparison.compare(&stored).await? {
-                Match::Equal => return Ok(Ok(found(true))),
-                Match::SameToRegistry => same_to_registry = same_to_registry.or(Some(found(false))),
+                Match::Found(Likeness::Equal) => return Ok(Ok(found(Likeness::Equal))),
+                Match::Found(likeness) => similar.push(found(likeness)),
                 Match::Different(mismatch) => {
                     self.different.insert(version, (stored.id, mismatch));
                 }
             }
         }
-        Ok(same_to_registry.ok_or_else(|| self.closest().unwrap_or(no_subject)))
+        Ok(similar.into_iter().min_by_key(|found| found.likeness).ok_or_else(|| self.closest().unwrap_or(no_subject)))
     }
 
     /// The newest version with the file's text, or else the latest.

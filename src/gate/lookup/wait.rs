@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
+use super::contexts;
 use super::input::LocalSchema;
 use super::outcome::LookupOutcome;
 use super::search::VersionSearch;
@@ -11,76 +12,139 @@ use crate::api::Reason;
 use crate::backoff::Backoff;
 use crate::reconcile::{Connection, RegistryFailure};
 use crate::repository::error::CommandError;
+use crate::schema::Subject;
 
 /// The longest pause delays the start of a pod, so it is short.
 const PAUSE: Backoff = Backoff { first: Duration::from_millis(250), longest: Duration::from_secs(3), jitter: 0.3 };
 
-/// Returns the outcome of each schema. `announce` is called once for each missing schema, and once for an outage.
+/// Searching the other contexts lists all subjects, so most polls leave it out.
+const POLLS_PER_CONTEXT_SEARCH: u32 = 10;
+
+#[derive(Clone, Copy)]
+pub struct Limits {
+    pub wait: Duration,
+    /// After this long without any answer, the schemas count as registered.
+    pub allowed_outage: Option<Duration>,
+}
+
+pub enum Conclusion {
+    /// The outcome of each schema.
+    Answered(Vec<LookupOutcome>),
+    /// The last error of an outage that has lasted for the allowed time.
+    AllowedOutage(CommandError),
+}
+
+/// `announce` is called once for each missing schema and for an outage, with the longest wait if there is a limit.
 pub async fn look_up_all(
     connection: &Connection,
     schemas: &[LocalSchema],
-    wait: Duration,
-    announce: impl Fn(&str),
-) -> Result<Vec<LookupOutcome>, CommandError> {
-    let deadline = Instant::now() + wait;
+    limits: Limits,
+    announce: impl Fn(Option<Duration>, &str),
+) -> Result<Conclusion, CommandError> {
+    let start = Instant::now();
     let mut lookups: Vec<_> = schemas.iter().map(Lookup::new).collect();
-    let mut is_outage_announced = false;
+    let mut silent_since = None;
+    let mut is_error_announced = false;
     let mut retries = 0;
     loop {
+        let poll_start = Instant::now();
         let result = poll(connection, &mut lookups).await;
-        let remaining = deadline.saturating_duration_since(Instant::now());
+        let is_silent = matches!(result, Err(PollError::Outage(_))) && connection.got_no_answer();
+        silent_since = is_silent.then(|| silent_since.unwrap_or(poll_start));
+        let (limit, since) = match limits.allowed_outage.zip(silent_since) {
+            // An exit would restart the container, and the next outage would then let a rejected build through.
+            _ if limits.allowed_outage.is_some() && lookups.iter().any(Lookup::is_missing) => (None, start),
+            Some((allowed, since)) => (Some(allowed), since),
+            None => (Some(limits.wait), start),
+        };
+        let remaining = limit.map_or(Duration::MAX, |limit| limit.saturating_sub(since.elapsed()));
+
         match result {
-            Ok(()) if remaining.is_zero() || lookups.iter().all(Lookup::is_found) => {
-                return Ok(lookups.into_iter().filter_map(|lookup| lookup.outcome).collect());
+            Ok(()) => {
+                if remaining.is_zero() || retries % POLLS_PER_CONTEXT_SEARCH == 0 {
+                    search_other_contexts(connection, &mut lookups).await;
+                }
+                if remaining.is_zero() || lookups.iter().all(Lookup::is_found) {
+                    return Ok(Conclusion::Answered(lookups.iter().filter_map(Lookup::explained_outcome).collect()));
+                }
+                lookups.iter_mut().filter_map(Lookup::announcement).for_each(|line| announce(limit, &line));
             }
-            Ok(()) => lookups.iter_mut().filter_map(Lookup::announcement).for_each(|line| announce(&line)),
-            Err(PollError::Outage(failure)) if !remaining.is_zero() => {
-                if !std::mem::replace(&mut is_outage_announced, true) {
-                    announce(&CommandError::Registry(failure).to_string());
+            Err(PollError::Permanent(error)) if limit.is_some() => return Err(error),
+            Err(PollError::Outage(error)) if remaining.is_zero() => return conclude_outage(error, limits, is_silent),
+            Err(PollError::Outage(error) | PollError::Permanent(error)) => {
+                if !std::mem::replace(&mut is_error_announced, true) {
+                    announce(limit, &error.to_string());
                 }
             }
-            Err(PollError::Outage(failure)) => {
-                let error = CommandError::Registry(failure);
-                let remedy = if wait.is_zero() {
-                    "check --registry, or add --wait"
-                } else {
-                    "check --registry, and that the registry is up"
-                };
-                return Err(CommandError::Usage(format!("{error}; {remedy}")));
-            }
-            Err(PollError::Permanent(error)) => return Err(error),
         }
         tokio::time::sleep(PAUSE.delay(retries, fastrand::f64()).min(remaining)).await;
         retries += 1;
     }
 }
 
+fn conclude_outage(error: CommandError, limits: Limits, is_silent: bool) -> Result<Conclusion, CommandError> {
+    if is_silent && limits.allowed_outage.is_some() {
+        return Ok(Conclusion::AllowedOutage(error));
+    }
+    let remedy = if limits.wait.is_zero() {
+        "check --registry, or add --wait"
+    } else {
+        "check --registry, and that the registry is up"
+    };
+    Err(CommandError::Usage(format!("{error}; {remedy}")))
+}
+
 struct Lookup<'a> {
     schema: &'a LocalSchema,
     search: VersionSearch,
     outcome: Option<LookupOutcome>,
+    /// The subject in another context that has the missing schema.
+    elsewhere: Option<Subject>,
     is_announced: bool,
 }
 
 impl<'a> Lookup<'a> {
     fn new(schema: &'a LocalSchema) -> Lookup<'a> {
-        Lookup { schema, search: VersionSearch::default(), outcome: None, is_announced: false }
+        Lookup { schema, search: VersionSearch::default(), outcome: None, elsewhere: None, is_announced: false }
     }
 
     fn is_found(&self) -> bool {
         matches!(self.outcome, Some(Ok(_)))
     }
 
+    fn is_missing(&self) -> bool {
+        matches!(self.outcome, Some(Err(_)))
+    }
+
+    fn explained_outcome(&self) -> Option<LookupOutcome> {
+        Some(self.outcome.clone()?.map_err(|missing| contexts::explain(missing, self.elsewhere.as_ref())))
+    }
+
     /// The message for a missing schema, the first time that it is asked for.
     fn announcement(&mut self) -> Option<String> {
-        let Some(Err(missing)) = &self.outcome else { return None };
+        let missing = self.explained_outcome()?.err()?;
         let is_new = !std::mem::replace(&mut self.is_announced, true);
         is_new.then(|| format!("{}: {}", self.schema.file, missing.message(self.schema)))
     }
 }
 
+async fn search_other_contexts(connection: &Connection, lookups: &mut [Lookup<'_>]) {
+    let unexplained: Vec<_> =
+        lookups.iter_mut().filter(|lookup| lookup.is_missing() && lookup.elsewhere.is_none()).collect();
+    if unexplained.is_empty() {
+        return;
+    }
+    let subjects = contexts::all_subjects(connection).await;
+    for lookup in unexplained {
+        if let Some(subject) = contexts::find_elsewhere(connection, lookup.schema, &subjects).await {
+            lookup.elsewhere = Some(subject.clone());
+            lookup.is_announced = false;
+        }
+    }
+}
+
 enum PollError {
-    Outage(RegistryFailure),
+    Outage(CommandError),
     Permanent(CommandError),
 }
 
@@ -90,19 +154,19 @@ async fn poll(connection: &Connection, lookups: &mut [Lookup<'_>]) -> Result<(),
         let schema = lookup.schema;
         let outcome =
             lookup.search.run(connection, schema).await.map_err(|failure| classify(failure, schema, connection))?;
-        if outcome.is_err()
+        lookup.outcome = Some(outcome);
+        if lookup.is_missing()
             && let Some(defect) = &schema.defect
         {
             return Err(PollError::Permanent(CommandError::Usage(defect.clone())));
         }
-        lookup.outcome = Some(outcome);
     }
     Ok(())
 }
 
 fn classify(failure: RegistryFailure, schema: &LocalSchema, connection: &Connection) -> PollError {
     if failure.is_transient() {
-        return PollError::Outage(failure);
+        return PollError::Outage(CommandError::Registry(failure));
     }
     let subject = schema.subject.as_str();
     let uses_oauth2 = connection.resource.spec.auth.as_ref().is_some_and(|auth| auth.oauth2.is_some());

@@ -11,7 +11,6 @@ use crate::codes;
 use crate::gate::report::{Action, Diagnostic, Edit, ReportEntry};
 use crate::gate::verdict::offer::level_to_declare;
 use crate::gate::verdict::preflight::CheckedResources;
-use crate::repository::inventory::FileState;
 use crate::repository::past::levels;
 use crate::repository::past::revision::Revision;
 use crate::repository::resources::resource::Role;
@@ -23,7 +22,7 @@ pub fn add_warnings(
     checked: &mut CheckedResources,
     is_live: bool,
 ) -> Option<String> {
-    if has_generated_files(head) {
+    if head.has_generated_files() {
         return None;
     }
     ask_for_levels_of_overrides(head, checked, is_live);
@@ -74,16 +73,6 @@ fn ask_for_commit_of_foreign_version(checked: &mut CheckedResources) {
 
 fn is_written(entry: &ReportEntry) -> bool {
     entry.kind == "Schema" && matches!(entry.action, Action::Create | Action::Update)
-}
-
-/// Whether the repository has manifests from `generate`, which shows that the operator deploys its schemas.
-pub fn has_generated_files(head: &Revision) -> bool {
-    let inventory = &head.inventory;
-    let outputs: Vec<_> = inventory.projects.active.iter().filter_map(|project| project.output.as_ref()).collect();
-    let mut in_outputs =
-        inventory.files.iter().filter(|(path, _)| outputs.iter().any(|output| path.starts_with(output)));
-    in_outputs.any(|(_, file)| matches!(file.state, FileState::Covered(_)))
-        || inventory.resources.iter().any(|resource| resource.source.role == Role::Generated)
 }
 
 /// Asks for a declared level wherever an override is used or offered.

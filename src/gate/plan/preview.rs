@@ -2,14 +2,14 @@
 //!
 //! The verdicts and the exit code of `plan` are the operator's, unless there are releases. Whatever only `apply` refuses becomes a warning.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::rc::Rc;
 
 use super::decision::Decision;
 use super::permissions::Permissions;
 use super::request::Request;
 use super::selection::Selection;
-use super::{Plan, predicted, refusals};
+use super::{Plan, refusals};
 use crate::api::Reason;
 use crate::codes::{APPLY_WOULD_REFUSE, is_command_line_warning};
 use crate::gate::check::review::Review;
@@ -23,7 +23,7 @@ use crate::repository::error::CommandError;
 use crate::repository::past::levels::declared_in;
 use crate::repository::past::revision::Revision;
 use crate::repository::project::Project;
-use crate::repository::resources::resource::Resource;
+use crate::repository::resources::resource::{Resource, Usage};
 use crate::repository::scope::InputScope;
 
 /// Plans `unit` as `apply --global` would, and adds the differences to `checked`.
@@ -67,6 +67,9 @@ pub fn add(review: &Review<'_>, unit: &ReviewUnit, checked: &mut CheckedResource
         checked.iter_mut().for_each(|(resource, entry)| plan.steps.releases.report.warn_for_operator(resource, entry));
         return Ok(());
     }
+    // History has shown whose subject has the name of a part.
+    let planned: HashSet<_> = plan.checked.iter().map(|(resource, _)| resource.id).collect();
+    checked.retain(|(resource, _)| resource.source.usage != Usage::Part || planned.contains(&resource.id));
     add_steps(&plan, tags.is_some(), checked);
     add_global_level(&plan, unit, earlier, checked);
     // The pipeline's own checkout may have the history that this one lacks.
@@ -79,7 +82,7 @@ pub fn add(review: &Review<'_>, unit: &ReviewUnit, checked: &mut CheckedResource
 /// Whether the flags or the files show that the operator deploys them.
 fn is_for_operator(review: &Review<'_>, unit: &ReviewUnit) -> bool {
     let has_deployer = unit.loader.reading.environment().is_some_and(|environment| environment.deployer.is_some());
-    review.options.cluster.is_some() || has_deployer || predicted::has_generated_files(&unit.head)
+    review.options.cluster.is_some() || has_deployer || unit.head.has_generated_files()
 }
 
 /// Takes over the verdicts that follow from the releases, and the commit to apply first.

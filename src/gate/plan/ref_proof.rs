@@ -72,7 +72,7 @@ impl<'a> RefCheck<'a> {
     /// The Schemas that this command would have registered from a revision.
     fn claimed_schemas<'r>(&self, revision: &'r Revision) -> Vec<&'r PlacedSchema> {
         let mut schemas = Selection::of(revision, self.named_paths).schemas(revision);
-        schemas.retain(|placed| !placed.resource.source.is_only_inlined);
+        schemas.retain(|placed| !placed.resource.source.is_only_inlined());
         schemas
     }
 

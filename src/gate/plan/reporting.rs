@@ -10,7 +10,7 @@ use crate::gate::verdict::judge::Judge;
 use crate::gate::verdict::offline::Assumptions;
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::gate::verdict::resets::Resets;
-use crate::gate::verdict::{consumer_entries, file_outcomes, warnings};
+use crate::gate::verdict::{consumer_entries, file_outcomes, generated_files, warnings};
 use crate::reconcile::schema::report::advice::is_about_lookups;
 
 impl Request<'_> {
@@ -82,6 +82,7 @@ impl Request<'_> {
             file_outcomes::mark_old_warnings(&mut warnings, head, applied, &[]);
             warnings.extend(file_outcomes::changed_but_not_applied(head, applied));
         }
-        warnings
+        let applied = || Some(&self.earlier.applied_revision().ok()??.inventory);
+        [generated_files::warnings(&head.inventory, applied), warnings].concat()
     }
 }

@@ -8,6 +8,7 @@ use std::collections::HashMap;
 use super::selection::Selection;
 use crate::compat::diff::listed;
 use crate::gate::report::{Action, ReportEntry};
+use crate::gate::verdict::parts;
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::reconcile::dry_run::one_shot::Planned;
 use crate::reconcile::key_of;
@@ -32,7 +33,7 @@ pub fn reference_names(selection: &Selection) -> ReferenceNames<'_> {
 /// Drops the Avro types that are only used inside other records, unless they have a subject in the registry.
 pub fn leave_out_inlined_records(checked: &mut CheckedResources, planned: &mut Planned) {
     checked.retain(|(resource, entry)| {
-        let is_unneeded = resource.source.is_only_inlined && entry.action == Action::Create;
+        let is_unneeded = resource.source.is_only_inlined() && !parts::has_own_subject(entry);
         if is_unneeded {
             planned.schemas.retain(|schema| key_of(schema) != resource.key);
         }
@@ -71,7 +72,7 @@ pub fn has_refused_file(revision: &Revision) -> bool {
     let referenced = reference_names(&selection);
     revision.schemas.iter().any(|PlacedSchema { resource, subject, .. }| {
         resource.source.role == Role::Loose
-            && !resource.source.is_only_inlined
+            && !resource.source.is_only_inlined()
             && problem_with_subject(&referenced, resource, subject).is_some()
     })
 }
@@ -121,5 +122,5 @@ pub fn note(selection: &Selection, planned: &CheckedResources) -> Option<String>
 }
 
 fn creates_subject(selection: &Selection, resource: &Resource, entry: &ReportEntry) -> bool {
-    entry.action == Action::Create && selection.writes(resource) && !resource.source.is_only_inlined
+    entry.action == Action::Create && selection.writes(resource) && !resource.source.is_only_inlined()
 }

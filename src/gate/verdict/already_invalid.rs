@@ -60,7 +60,7 @@ fn is_first_deployed((new, head): (&Resource, &Revision), (old, base): (&Resourc
     let is_new_project = new.source.project.iter().zip(&old.source.project).any(|(new, old)| Rc::ptr_eq(new, old));
     is_new_project
         || old.source.role != new.source.role
-        || (head.has_generated_file(new) && !base.has_generated_file(old))
+        || (head.generated_file(new).is_some() && base.generated_file(old).is_none())
 }
 
 /// Whether a resource failed by itself, and not in a comparison with an earlier version.

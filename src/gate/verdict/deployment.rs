@@ -2,6 +2,8 @@
 //!
 //! For example, a new name prefix in an overlay moves a Schema to an empty subject, where any text is accepted.
 
+use std::path::Path;
+
 use super::offline::{Assumptions, Compatibility, SchemaReview};
 use super::preflight::CheckedResources;
 use crate::api::Level;
@@ -11,6 +13,7 @@ use crate::repository::coverage::levels::{UnreadCause, UnreadLevel};
 use crate::repository::past::levels;
 use crate::repository::past::revision::PlacedSchema;
 use crate::repository::past::schema_past::SchemaPast;
+use crate::repository::paths;
 use crate::repository::resources::resource::Resource;
 
 /// Warns of each new Schema of an environment that is a removed one under another subject.
@@ -50,9 +53,16 @@ pub fn warn_of_conflicting_copies(checked: &mut CheckedResources) {
     }
 }
 
-pub fn warn_of_undeployed_schema(resource: &Resource, entry: &mut ReportEntry) {
-    let message = "no kustomization lists this file and no deployer applies it, so this Schema will not be registered; add the file to resources";
-    entry.warn(codes::NOT_DEPLOYED, message.to_owned(), resource.document.locate_field("/metadata/name"));
+/// `generated` is the manifest of a plain file.
+pub fn warn_of_undeployed_schema(resource: &Resource, entry: &mut ReportEntry, generated: Option<&Path>) {
+    let (file, remedy) = match generated {
+        Some(file) => (paths::display(file), "list it, or include a folder whose list generate --kustomization writes"),
+        None => ("this file".to_owned(), "add the file to resources"),
+    };
+    let message = format!(
+        "no kustomization lists {file} and no deployer applies it, so this Schema will not be registered; {remedy}"
+    );
+    entry.warn(codes::NOT_DEPLOYED, message, resource.document.locate_field("/metadata/name"));
 }
 
 /// Warns of each level in an unread file that may reject a change which passed the known levels.

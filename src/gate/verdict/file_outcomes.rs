@@ -1,9 +1,6 @@
 //! Gives every file that may hold a schema an outcome, so that none is skipped silently. No IO.
 //!
-//! Also warns of outdated generated files, and of entries in registrar.yaml that match nothing.
-//!
-//! The `generate` command turns a project's plain files into manifests. An up-to-date one is `Covered` by its source,
-//! and only an outdated one has `Role::Generated`.
+//! Also warns of entries in registrar.yaml that match nothing.
 
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, HashMap, HashSet};
@@ -19,7 +16,7 @@ use crate::repository::inventory::{FileState, Inventory};
 use crate::repository::past::revision::Revision;
 use crate::repository::paths;
 use crate::repository::project::{Project, ShadowedRule};
-use crate::repository::resources::resource::{Resource, Role};
+use crate::repository::resources::resource::Resource;
 
 /// The remedy for a template or a patch that is not checked.
 const RENDER_ADVICE: &str = "check its environment with --render";
@@ -171,14 +168,12 @@ fn warning_with_reason(entry: &FileEntry, code: &str, message: &str) -> Diagnost
     Diagnostic::warning(code, format!("{message}: {reason}"), Location::start_of(&entry.file))
 }
 
-/// The warnings about generated files and project files. `rendered_subjects` are those of the environments.
+/// Warns of the entries in the project files that match nothing. `rendered_subjects` are those of the environments.
 pub fn project_warnings(head: &Revision, rendered_subjects: &[String]) -> Vec<Diagnostic> {
-    let projects = head.inventory.projects.active.iter();
-    let unused = projects.flat_map(|project| unused_entries(project, head, rendered_subjects));
-    stale_output(&head.inventory, |_| true).into_iter().chain(unused).collect()
+    head.inventory.projects.active.iter().flat_map(|project| unused_entries(project, head, rendered_subjects)).collect()
 }
 
-/// Marks the warnings that `base` has too. One about a generated file stays new if its Schema was edited again.
+/// Marks the warnings that `base` has too.
 pub fn mark_old_warnings(warnings: &mut [Diagnostic], head: &Revision, base: &Revision, rendered_subjects: &[String]) {
     if warnings.is_empty() {
         return;
@@ -187,24 +182,15 @@ pub fn mark_old_warnings(warnings: &mut [Diagnostic], head: &Revision, base: &Re
     let is_from_base =
         |project: &&Rc<Project>| !head.inventory.projects.active.iter().any(|new| Rc::ptr_eq(project, new));
     let projects = base.inventory.projects.active.iter().filter(is_from_base);
-    let mut old: Vec<_> = projects.flat_map(|project| unused_entries(project, base, rendered_subjects)).collect();
-    if warnings.iter().any(|warning| warning.code == codes::STALE_OUTPUT) {
-        let edited = edited_names(&head.inventory, &base.inventory);
-        old.extend(stale_output(&base.inventory, |resource| !edited.contains(&resource.key.name)));
-    }
+    let old: Vec<_> = projects.flat_map(|project| unused_entries(project, base, rendered_subjects)).collect();
+    mark_as_old(warnings, &old);
+}
+
+pub fn mark_as_old(warnings: &mut [Diagnostic], old: &[Diagnostic]) {
     let old: HashSet<_> = old.iter().map(|known| (&known.message, &known.location.file)).collect();
     for warning in warnings {
         warning.is_old = old.contains(&(&warning.message, &warning.location.file));
     }
-}
-
-/// The names of the resources that `base` does not have with the same content in the same file.
-fn edited_names<'a>(head: &'a Inventory, base: &Inventory) -> HashSet<&'a String> {
-    let before: HashMap<_, _> =
-        base.resources.iter().map(|old| ((&old.source.path, &old.kind, &old.key), &old.document.value)).collect();
-    let is_edited =
-        |new: &&Rc<Resource>| before.get(&(&new.source.path, &new.kind, &new.key)) != Some(&&new.document.value);
-    head.resources.iter().filter(is_edited).map(|new| &new.key.name).collect()
 }
 
 /// Warns of each schema file that differs from `base`, and that `apply` leaves out because nothing declares it.
@@ -256,74 +242,6 @@ fn replaces(new: &Diagnostic, known: &Diagnostic) -> bool {
     }
     let is_about_whole_file = known.location.position == Location::start_of(&known.location.file).position;
     is_about_whole_file || known.location.position == new.location.position
-}
-
-/// Warns of each file that `generate` would change or add, unless the project commits none of its output.
-fn stale_output(head: &Inventory, is_wanted: impl Fn(&Resource) -> bool) -> Vec<Diagnostic> {
-    // A plain file that a nested project owns is `Shadowed` in the outer one, which still generates a manifest for it.
-    // That manifest is up to date if it equals the shadowed resource.
-    let mut shadowed = HashMap::new();
-    let mut generated_files = HashSet::new();
-    for resource in &head.resources {
-        if resource.source.role == Role::Shadowed {
-            let (_, project_file) = resource.deployment_group();
-            shadowed.insert((project_file, &resource.key), &resource.document.value);
-        } else if resource.source.role == Role::Generated {
-            generated_files.insert(&resource.source.path);
-        }
-    }
-
-    let mut warnings = Vec::new();
-    for resource in head.resources.iter().filter(|resource| is_wanted(resource)) {
-        let Some(project) = &resource.source.project else { continue };
-        let problem = match resource.source.role {
-            Role::Generated => {
-                let expected = shadowed.get(&(&*project.file, &resource.key)).copied();
-                if expected == Some(&resource.document.value) {
-                    continue;
-                }
-                "this generated file differs from what its sources generate, and it is what gets deployed"
-            }
-            Role::Included => {
-                let Some(output) = &project.output else { continue };
-                if has_generated_file(resource, output, head) || !has_any_output(output, head, &generated_files) {
-                    continue;
-                }
-                "no resource has been generated for this file"
-            }
-            _ => continue,
-        };
-        let message = format!("{problem}; {}", advice_to_generate(project, &resource.source.path));
-        let location = Location::start_of(resource.document.file_name());
-        warnings.push(Diagnostic::warning(codes::STALE_OUTPUT, message, location));
-    }
-    warnings
-}
-
-fn has_generated_file(resource: &Resource, output: &Path, head: &Inventory) -> bool {
-    resource
-        .generated_file_names()
-        .any(|name| matches!(head.state_of_file(&output.join(name)), Some(FileState::Used | FileState::Covered(_))))
-}
-
-/// Whether the `output` directory has a generated file, whether outdated or not.
-fn has_any_output(output: &Path, head: &Inventory, generated_files: &HashSet<&PathBuf>) -> bool {
-    // The map is sorted by path, so the files of a directory are adjacent.
-    let mut files_below = head.files.range(output.to_owned()..).take_while(|(path, _)| path.starts_with(output));
-    files_below.any(|(path, file)| generated_files.contains(path) || matches!(file.state, FileState::Covered(_)))
-}
-
-fn advice_to_generate(project: &Project, file: &Path) -> String {
-    let mut advice = "run schema-registrar generate".to_owned();
-    if project.output.is_none() {
-        let output = paths::parent(file);
-        let relative = output.strip_prefix(project.directory()).unwrap_or(output);
-        advice += &format!(" --dir {}", relative.display());
-    }
-    if project.directory() != paths::current_directory() {
-        advice += &format!(" in {}", paths::display(project.directory()));
-    }
-    advice
 }
 
 /// Warns of the entries of a project file that match nothing, which usually means a typo.

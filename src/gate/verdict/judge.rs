@@ -19,7 +19,7 @@ use super::policies::OfflineReview;
 use super::precedents::{UnchangedSchemas, content_of};
 use super::preflight::{self, CheckedResources};
 use super::producers::ProducerAdvice;
-use super::{consumer_entries, live, moved_files, offer, old_warnings, policies, warnings};
+use super::{consumer_entries, live, moved_files, offer, old_warnings, parts, policies, warnings};
 use crate::api::{Level, Reason};
 use crate::codes;
 use crate::gate::counterexample::SearchBudget;
@@ -91,6 +91,7 @@ impl<'a> Judge<'a> {
     /// Checks all resources without a registry. Also returns the notes for the report.
     pub fn check_offline(&mut self) -> (CheckedResources, Vec<String>) {
         let mut all: CheckedResources = self.head.sets.iter().flat_map(|set| self.check_set_offline(set)).collect();
+        all.retain(|(resource, _)| !parts::is_judged_in_its_users(resource, self.past_of(resource)));
         let unchecked = self.review_consumers(&mut all);
 
         let mut notes = Vec::new();
@@ -284,6 +285,12 @@ impl<'a> Judge<'a> {
         let policies = self.given_policies(&set.catalog);
         notes.extend(live::review_against_registry(&set.catalog, &mut checked, base, policies, remote).await?);
 
+        // Only `apply` keeps the subject of a part current without a manifest.
+        let shows_apply = is_plan && !self.head.has_generated_files();
+        checked.retain(|(resource, entry)| {
+            !parts::is_judged_in_its_users(resource, self.past_of(resource))
+                || (shows_apply && parts::has_own_subject(entry))
+        });
         for (resource, entry) in &mut checked {
             self.compare_unregistered_with_base(
                 resource,
@@ -291,14 +298,6 @@ impl<'a> Judge<'a> {
                 is_plan,
                 remote.session.connection.absence_may_be_a_denial(),
             );
-            // `apply` creates no subject for an Avro type that is only used inside other records. The operator
-            // does, if a manifest was generated for it.
-            if entry.action == Action::Create
-                && resource.source.is_only_inlined
-                && !self.head.has_generated_file(resource)
-            {
-                *entry = ReportEntry { action: Action::Unchanged, ..preflight::empty_entry(&set.catalog, resource) };
-            }
         }
 
         let own_ids: HashSet<_> = set.own.iter().map(|resource| resource.id).collect();

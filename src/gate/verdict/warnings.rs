@@ -23,7 +23,7 @@ use crate::repository::past::merge::ResourceMatcher;
 use crate::repository::past::revision::{PlacedSchema, Revision};
 use crate::repository::past::schema_past::SchemaPast;
 use crate::repository::resources::flux;
-use crate::repository::resources::resource::{Resource, ResourceId, Role, TypedResource};
+use crate::repository::resources::resource::{Resource, ResourceId, Role, TypedResource, Usage};
 
 /// Adds the warnings about a Schema's level and subject.
 pub fn add_schema_warnings(
@@ -146,7 +146,7 @@ fn warn_of_unknown_level(placed: &PlacedSchema, entry: &mut ReportEntry) {
 
 fn warn_of_changed_subject(placed: &PlacedSchema, past: &SchemaPast, entry: &mut ReportEntry) {
     let Some(old) = past.predecessors.first() else { return };
-    if keeps_subject(placed, past) {
+    if keeps_subject(placed, past) || old.resource.source.usage == Usage::Part {
         return;
     }
     let from = &old.subject;
@@ -306,7 +306,8 @@ pub fn removed_resources(base: &Revision, head: &Revision, pasts: &[SchemaPast])
             // A file that has become unreadable may still declare the resource.
             let state = head.inventory.state_of_file(&old.source.path);
             let is_unreadable = matches!(state, Some(FileState::Invalid { .. } | FileState::Incomplete(_)));
-            if !old.is_reported() || is_unreadable || in_head.counterpart_of(old).is_some() {
+            let had_no_subject = old.source.usage == Usage::Part;
+            if !old.is_reported() || had_no_subject || is_unreadable || in_head.counterpart_of(old).is_some() {
                 continue;
             }
 

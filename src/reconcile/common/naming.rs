@@ -82,7 +82,7 @@ fn qualified(namespace: &str, name: &str) -> String {
 }
 
 /// Prefixes a subject with the registry resource's context. Fails if it names another one.
-fn in_context(name: String, context: Option<&str>) -> Result<String, NamingError> {
+pub(crate) fn in_context(name: String, context: Option<&str>) -> Result<String, NamingError> {
     let Some(context) = context else { return Ok(name) };
     // An invalid name is passed through; the error is reported later, when the subject is parsed.
     let Ok(subject) = Subject::parse(&name) else { return Ok(name) };

@@ -146,6 +146,8 @@ struct ConnectionState {
     global_error: Option<RegistryFailure>,
     /// When the last call ended.
     last_response: Option<Instant>,
+    /// Whether the registry gave no answer to that call.
+    got_no_answer: bool,
 }
 
 impl Connection {
@@ -306,6 +308,7 @@ impl Connection {
         let failure = result.as_ref().err().map(|error| self.describe(&error.about_registry()));
         let mut state = self.state();
         state.last_response = Some(Instant::now());
+        state.got_no_answer = result.as_ref().is_err_and(RegistryError::is_silence);
         match result {
             // While Kafka is down only writes time out, so each trial read would close the breaker again. The read-back
             // shows whether the registry is reachable.
@@ -428,6 +431,11 @@ impl Connection {
 
     pub fn last_response(&self) -> Option<Instant> {
         self.state().last_response
+    }
+
+    /// Whether the registry gave no answer to the last call.
+    pub(crate) fn got_no_answer(&self) -> bool {
+        self.state().got_no_answer
     }
 
     /// When the next trial call may be made, while the breaker is open.

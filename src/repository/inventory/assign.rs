@@ -145,11 +145,16 @@ impl InventoryBuilder<'_> {
         self.skip_links_to_owned(&mut files);
         self.mark_incidental(&mut files, generated);
 
+        let generated_names: HashSet<_> = generated.iter().map(|resource| resource.key.name.as_str()).collect();
         for (project, mut members) in self.group_by_project(files).into_values() {
             if project.avro_types == Some(AvroTypes::Inline) {
                 members = inline_shared_types(&project, &members, &modules.roots);
             }
-            self.result.resources.extend(derive::derive_resources(&project, &members, &modules.roots));
+            let has_manifest = |name: &str| match &project.output {
+                Some(output) => self.tree.has_file(&output.join(format!("{name}.yaml"))),
+                None => generated_names.contains(name),
+            };
+            self.result.resources.extend(derive::derive_resources(&project, &members, &modules.roots, has_manifest));
         }
     }
 

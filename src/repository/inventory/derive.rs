@@ -6,16 +6,17 @@ use std::rc::Rc;
 
 use serde_json::{Value, json};
 
+use super::usage::{Candidate, usages};
 use crate::api::{Acknowledgement, Level, SchemaType};
 use crate::codes::{self, Code};
 use crate::repository::formats::document::Document;
 use crate::repository::formats::outline::SchemaFile;
-use crate::repository::formats::plain::PlainFile;
+use crate::repository::formats::plain::{PlainFile, ResolvedReferences};
 use crate::repository::formats::validate::API_VERSION;
 use crate::repository::paths;
 use crate::repository::project::{AvroTypes, Project, RuleReference, SubjectPlacement, resource_name};
 use crate::repository::references::imports::ImportIndex;
-use crate::repository::resources::resource::{Resource, ResourceSource, Role};
+use crate::repository::resources::resource::{Resource, ResourceSource, Role, Usage};
 
 const NO_RECORD_NAME: &str =
     "it has no record name for {record}; correct the schema, or add a rule with another subject";
@@ -45,6 +46,7 @@ struct DerivedSubject<'a> {
     is_default: bool,
     /// Whether another file has the same subject and takes precedence. This one is only checked for breaking changes.
     is_duplicate: bool,
+    usage: Usage,
 }
 
 impl<'a> DerivedSubject<'a> {
@@ -53,7 +55,8 @@ impl<'a> DerivedSubject<'a> {
         for SubjectPlacement { subject, level, is_default } in project.placements(&member.plain) {
             let lacks_record = subject.is_none();
             let subject = subject.unwrap_or_else(|| member.plain.name.clone());
-            all.push(DerivedSubject { member, subject, level, lacks_record, is_default, is_duplicate: false });
+            let usage = Usage::Subject;
+            all.push(DerivedSubject { member, subject, level, lacks_record, is_default, is_duplicate: false, usage });
         }
         all
     }
@@ -93,7 +96,8 @@ impl<'a> DerivedSubject<'a> {
                 "normalize": project.normalize.as_ref().and_then(|normalize| normalize.of(body.schema_type)),
                 "driftPolicy": project.drift_policy,
                 "readyWhen": project.ready_when,
-                "adoption": project.adoption,
+                // A subject with the name of a part may be another team's.
+                "adoption": project.adoption.filter(|_| self.usage != Usage::Part),
                 "override": project.override_of(&self.subject),
                 "acknowledge": Some(acknowledged).filter(|entries| !entries.is_empty()),
             },
@@ -128,19 +132,9 @@ impl<'a> DerivedSubject<'a> {
     }
 
     /// Describes where the Schema comes from.
-    fn source(
-        &self,
-        project: &Rc<Project>,
-        inlined: &Inlined<'_>,
-        reference_problem: Option<String>,
-    ) -> ResourceSource {
+    fn source(&self, project: &Rc<Project>, reference_problem: Option<String>) -> ResourceSource {
         let plain = &self.member.plain;
         let role = if self.is_duplicate { Role::Incidental } else { self.member.role };
-        let is_inlined = |record: &String| inlined.types.contains(record);
-        let is_shared_type = project.avro_types == Some(AvroTypes::Inline)
-            && plain.body.schema_type == SchemaType::Avro
-            && plain.body.record.as_ref().is_some_and(is_inlined)
-            && inlined.files.contains(&plain.path);
         let problem = match self.member.problem.clone().or(reference_problem) {
             None if self.lacks_record => Some(NO_RECORD_NAME.to_owned()),
             problem => problem,
@@ -150,24 +144,27 @@ impl<'a> DerivedSubject<'a> {
             project: Some(project.clone()),
             plain: Some(plain.clone()),
             has_default_subject: self.is_default,
-            is_only_inlined: self.is_default && (is_shared_type || plain.part.as_ref().is_some_and(is_inlined)),
+            usage: self.usage,
             problem,
             ..ResourceSource::new(&plain.path, role)
         }
     }
 }
 
-/// Builds a Schema for each subject of each member, with the references between them.
+/// Builds a Schema for each subject of each member, with the references between them. `has_manifest` says whether a
+/// Schema of some name was generated before.
 pub fn derive_resources(
     project: &Rc<Project>,
     members: &[ProjectMember],
     import_roots: &[PathBuf],
+    has_manifest: impl Fn(&str) -> bool,
 ) -> Vec<Rc<Resource>> {
     let files: Vec<_> = members.iter().map(|member| &*member.plain).collect();
     let index = ImportIndex::new(&files, import_roots);
     let mut subjects: Vec<_> = members.iter().flat_map(|member| DerivedSubject::all_of(member, project)).collect();
+    let resolved: Vec<_> = subjects.iter().map(|derived| index.resolve_references(&derived.member.plain)).collect();
+    mark_usage(&mut subjects, &resolved, project, has_manifest);
     mark_duplicates(&mut subjects);
-    let inlined = Inlined::of(&subjects);
 
     let mut names_by_file = HashMap::new();
     let mut names_by_subject = HashMap::new();
@@ -178,56 +175,61 @@ pub fn derive_resources(
     }
 
     let mut resources = Vec::new();
-    for derived in &subjects {
+    for (derived, (imports, problem)) in subjects.iter().zip(resolved) {
         let plain = &derived.member.plain;
-        let (imports, problem) = index.resolve_references(plain);
         let found = imports.into_iter().map(|(name, target)| (name, names_by_file[&target.key()].as_str())).collect();
         let references = references_as_json(found, project.references_of(plain), &names_by_subject);
-        resources
-            .push(Resource::new(derived.document(project, references), derived.source(project, &inlined, problem)));
+        resources.push(Resource::new(derived.document(project, references), derived.source(project, problem)));
         resources.extend(derived.subject_config(project));
     }
     resources
 }
 
-/// Marks the files that give way where several share a subject: a stray copy outside `include`, or the IDL or YAML
-/// file next to the JSON that was built from it.
+/// `resolved` has the references in the text of each subject.
+fn mark_usage(
+    subjects: &mut [DerivedSubject<'_>],
+    resolved: &[ResolvedReferences<'_>],
+    project: &Project,
+    has_manifest: impl Fn(&str) -> bool,
+) {
+    let referenced_files: HashSet<_> =
+        resolved.iter().flat_map(|(imports, _)| imports).map(|(_, target)| target.key()).collect();
+    let declared = subjects.iter().flat_map(|derived| project.references_of(&derived.member.plain));
+    let referenced_subjects: HashSet<_> = declared.map(|reference| &reference.subject).collect();
+    let candidates: Vec<_> = subjects
+        .iter()
+        .map(|derived| Candidate {
+            plain: &derived.member.plain,
+            inputs: &derived.member.inputs,
+            has_default_subject: derived.is_default,
+            is_referenced: referenced_files.contains(&derived.member.plain.key())
+                || referenced_subjects.contains(&derived.subject),
+        })
+        .collect();
+    for (derived, usage) in subjects.iter_mut().zip(usages(&candidates)) {
+        let keeps_manifest = usage == Usage::Part && has_manifest(&derived.resource_name());
+        derived.usage = if keeps_manifest { Usage::PartWithManifest } else { usage };
+    }
+}
+
+/// Marks the files that give way where several share a subject: a stray copy outside `include`, the IDL or YAML file
+/// next to the JSON that was built from it, or a part, which needs no subject.
 fn mark_duplicates(subjects: &mut [DerivedSubject<'_>]) {
-    let mut members_by_subject: HashMap<String, Vec<&ProjectMember>> = HashMap::new();
+    let mut by_subject: HashMap<String, Vec<(&ProjectMember, Usage)>> = HashMap::new();
     for derived in subjects.iter() {
-        members_by_subject.entry(derived.subject.clone()).or_default().push(derived.member);
+        by_subject.entry(derived.subject.clone()).or_default().push((derived.member, derived.usage));
     }
 
     let is_converted = |member: &ProjectMember| member.plain.body.is_translated();
     for derived in subjects {
-        let sharing = &members_by_subject[&derived.subject];
-        let has_built_json = is_converted(derived.member) && sharing.iter().any(|other| !is_converted(other));
-        derived.is_duplicate = sharing.len() > 1 && (derived.member.role == Role::Incidental || has_built_json);
-    }
-}
-
-/// What the schemas with a configured subject contain, and so needs no subject of its own.
-struct Inlined<'a> {
-    /// The Avro types that they define below their root, and that no other schema references.
-    types: HashSet<&'a String>,
-    /// The files that their texts come from. Another file may define a type of the same name.
-    files: HashSet<&'a PathBuf>,
-}
-
-impl<'a> Inlined<'a> {
-    fn of(all: &[DerivedSubject<'a>]) -> Inlined<'a> {
-        let named = || all.iter().filter(|derived| !derived.is_default).map(|derived| derived.member);
-        let nested_types = |member: &'a ProjectMember| {
-            let body = &member.plain.body;
-            body.defines.iter().filter(|name| body.record.as_ref() != Some(name))
-        };
-        let mut types: HashSet<_> = named().flat_map(nested_types).collect();
-        for body in all.iter().map(|derived| &derived.member.plain.body) {
-            for referenced in body.uses.difference(&body.defines) {
-                types.remove(referenced);
-            }
+        let sharing = &by_subject[&derived.subject];
+        let is_manifest_of_another = sharing.iter().any(|(_, usage)| *usage != Usage::PartWithManifest);
+        if derived.usage == Usage::PartWithManifest && is_manifest_of_another {
+            derived.usage = Usage::Part;
         }
-        Inlined { types, files: named().flat_map(|member| &member.inputs).collect() }
+        let has_built_json = is_converted(derived.member) && sharing.iter().any(|(other, _)| !is_converted(other));
+        let gives_way = derived.member.role == Role::Incidental || has_built_json || derived.usage == Usage::Part;
+        derived.is_duplicate = sharing.len() > 1 && gives_way;
     }
 }
 

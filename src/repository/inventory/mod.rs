@@ -1,7 +1,7 @@
 //! Everything that a command reads from one revision: each candidate file is used, or skipped with a reason.
 //!
 //! `load` runs the steps: `scan` lists and classifies the files, `assign` gives each plain file its project, and
-//! `derive` turns those into resources.
+//! `derive` turns those into resources. `usage` says which of them need a subject.
 
 mod assign;
 pub mod classify;
@@ -11,10 +11,12 @@ mod idl;
 mod inlining;
 mod kustomize;
 mod load;
+pub mod misnamed;
 mod overlays;
 pub mod reader;
 mod retained;
 mod scan;
+mod usage;
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};

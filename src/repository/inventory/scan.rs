@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use super::classify::{FileContent, Hint};
+use super::misnamed::{MISNAMED, is_misnamed_schema};
 use super::overlays::Overlays;
 use super::reader::{ClassifiedFile, FileClassifier};
 use super::{File, FileState, Inventory};
@@ -113,6 +114,10 @@ impl InventoryBuilder<'_> {
             return;
         }
         if !is_wanted {
+            let is_left_out = || input_root.is_none() || is_hidden(path, root) || project.excludes(path, pattern_root);
+            if is_misnamed_schema(self.tree, path, entry) && !is_left_out() {
+                self.set_state(path, FileState::Skipped(MISNAMED.into()));
+            }
             return;
         }
 

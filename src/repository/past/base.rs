@@ -5,6 +5,7 @@
 
 use std::collections::BTreeSet;
 use std::path::Path;
+use std::rc::Rc;
 
 use super::loader::{LoadMode, Loader};
 use super::origin::{BaseOrigin, Branch};
@@ -13,12 +14,15 @@ use crate::repository::cluster::Cluster;
 use crate::repository::environments::render::Rendering;
 use crate::repository::error::CommandError;
 use crate::repository::inventory::Inventory;
+use crate::repository::inventory::reader::FileClassifier;
 use crate::repository::paths;
+use crate::repository::project::Project;
+use crate::repository::tree::merged::MergedTree;
 use crate::repository::tree::{Tree, git};
 
 pub struct Base {
     /// Its name in messages.
-    pub(super) label: String,
+    pub label: String,
     /// The files that the paths select, or the rendered environment.
     pub tip: Revision,
     /// Why `tip` is empty, if its environment cannot be rendered.
@@ -120,6 +124,26 @@ impl Base {
     /// The files of the base, if it has any.
     pub fn tree(&self) -> Option<&dyn Tree> {
         Some(self.origin.tree_and_root()?.0)
+    }
+
+    /// Reads the files as they will be after the merge. None if the base has changed none of them since the fork.
+    pub fn merged_files(&self, working_tree: &dyn Tree) -> Result<Option<Inventory>, CommandError> {
+        let (Some(fork), Some(fork_tree), Some(tip_tree)) = (&self.fork, self.origin.merge_base(), self.tree()) else {
+            return Ok(None);
+        };
+        let tip = &self.tip.inventory;
+        let digest = |inventory: &Inventory, path: &Path| inventory.files.get(path).map(|file| file.digest);
+        let files = fork.files.keys().chain(tip.files.keys());
+        let mut changed: BTreeSet<_> = files.filter(|path| digest(fork, path) != digest(tip, path)).collect();
+        let is_in_fork = |project: &&Rc<Project>| fork.projects.all().iter().any(|old| old.is_same_file(project));
+        changed.extend(tip.projects.all().iter().filter(|project| !is_in_fork(project)).map(|project| &project.file));
+        if changed.is_empty() {
+            return Ok(None);
+        }
+
+        let tree = MergedTree::new(working_tree, fork_tree, tip_tree, changed.into_iter());
+        // The shared classifier knows the files on disk by their paths, and would return their unmerged content.
+        Inventory::load(&tree, &mut FileClassifier::default(), &self.loader.scope).map(Some)
     }
 
     /// Whether the working tree undoes the base's last change of this file.

@@ -3,7 +3,7 @@
 //! A revision is the working tree, a commit, a directory to compare with, or the cluster.
 
 use std::collections::HashMap;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -12,9 +12,9 @@ use crate::reconcile::schema::contract::has_same_entries;
 use crate::reconcile::schema::references::pinned_version;
 use crate::repository::error::CommandError;
 use crate::repository::formats::plain::PlainFile;
-use crate::repository::inventory::Inventory;
+use crate::repository::inventory::{FileState, Inventory};
 use crate::repository::resources::catalog::{Catalog, Snapshot};
-use crate::repository::resources::resource::{Resource, ResourceId};
+use crate::repository::resources::resource::{Resource, ResourceId, Role};
 use crate::repository::resources::sets::{self, DeploymentSet};
 use crate::repository::tree::Tree;
 
@@ -161,11 +161,20 @@ impl Revision {
         self.by_subject.get(subject).into_iter().flatten().map(|at| &self.schemas[*at])
     }
 
-    /// Whether the project's output directory has a manifest for this plain file.
-    pub fn has_generated_file(&self, resource: &Resource) -> bool {
-        let Some(project) = &resource.source.project else { return false };
-        let Some(output) = &project.output else { return false };
-        self.inventory.state_of_file(&output.join(resource.generated_file_name())).is_some()
+    /// The manifest that the project's output directory has for this plain file.
+    pub fn generated_file(&self, resource: &Resource) -> Option<PathBuf> {
+        let file = resource.source.project.as_ref()?.output.as_ref()?.join(resource.generated_file_name());
+        self.inventory.state_of_file(&file).map(|_| file)
+    }
+
+    /// Whether it has manifests from `generate`, which shows that the operator deploys its schemas.
+    pub fn has_generated_files(&self) -> bool {
+        let inventory = &self.inventory;
+        let outputs: Vec<_> = inventory.projects.active.iter().filter_map(|project| project.output.as_ref()).collect();
+        let mut in_outputs =
+            inventory.files.iter().filter(|(path, _)| outputs.iter().any(|output| path.starts_with(output)));
+        in_outputs.any(|(_, file)| matches!(file.state, FileState::Covered(_)))
+            || inventory.resources.iter().any(|resource| resource.source.role == Role::Generated)
     }
 
     /// The catalog in which each resource is checked.

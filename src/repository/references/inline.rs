@@ -81,6 +81,19 @@ impl<'a> Inliner<'a> {
     }
 }
 
+/// Writes the `shared` Avro texts into `text`. None if that fails, as for an ambiguous name.
+pub fn inline_texts<'t>(text: &'t str, shared: impl Iterator<Item = &'t str>) -> Option<Rc<str>> {
+    let file = |(position, text): (usize, &str)| {
+        let body = Rc::new(SchemaBody::new(SchemaType::Avro, text, None));
+        PlainFile { path: format!("/{position}").into(), name: format!("/{position}"), part: None, body }
+    };
+    let files: Vec<_> = [text].into_iter().chain(shared).enumerate().map(file).collect();
+    let index = ImportIndex::new(&Vec::from_iter(&files), &[]);
+    let main = files.first()?;
+    let inlined = Inliner::new(files.iter().map(|file| (file, &*file.name)), &index).inline(main).ok()?;
+    Some(inlined.map_or_else(|| main.body.text.clone(), |inlined| inlined.body.text))
+}
+
 /// The first byte of a file that has been neither copied nor skipped.
 struct Cursor<'i, 'a> {
     file: &'i ParsedFile<'a>,

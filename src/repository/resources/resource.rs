@@ -72,8 +72,7 @@ pub struct ResourceSource {
     pub damaged_by_flux: Option<String>,
     /// Whether it is a plain file whose subject is only its path, because no rule or template gives it one.
     pub has_default_subject: bool,
-    /// Whether it is an Avro type with a default subject that is only registered inside another record.
-    pub is_only_inlined: bool,
+    pub usage: Usage,
     /// Whether it was found outside the checked paths, and may belong to another cluster. It can then only make the
     /// check stricter.
     pub may_not_apply: bool,
@@ -102,6 +101,19 @@ pub enum Role {
     Incidental,
 }
 
+/// What a plain file is for. Every other resource is a `Subject`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Usage {
+    /// A producer may write it.
+    Subject,
+    /// Nothing names its subject, but it needs one, because another file references it.
+    Reference,
+    /// Nothing names its subject, and it is only inlined in other files. It gets no new subject and no Schema.
+    Part,
+    /// A `Part` that has a generated manifest already, which is kept current.
+    PartWithManifest,
+}
+
 pub enum TypedResource {
     Schema(Box<Schema>),
     Config(Box<SubjectConfig>),
@@ -116,6 +128,10 @@ pub enum TypedResource {
 }
 
 impl ResourceSource {
+    pub fn is_only_inlined(&self) -> bool {
+        matches!(self.usage, Usage::Part | Usage::PartWithManifest)
+    }
+
     /// Whether nobody has chosen or accepted its subject, so that `apply` would not create it.
     pub fn is_unnamed(&self) -> bool {
         self.has_default_subject && !self.project.as_ref().is_some_and(|project| project.accepts_default_subjects)
@@ -134,7 +150,7 @@ impl ResourceSource {
             unfilled_fields: Vec::new(),
             damaged_by_flux: None,
             has_default_subject: false,
-            is_only_inlined: false,
+            usage: Usage::Subject,
             may_not_apply: false,
             deployed_registry: None,
         }

@@ -4,6 +4,7 @@ pub mod changes;
 pub mod commit;
 pub mod disk;
 pub mod git;
+pub mod merged;
 mod sparse;
 
 use std::collections::BTreeMap;

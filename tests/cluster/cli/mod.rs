@@ -13,6 +13,7 @@ mod lookup;
 mod oauth;
 mod other_tools;
 mod output_formats;
+mod project_subjects;
 pub mod registry;
 
 /// The Python packages that read the output formats.

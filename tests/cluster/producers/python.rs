@@ -1,9 +1,11 @@
 //! The real Python client finds what `init` and `apply` register, in today's build and in the one before.
 
+use serde_json::json;
 use test_support::harness::workspace::Workspace;
 use test_support::harness::{programs, python, tools};
 
-use super::project::with_project;
+use super::project::{printed_lines, with_project};
+use super::recording::{Build, Client};
 use super::texts;
 use crate::serializers::{REQUIREMENTS, script};
 
@@ -50,6 +52,38 @@ async fn each_build_writes_the_id_of_its_own_version(#[case] extension: &str, #[
             producer.current_dir(build.0.path()).args([&script, project.registry.url(), &file]);
             assert_eq!(tools::run("python3", producer, "").await.ok().trim(), id);
         }
+    })
+    .await;
+}
+
+#[rstest::rstest]
+#[case("avsc", "Avro", texts::avro_with_id)]
+#[case("json", "JSON Schema", texts::json_schema)]
+#[tokio::test]
+async fn service_can_read_a_topic_and_then_write_it(
+    #[case] extension: &str,
+    #[case] format: &str,
+    #[case] text: fn(&[&str]) -> String,
+) {
+    if programs::on_path("python3").is_none() {
+        return programs::skip("python3 is not installed");
+    }
+    with_project(&format!("python-{extension}"), async |project| {
+        project.write_schema(&format!("parcels-value.{extension}"), &text(&[]));
+        project.workspace.write("requirements.txt", "");
+        let printed = project.workspace.expect("init", 0, "").await;
+        project.apply("registered").await;
+        let lines = |role: &str| printed_lines(&printed, "Python", &format!("{format} {role}"));
+        let build = project.build(Client::Python, &[]).await;
+        let url = project.registry.url();
+
+        let producer = Build { settings: lines("producer"), value: json!({"id": "p1"}), ..build };
+        let record = super::programs::produce(&producer, url, url).await["result"].clone();
+        // With the lines of a reader, the program first reads this record.
+        let value = json!({"id": "p1", "record": record});
+        let service = Build { settings: [lines("producer"), lines("reader")].concat(), value, ..producer };
+
+        assert_eq!(super::programs::produce(&service, url, url).await, json!({"result": record}));
     })
     .await;
 }

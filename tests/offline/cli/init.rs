@@ -21,7 +21,7 @@ async fn subjects(it: &Workspace, path: &str) -> Value {
     ("a/src/main/avro/Order.avsc", &*avro("total:Money")),
     ("b/src/main/avro/Money.avsc", &record("Money", GOOD)),
     ("b/src/test/avro/Invalid.avsc", "{"),
-], &["orders-value", "Money.avsc"])]
+], &["orders-value"])]
 #[case::gradle(&[
     ("build.gradle.kts", "register { subject(\"orders-value\", \"src/main/proto/shop/order.proto\", \"PROTOBUF\") }"),
     ("src/main/proto/shop/money.proto", MONEY),
@@ -112,4 +112,40 @@ async fn files_that_are_too_many_for_a_rule_each_are_counted() {
         repository.write(&format!("schemas/m{number}.proto"), format!("syntax = \"proto3\"; message M{number} {{}}"));
     }
     repository.expect("init", 0, "Files without a rule: 60.").await;
+}
+
+#[tokio::test]
+async fn init_names_a_schema_whose_extension_is_not_read() {
+    let workspace = committed(&[("schemas/a-value.avsc", &avro(GOOD)), ("schemas/Order.avro", &avro(GOOD))]);
+
+    workspace.expect("init", 0, "schemas/Order.avro: left out, because it looks like a schema").await;
+
+    let rule = "include: [schemas]\nrules: [{files: '*.avro', schemaType: AVRO}]";
+    workspace.write("registrar.yaml", rule);
+    assert_eq!(subjects(&workspace, ".").await, json!(["Order.avro", "a-value"]));
+}
+
+#[tokio::test]
+async fn json_schema_with_a_reference_gets_the_python_line_for_shared_types() {
+    let order = json!({"type": "object", "properties": {"size": {"$ref": "size.json"}}}).to_string();
+    let files = [("schemas/orders-value.json", &*order), ("schemas/size.json", &json_schema("string"))];
+    let workspace = committed(&[files[0], files[1], ("requirements.txt", "")]);
+
+    let printed = workspace.expect("init", 0, "with shared types or normalization: schemas/orders-value.json").await;
+
+    assert!(!printed.contains("only its file name") && !workspace.read("registrar.yaml").contains("size.json"));
+}
+
+#[tokio::test]
+async fn import_path_that_two_modules_have_gets_no_rule_for_one_subject() {
+    let workspace = committed(&[("buf.yaml", "version: v2\nmodules: [{path: a}, {path: b}]")]);
+    for module in ["a", "b"] {
+        workspace.write(&format!("{module}/shop/money.proto"), MONEY.replace("units", module));
+        workspace.write(&format!("{module}/{module}-value.proto"), ORDER);
+    }
+    workspace.expect("init", 0, "").await;
+
+    let checked = workspace.expect("check", 0, "that path is taken by a/shop/money.proto too").await;
+
+    assert!(!checked.contains("start the rules"), "{checked}");
 }

@@ -11,9 +11,10 @@ normalize: [PROTOBUF]
 avroTypes: Inline
 subject: '{default}'
 readyWhen: Registered
+adoption: IfAdditive
 ";
 const REGISTRY_SPEC: &str = "resetRemovedSettings: true\n";
-const SCHEMA_SPEC: &str = "readyWhen: Registered\n";
+const SCHEMA_SPEC: &str = "readyWhen: Registered\nadoption: IfAdditive\n";
 
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub enum Preset {

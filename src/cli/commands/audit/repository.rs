@@ -12,13 +12,14 @@ use crate::repository::past::ancestry::Ancestry;
 use crate::repository::past::lineage::{HistoryDepth, Version};
 use crate::repository::past::loader::Loader;
 use crate::repository::past::revision::{PlacedSchema, is_new_version};
-use crate::repository::resources::resource::Role;
+use crate::repository::resources::resource::{Role, Usage};
 use crate::repository::scope::InputScope;
 
 pub fn audit(input: &Input<'_>, patterns: &[String]) -> Result<Audit, CommandError> {
     let (mut audit, scopes) = (Audit::default(), input.scopes()?);
     let is_audited = |(placed, _): &(&PlacedSchema, &policy::PolicyScope)| {
         !matches!(placed.resource.source.role, Role::Incidental | Role::Generated)
+            && placed.resource.source.usage != Usage::Part
             && matches_any(patterns, &placed.subject)
     };
     let schemas: Vec<_> = input.revision.schemas.iter().zip(&scopes).filter(is_audited).collect();

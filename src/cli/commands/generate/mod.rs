@@ -1,11 +1,14 @@
 //! `generate`: turns plain schema files into Schema and SchemaConsumer resources.
 
+mod output_directory;
+
 use std::collections::{BTreeMap, HashMap, HashSet};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::rc::Rc;
 
+use self::output_directory::OutputDirectory;
 use crate::api::Level;
-use crate::cli::output::{self, files, message_line};
+use crate::cli::output::{self, files, message_line, print_warning};
 use crate::compat::model::profile::CONFLUENT_8_3;
 use crate::gate::report::{Action, ReportEntry, Severity};
 use crate::gate::verdict::invalid::{self, SchemaErrorCause};
@@ -14,13 +17,11 @@ use crate::gate::verdict::offline::Assumptions;
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::gate::verdict::{details, file_outcomes};
 use crate::repository::error::CommandError;
-use crate::repository::formats::document;
-use crate::repository::formats::source::extension;
 use crate::repository::inventory::{FileState, Inventory};
 use crate::repository::past::revision::Revision;
 use crate::repository::paths;
-use crate::repository::project::{GENERATED_FILE_HEADER, Project, is_generated};
-use crate::repository::resources::resource::{Resource, Role};
+use crate::repository::project::Project;
+use crate::repository::resources::resource::{Resource, Role, Usage};
 use crate::repository::scope::InputScope;
 use crate::repository::tree::disk::Disk;
 
@@ -35,6 +36,9 @@ pub struct GenerateArguments {
     /// Writes nothing, and exits with 1 if the directory is out of date.
     #[arg(long)]
     check: bool,
+    /// Also writes a kustomization.yaml that lists the resources. Later runs keep it current without this flag.
+    #[arg(long)]
+    kustomization: bool,
     /// The project file. Default: registrar.yaml, if it exists.
     #[arg(long, value_name = "FILE")]
     config: Option<PathBuf>,
@@ -53,8 +57,14 @@ pub fn run(arguments: &GenerateArguments) -> Result<u8, CommandError> {
     }
     let resources = generate_manifests(&scope, &project, is_whole)?;
     match &project.output {
-        Some(directory) => synchronize_output_directory(directory, resources, is_whole, arguments.check),
-        None if arguments.check => Err(CommandError::Usage("--check needs --dir, or output in registrar.yaml".into())),
+        Some(path) => {
+            let directory = OutputDirectory { path, prunes: is_whole, adds_kustomization: arguments.kustomization };
+            directory.synchronize(resources, arguments.check)
+        }
+        None if arguments.check || arguments.kustomization => {
+            let flag = if arguments.check { "--check" } else { "--kustomization" };
+            Err(CommandError::Usage(format!("{flag} needs --dir, or output in registrar.yaml")))
+        }
         None => Ok(output::print(&resources.into_values().collect::<Vec<_>>().join("---\n")).map(|()| 0)?),
     }
 }
@@ -99,10 +109,23 @@ fn generate_manifests(
     remote
         .chain(&unused)
         .for_each(|finding| print_warning(&format!("{}: {}", finding.location, finding.message_with_hint())));
+    print_unneeded_manifests(&checked, project);
     Ok(checked
         .iter()
         .map(|(resource, _)| (resource.generated_file_name(), files::to_lossless_yaml(&resource.document.value)))
         .collect())
+}
+
+fn print_unneeded_manifests(checked: &CheckedResources, project: &Project) {
+    let Some(output) = &project.output else { return };
+    for (resource, entry) in checked.iter().filter(|(resource, _)| resource.source.usage == Usage::PartWithManifest) {
+        let note = format!(
+            "{} can be deleted, because {} is only inlined in other files; its subject would stay in the registry",
+            paths::display(&output.join(resource.generated_file_name())),
+            entry.file
+        );
+        eprintln!("note: {}", message_line(&note));
+    }
 }
 
 /// Leaves out each new file that names itself in a `$ref`, and the files that reference it. Other tools accept such a
@@ -135,67 +158,4 @@ fn skip_own_file_references(checked: &mut CheckedResources, revision: &Revision,
     skipped.iter().for_each(|(.., warning)| print_warning(warning));
     let skipped: HashSet<_> = skipped.into_iter().map(|(id, ..)| id).collect();
     checked.retain(|(resource, _)| !skipped.contains(&resource.id));
-}
-
-fn print_warning(text: &str) {
-    eprintln!("warning: {}", message_line(text));
-}
-
-/// Compares values, so that a formatter's changes stay.
-fn is_current(existing: &str, generated: &str) -> bool {
-    existing == generated
-        || (is_generated(existing) && document::parse_values(existing) == document::parse_values(generated))
-}
-
-fn synchronize_output_directory(
-    directory: &Path,
-    resources: BTreeMap<String, String>,
-    prunes: bool,
-    only_checks: bool,
-) -> Result<u8, CommandError> {
-    let count = resources.len();
-    let is_ours = |path: &Path| files::read_existing_file(path).is_none_or(|text| is_generated(&text));
-    let present = std::fs::read_dir(directory).into_iter().flatten().flatten().map(|entry| entry.path());
-    let mut due: BTreeMap<_, _> = present
-        .filter(|path| path.is_file() && extension(path) == "yaml" && is_ours(path))
-        .map(|path| (path, None))
-        .collect();
-    due.extend(
-        resources
-            .into_iter()
-            .map(|(name, yaml)| (directory.join(name), Some(format!("{GENERATED_FILE_HEADER}\n{yaml}")))),
-    );
-    due.retain(|path, text| {
-        !files::read_existing_file(path).zip(text.as_ref()).is_some_and(|(old, new)| is_current(&old, new))
-    });
-    if let Some(path) = due.keys().find(|path| !is_ours(path)) {
-        return Err(CommandError::for_file(
-            paths::display(path),
-            "exists and was not generated; move it, or use another directory",
-        ));
-    }
-    for path in due.iter().filter(|(_, text)| !prunes && text.is_none()).map(|(path, _)| path) {
-        output::print(&format!(
-            "{}: has no source among these paths; delete it if it is obsolete\n",
-            message_line(&paths::display(path))
-        ))?;
-    }
-    due.retain(|_, text| prunes || text.is_some());
-    for (path, text) in &due {
-        let done = match text {
-            _ if only_checks => "out of date",
-            Some(text) => files::write_atomically(path, text).map(|()| "written")?,
-            None => std::fs::remove_file(path)
-                .map(|()| "removed")
-                .map_err(|error| CommandError::for_file(paths::display(path), error))?,
-        };
-        output::print(&format!("{}: {done}\n", message_line(&paths::display(path))))?;
-    }
-    let is_stale = only_checks && !due.is_empty();
-    output::print(&if is_stale {
-        "Run schema-registrar generate.\n".to_owned()
-    } else {
-        format!("Resources up to date: {count}.\n")
-    })?;
-    Ok(is_stale.into())
 }

@@ -181,6 +181,9 @@ const NODE: Client = Client {
 
 const PYTHON_PRODUCER: &str = r#"config = {"auto.register.schemas": False, "subject.name.strategy.type": "TOPIC"}"#;
 
+/// A reader caches each schema without its id, and a serializer with the same client would then fail.
+const PYTHON_READER_CLIENT: &str = "reader_client = SchemaRegistryClient(client.config())";
+
 const PYTHON: Client = Client {
     language: "Python",
     library: "confluent-kafka 2.16.2",
@@ -209,7 +212,10 @@ const PYTHON: Client = Client {
         recipe(
             "Avro reader",
             Avro,
-            &[r#"deserializer = AvroDeserializer(client, conf={"subject.name.strategy.type": "TOPIC"})"#],
+            &[
+                PYTHON_READER_CLIENT,
+                r#"deserializer = AvroDeserializer(reader_client, conf={"subject.name.strategy.type": "TOPIC"})"#,
+            ],
         ),
         recipe(
             "Protobuf producer on Confluent",
@@ -256,7 +262,8 @@ const PYTHON: Client = Client {
             "JSON Schema reader",
             Json,
             &[
-                r#"deserializer = JSONDeserializer(None, schema_registry_client=client, conf={"subject.name.strategy.type": "TOPIC"})"#,
+                PYTHON_READER_CLIENT,
+                r#"deserializer = JSONDeserializer(None, schema_registry_client=reader_client, conf={"subject.name.strategy.type": "TOPIC"})"#,
             ],
         ),
     ],

@@ -6,20 +6,24 @@ use std::path::{Path, PathBuf};
 use super::adoption::{Adoption, RegistrySource};
 use super::openapi;
 use super::plugins::Declarations;
-use super::recipe::{Recipe, import_paths, is_built_in_copy, shared_avro_types};
+use super::recipe::{Recipe, import_paths, is_built_in_copy};
 use super::rules::{Member, SubjectRule, format_rules, idl_rules, subject_rules};
+use super::shared_types::Usages;
 use super::survey::{ExistingResources, File, relative_path_text, schema_files, schemas_in};
 use super::unrelated;
 use crate::api::{Level, SchemaType};
 use crate::repository::environments::suggestion::{self, Suggestion};
 use crate::repository::error::CommandError;
+use crate::repository::formats::file_names::is_candidate;
 use crate::repository::formats::source::extension;
+use crate::repository::inventory::misnamed::{MISNAMED, is_misnamed_schema};
 use crate::repository::paths;
 use crate::repository::project::FILE_NAME;
 use crate::repository::references::buf::Modules;
 use crate::repository::renderers::definition::Environment;
-use crate::repository::tree::Tree;
+use crate::repository::resources::resource::Usage;
 use crate::repository::tree::disk::{Disk, is_hidden};
+use crate::repository::tree::{Tree, TreeListing};
 
 /// Directories whose schemas are usually not meant for a registry.
 const NON_SOURCE_FOLDERS: [&str; 9] =
@@ -133,11 +137,17 @@ impl SourceCriteria<'_> {
 }
 
 impl Layout {
-    pub fn inspect(top: &Path, registry: Option<&RegistrySource<'_>>) -> Result<Layout, CommandError> {
+    /// `render` returns the text of a layout's registrar.yaml.
+    pub fn inspect(
+        top: &Path,
+        registry: Option<&RegistrySource<'_>>,
+        render: impl Fn(&Layout) -> String,
+    ) -> Result<Layout, CommandError> {
         let disk = Disk::default();
         let mut listing = disk.list(top)?;
         listing.retain(|path, entry| entry.omission.is_none() && !is_hidden(path, top));
         let mut files = schema_files(&disk, &listing, top);
+        let misnamed = misnamed_files(&disk, &listing, &files);
         let protobuf = files.iter().map(|file| &*file.path).filter(|path| extension(path) == "proto");
         let modules = Modules::read_above(&disk, protobuf);
         let existing = ExistingResources::find(&disk, top, &files);
@@ -182,6 +192,7 @@ impl Layout {
             layout.exclude.extend(is_read.then_some(glob));
             layout.left_out.insert(relative_path_text(&part, top), why);
         }
+        layout.left_out.extend(misnamed.into_iter().map(|path| (relative_path_text(path, top), MISNAMED)));
         for (root, origin) in &roots {
             let count = files.iter().filter(|file| root_of(&file.path) == Some(root)).count();
             let description = format!("{count} schema file{}{origin}", if count == 1 { "" } else { "s" });
@@ -200,31 +211,38 @@ impl Layout {
             && adoption.as_ref().is_none_or(Adoption::inlines_avro_types);
         let sources: HashSet<_> = files.iter().map(|file| &file.path).collect();
         schemas.retain(|schema| sources.contains(&schema.path));
-        let inlined = if inlines { shared_avro_types(&schemas) } else { HashSet::new() };
         let member = |File { path, body }: &File| {
             let generated = existing.subjects.get(path).map(|subject| vec![subject.clone()]);
+            let subjects = generated.or_else(|| declarations.subjects.get(path).cloned()).unwrap_or_default();
             Member {
                 path: relative_path_text(path, top),
                 name: relative_path_text(path, root_of(path).map_or(top, |root| root)),
                 import_path: imports.get(path).cloned(),
-                is_inlined: inlined.contains(&*relative_path_text(path, top)),
+                // At first, only a file with a known subject gets a rule.
+                usage: if subjects.is_empty() { Usage::Part } else { Usage::Subject },
                 schema_type: body.as_ref().map(|body| body.schema_type),
-                subjects: generated.or_else(|| declarations.subjects.get(path).cloned()).unwrap_or_default(),
+                subjects,
             }
         };
-        let members: Vec<_> = files.iter().map(member).collect();
+        let mut members: Vec<_> = files.iter().map(member).collect();
         let others = listing.keys().filter(|path| !sources.contains(path)).map(|path| relative_path_text(path, top));
         layout.formats = format_rules(&members, &others.collect::<Vec<_>>());
         layout.subjects = match &adoption {
             Some(adoption) => adoption.rules(|path| sources.contains(&path.to_owned())),
-            None => subject_rules(&members, &declarations.levels).into_iter().chain(idl_rules(&schemas)).collect(),
+            None => subject_rules(&members, &declarations.levels),
         };
+        let usages = Usages::find(&render(&layout), inlines, top)?;
+        if adoption.is_none() {
+            members.iter_mut().for_each(|member| member.usage = usages.of(&member.path));
+            layout.subjects = subject_rules(&members, &declarations.levels);
+            layout.subjects.extend(idl_rules(&schemas, &usages));
+        }
         let normalizes = |format| match &adoption {
             Some(adoption) => adoption.normalizes(format),
             None => is_new_project && (declarations.normalizes || format == SchemaType::Protobuf),
         };
         let file_names = listing.keys().map(|path| paths::file_name(path)).collect();
-        layout.recipe = Recipe::new(&schemas, &layout.subjects, normalizes, inlines, &file_names);
+        layout.recipe = Recipe::new(&schemas, &layout.subjects, &usages, normalizes, inlines, &file_names);
         if adoption.is_none() {
             let has_rule = |member: &&Member| layout.subjects.iter().any(|rule| rule.path == member.path);
             layout.files_without_rule =
@@ -235,6 +253,12 @@ impl Layout {
         layout.unplaced_levels.retain(|subject, _| layout.subjects.iter().all(|rule| rule.subject != *subject));
         Ok(Layout { adoption, is_new: is_new_project, ..layout })
     }
+}
+
+/// The files that look like schemas, but are not among the `recognised` ones.
+fn misnamed_files<'a>(disk: &Disk, listing: &'a TreeListing, recognised: &[File]) -> Vec<&'a PathBuf> {
+    let misnamed = listing.iter().filter(|(path, entry)| !is_candidate(path) && is_misnamed_schema(disk, path, entry));
+    misnamed.map(|(path, _)| path).filter(|path| recognised.iter().all(|file| file.path != **path)).collect()
 }
 
 /// The directory above a folder of schemas in which later ones will probably lie: the outermost one with a name for

@@ -10,6 +10,7 @@ mod plugins;
 mod recipe;
 mod registered;
 mod rules;
+mod shared_types;
 mod survey;
 mod template;
 mod unrelated;
@@ -57,8 +58,10 @@ pub fn run(arguments: &InitArguments) -> Result<u8, CommandError> {
     InputScope { paths: vec![directory.clone()], ..InputScope::default() }
         .refuse_misnamed_file(&Disk::default(), &TreeListing::new())?;
     let registry = RegistrySource { flags: &arguments.connection, patterns: &arguments.subject };
-    let layout = Layout::inspect(&directory, arguments.connection.is_given().then_some(&registry))?;
-    let text = template::render_project_file(&layout, Tags::local(&directory).suggested_pattern(), &directory);
+    let tags = Tags::local(&directory);
+    let render = |layout: &Layout| template::render_project_file(layout, tags.suggested_pattern(), &directory);
+    let layout = Layout::inspect(&directory, arguments.connection.is_given().then_some(&registry), render)?;
+    let text = render(&layout);
     let created = std::fs::File::create_new(&file).and_then(|mut created| created.write_all(text.as_bytes()));
     created.map_err(|error| CommandError::for_file(&name, format!("cannot write it: {error}")))?;
 

@@ -7,16 +7,19 @@ use super::adoption::Adoption;
 use super::clients::{self, CLIENTS, Client, JAVA, LOOK_UP, NORMALIZE, REMOVE_JAVA_STRINGS, Schemas};
 use super::matching::SchemaFile;
 use super::rules::SubjectRule;
+use super::shared_types::Usages;
 use super::survey::{File, relative_path_text};
 use crate::api::SchemaType;
 use crate::compat::diff::listed;
 use crate::reconcile::producer::java_strings::has_java_strings;
 use crate::repository::formats::plain::PlainFile;
-use crate::repository::project::names_a_subject;
 use crate::repository::references::imports::ImportIndex;
+use crate::repository::resources::resource::Usage;
 use crate::schema::protobuf::is_built_in_file;
 
 const STRATEGY: &str = "value.subject.name.strategy=io.confluent.kafka.serializers.subject.";
+
+const IMAGE_FILES: [&str; 2] = ["Dockerfile", "Containerfile"];
 
 #[derive(Default)]
 pub struct Recipe {
@@ -44,6 +47,7 @@ impl Recipe {
     pub fn new(
         schemas: &[SchemaFile],
         rules: &[SubjectRule],
+        usages: &Usages,
         normalizes: impl Fn(SchemaType) -> bool,
         inlines_avro_types: bool,
         file_names: &HashSet<&str>,
@@ -62,13 +66,10 @@ impl Recipe {
         };
         let is_used = |client: &&Client| client.build_files.iter().any(|name| file_names.contains(name));
         let mut clients: Vec<_> = CLIENTS.into_iter().filter(is_used).collect();
-        recipe.has_applications = !clients.is_empty();
-        if inlines_avro_types {
-            let without_rule = |name: &&str| rules.iter().all(|rule| rule.path != *name);
-            recipe.inlined_files =
-                shared_avro_types(schemas).into_iter().filter(without_rule).map(str::to_owned).collect();
-            recipe.inlined_files.sort();
-        }
+        recipe.has_applications = !clients.is_empty() || IMAGE_FILES.iter().any(|name| file_names.contains(name));
+        let names = schemas.iter().map(|schema| &schema.name);
+        recipe.inlined_files = names.filter(|name| usages.of(name) == Usage::Part).cloned().collect();
+        recipe.inlined_files.sort();
         if clients.is_empty() {
             clients.push(&JAVA);
         }
@@ -193,7 +194,8 @@ fn is_union(schema: &SchemaFile) -> bool {
 fn is_for(recipe: &clients::Recipe, schema: &SchemaFile, is_normalized: bool) -> bool {
     let body = &schema.body;
     // IDL is registered as the text that it compiles to.
-    let is_verbatim = !is_normalized && !body.is_translated() && body.uses.is_subset(&body.defines);
+    let has_shared_types = !body.uses.is_subset(&body.defines) || body.links.names_other_documents();
+    let is_verbatim = !is_normalized && !body.is_translated() && !has_shared_types;
     body.schema_type == recipe.format
         && match recipe.schemas {
             Schemas::All => true,
@@ -202,19 +204,6 @@ fn is_for(recipe: &clients::Recipe, schema: &SchemaFile, is_normalized: bool) ->
             Schemas::Verbatim => is_verbatim,
             Schemas::ExceptVerbatim => !is_verbatim,
         }
-}
-
-/// The names of the Avro files whose type another file uses, and whose own name gives them no subject.
-pub fn shared_avro_types(schemas: &[SchemaFile]) -> HashSet<&str> {
-    let avro = || schemas.iter().filter(|schema| schema.body.schema_type == SchemaType::Avro);
-    // The events of a union are written by producers.
-    let users = avro().filter(|schema| !is_union(schema));
-    let used: HashSet<_> = users.flat_map(|user| user.body.uses.difference(&user.body.defines)).collect();
-    let is_shared = |schema: &&SchemaFile| {
-        let stem = schema.path.file_stem().unwrap_or_default().to_string_lossy();
-        !names_a_subject(&stem) && schema.body.record.as_ref().is_some_and(|name| used.contains(name))
-    };
-    avro().filter(is_shared).map(|schema| &*schema.name).collect()
 }
 
 /// The setting for a file whose known subject is named after its record.

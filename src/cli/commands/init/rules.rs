@@ -6,9 +6,11 @@ use std::path::Path;
 use wildmatch::WildMatch;
 
 use super::matching::SchemaFile;
+use super::shared_types::Usages;
 use crate::api::{Level, SchemaType};
 use crate::repository::paths;
 use crate::repository::project::{RuleReference, names_a_subject};
+use crate::repository::resources::resource::Usage;
 
 /// The most files that get their own subject rule. More rules would make registrar.yaml hard to read.
 const MAX_FILES_WITH_RULES: usize = 50;
@@ -25,16 +27,18 @@ pub struct Member {
     pub subjects: Vec<String>,
     /// The path under which Protobuf files import it.
     pub import_path: Option<String>,
-    /// Whether it is a shared Avro type that is written into the files that use it.
-    pub is_inlined: bool,
+    pub usage: Usage,
 }
 
 impl Member {
     /// Whether neither its name, a build file nor an import gives it a subject.
     pub fn lacks_subject(&self) -> bool {
         let stem = Path::new(&self.path).file_stem().unwrap_or_default().to_string_lossy();
-        let is_part = self.import_path.is_some() || self.is_inlined;
-        self.schema_type.is_some() && self.subjects.is_empty() && !is_part && !names_a_subject(&stem)
+        self.schema_type.is_some() && self.subjects.is_empty() && !self.is_shared_type() && !names_a_subject(&stem)
+    }
+
+    fn is_shared_type(&self) -> bool {
+        self.import_path.is_some() || self.usage != Usage::Subject
     }
 }
 
@@ -51,13 +55,10 @@ pub struct SubjectRule {
 pub fn subject_rules(members: &[Member], levels: &BTreeMap<String, Level>) -> Vec<SubjectRule> {
     let mut rules = Vec::new();
     let mut taken = BTreeSet::new();
-    for member in members.iter().filter(|member| member.schema_type.is_some()) {
+    for member in members.iter().filter(|member| member.schema_type.is_some() && member.usage != Usage::Part) {
         let stem = Path::new(&member.path).file_stem().unwrap_or_default().to_string_lossy();
         let default = if names_a_subject(&stem) { stem.to_string() } else { member.name.clone() };
-        let needs_review = !names_a_subject(&stem)
-            && member.import_path.is_none()
-            && !member.is_inlined
-            && members.len() <= MAX_FILES_WITH_RULES;
+        let needs_review = !names_a_subject(&stem) && !member.is_shared_type() && members.len() <= MAX_FILES_WITH_RULES;
         let mut subjects = member.subjects.clone();
         if subjects.is_empty() && (member.import_path.is_none() || names_a_subject(&stem)) {
             subjects.push(default.clone());
@@ -85,11 +86,11 @@ pub fn subject_rules(members: &[Member], levels: &BTreeMap<String, Level>) -> Ve
 }
 
 /// A rule to review for each record of an IDL file that is not a part of another schema.
-pub fn idl_rules(schemas: &[SchemaFile]) -> Vec<SubjectRule> {
+pub fn idl_rules(schemas: &[SchemaFile], usages: &Usages) -> Vec<SubjectRule> {
     let mut rules = Vec::new();
     for schema in schemas {
         let Some((_, record)) = schema.name.rsplit_once(".avdl#") else { continue };
-        if !schemas.iter().any(|other| other.name != schema.name && other.body.defines.contains(record)) {
+        if usages.of(&schema.name) == Usage::Subject {
             rules.push(SubjectRule {
                 path: schema.name.clone(),
                 subject: record.to_owned(),

@@ -55,8 +55,7 @@ pub fn render_project_file(layout: &Layout, releases: Option<&str>, directory: &
     let output = &layout.output;
     let normalize = layout.recipe.normalize_line();
     let avro_types = layout.recipe.avro_types_line();
-    let ready_when = if layout.is_new && layout.recipe.has_applications() { "" } else { "# " };
-    let ready_when = format!("{ready_when}readyWhen: Registered");
+    let beside_application = if layout.is_new && layout.recipe.has_applications() { "" } else { "# " };
     let (acknowledge, acknowledged) = if layout.is_new && layout.recipe.needs_no_lookups() {
         (
             "",
@@ -117,11 +116,13 @@ subject: "{{default}}"
 {environments}
 
 # If a commit changes a schema together with its producer: let its git revert pass.
-{ready_when}
+{beside_application}readyWhen: Registered
 
-# If other clients register versions too: leave unedited files alone, and register edits after those versions.
+# If a producer has registered the subject before: also accept a file that only adds to its latest version.
+{beside_application}adoption: IfAdditive
+
+# If other clients keep registering versions: leave unedited files alone. With adoption: Update, edits follow those versions.
 # driftPolicy: Ignore
-# adoption: Update
 
 # Each entry permits one incompatible change. `check --verbose` prints the line to add.
 # overrides:

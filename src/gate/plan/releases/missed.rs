@@ -61,7 +61,7 @@ pub async fn name_texts(
             let (shown_on, why) = match by_subject.get(&old.subject) {
                 Some(own) if !with_steps.contains(&old.subject) && differs(own) => (Some(own), Omission::HeadIsLive),
                 // The users of a shared type have their own warnings.
-                None if is_gone && !old.resource.source.is_only_inlined && !shared_types.contains(&old.subject) => (
+                None if is_gone && !old.resource.source.is_only_inlined() && !shared_types.contains(&old.subject) => (
                     released.iter().find(|own| project_of(own) == project_of(old)),
                     Omission::NoSubject(old.subject.clone()),
                 ),

@@ -99,7 +99,7 @@ impl ReleasePlanner<'_> {
 
     fn may_get_versions(&self, placed: &PlacedSchema, planned: &Planned) -> bool {
         let Some(prediction) = prediction_of(planned, &placed.resource.key) else { return false };
-        let has_no_subject = placed.resource.source.is_only_inlined && prediction.expected == ExpectedAction::Create;
+        let has_no_subject = placed.resource.source.is_only_inlined() && prediction.expected == ExpectedAction::Create;
         let is_invalid = prediction.expected == ExpectedAction::Invalid;
         !has_no_subject && !is_invalid && !self.ownership.outdated.contains(&placed.resource.key)
     }

@@ -105,6 +105,6 @@ pub fn is_referenced(placed: &PlacedSchema) -> bool {
 /// Reports a project's file whose subject defaults to its path, unless another Schema references it.
 pub fn unnamed_subject(placed: &PlacedSchema) -> Option<LookupProblem> {
     let source = &placed.resource.source;
-    let is_unnamed = source.role == Role::Included && source.is_unnamed() && !source.is_only_inlined;
+    let is_unnamed = source.role == Role::Included && source.is_unnamed() && !source.is_only_inlined();
     if is_unnamed && !is_referenced(placed) { Some(LookupProblem::UnnamedSubject) } else { None }
 }

@@ -8,6 +8,7 @@ use crate::api::{AdviceStatus, SchemaType};
 use crate::reconcile::producer::obstacle::LookupProblem;
 use crate::repository::formats::plain::PlainFile;
 use crate::repository::past::revision::PlacedSchema;
+use crate::repository::paths;
 use crate::repository::project::{AvroTypes, Normalize, Project};
 
 pub fn advice(obstacle: &LookupProblem, placed: &PlacedSchema) -> AdviceStatus {
@@ -26,7 +27,13 @@ fn remedy_in_project(obstacle: &LookupProblem, placed: &PlacedSchema) -> Option<
         LookupProblem::ImportUnderOtherSubject { import, subject } => {
             let imported = placed.catalog.of_subject("Schema", subject).find_map(|schema| schema.source.plain.as_ref());
             let is_declared = project.references_of(file).iter().any(|reference| reference.name == *import);
-            if !is_declared && let Some(imported) = imported {
+            if let Some(other) = imported.and_then(|imported| other_file_at(import, imported, placed)) {
+                format!(
+                    "that path is taken by {} too, and one subject cannot serve both; move one of them to a folder \
+                     named after its package",
+                    paths::display(&other.path)
+                )
+            } else if !is_declared && let Some(imported) = imported {
                 let others = subjects_of(imported, project).into_iter().filter(|subject| subject != import);
                 suggest_rules(imported, project, [import.clone()].into_iter().chain(others))
             } else {
@@ -62,6 +69,14 @@ fn remedy_in_project(obstacle: &LookupProblem, placed: &PlacedSchema) -> Option<
             )
         }
         _ => return None,
+    })
+}
+
+/// Finds a different file that has the subject `import`, or that has this path in another module.
+fn other_file_at<'a>(import: &str, imported: &PlainFile, placed: &'a PlacedSchema) -> Option<&'a PlainFile> {
+    placed.catalog.of_kind("Schema").find_map(|schema| {
+        let other = schema.source.plain.as_deref().filter(|other| other.path != imported.path)?;
+        (other.name == import || schema.document.text("/spec/subject") == import).then_some(other)
     })
 }
 

@@ -1,6 +1,7 @@
 //! With `avroTypes: Inline`, each version of a subject has a text of its own, which readers that cache by text need.
 
 use rstest::rstest;
+use test_support::harness::Preset;
 
 use super::*;
 
@@ -175,4 +176,18 @@ async fn record_with_the_same_name_that_no_file_inlines_is_refused(#[case] name:
     setting.workspace.commit();
 
     setting.apply_without_writes("", 2, &format!("schemas/v2/{name}.avsc: nothing names its subject")).await;
+}
+
+#[tokio::test]
+async fn subject_of_another_team_with_the_name_of_a_part_is_left_alone() {
+    let setting = Setting::new().await;
+    setting.register("Money.avsc", "Money", A);
+    setting.workspace.write("registrar.yaml", Preset::Recommended.project_file("include: [schemas]"));
+    setting.workspace.write(MONEY, record("Money", B));
+    setting.commit_orders("total:Money");
+
+    setting.apply("--new-registry", 0, "1 resource: 1 new; 0 warnings").await;
+
+    assert_eq!(setting.sizes("Money.avsc"), [1]);
+    setting.plan("--against-git HEAD", 0, "1 resource: 1 unchanged").await;
 }

@@ -1,5 +1,8 @@
 //! `lookup` finds the version that a file is, waits for it, and never writes.
 
+mod images;
+mod outages;
+
 use reqwest::Method;
 use rstest::rstest;
 use serde_json::{Value, json};

@@ -34,6 +34,8 @@ def run_lines(job):
 
 def write(job):
     scope = run_lines(job)
+    if "deserializer" in scope:
+        scope["deserializer"](base64.b64decode(job["value"].pop("record")), CONTEXT)
     value = json_format.ParseDict(job["value"], scope["Order"]()) if scope["Order"] else job["value"]
     return base64.b64encode(scope["serializer"](value, CONTEXT)).decode()
 

@@ -11,7 +11,7 @@ async fn avro_idl_is_compiled_with_its_imports_at_each_revision() {
     let money = |kind| format!("@namespace(\"shop\") protocol M {{ record Money {{ {kind} units; }} }}");
     let it = committed(&[("order.avdl", order), ("types/money.avdl", &money("long"))]);
     let generated = it.expect("generate .", 0, "subject: shop.Order").await;
-    assert_eq!(generated.matches("kind: Schema").count(), 2);
+    assert_eq!(generated.matches("kind: Schema").count(), 1);
     it.write("types/money.avdl", money("string"));
     it.expect(CHECK, 1, "order.avdl:6:11: error[TYPE_MISMATCH]").await;
 }

@@ -1,0 +1,92 @@
+//! A file that is only inlined in others has no subject, so nothing that concerns a subject applies to it.
+
+use test_support::harness::workspace::{Workspace, record};
+
+use crate::cli::repository::{CHECK, committed};
+
+const MONEY: &str = "schemas/Money.avsc";
+const SHARED_REGISTRY: &str = "apiVersion: schemaregistrar.dev/v1alpha1
+kind: ClusterSchemaRegistry
+metadata: {name: main}
+spec: {urls: ['http://registry'], access: [{namespaceSelector: {}, subjects: ['shop.*']}]}
+";
+
+fn project(settings: &str) -> Workspace {
+    committed(&[
+        ("registrar.yaml", &format!("include: [schemas]\noutput: manifests\nsubject: '{{default}}'\n{settings}\n")),
+        (MONEY, &record("Money", "cents:long")),
+        ("schemas/shop.orders-value.avsc", &record("Order", "total:Money")),
+    ])
+}
+
+fn add_setting(workspace: &Workspace, line: &str) {
+    workspace.write("registrar.yaml", workspace.read("registrar.yaml") + line + "\n");
+}
+
+#[tokio::test]
+async fn part_gets_no_schema_and_no_denial() {
+    let workspace = project("avroTypes: Inline\nregistryRef: {kind: ClusterSchemaRegistry, name: main}");
+    workspace.write("registry.yaml", SHARED_REGISTRY);
+
+    workspace.expect("generate", 0, "up to date: 1.").await;
+
+    workspace.expect("check --fail-on advice", 0, "2 resources: 2 valid").await;
+}
+
+#[tokio::test]
+async fn renaming_a_part_or_giving_it_a_subject_changes_no_subject() {
+    let workspace = project("avroTypes: Inline");
+    workspace.git(&format!("mv {MONEY} schemas/Amount.avsc"));
+    workspace.expect(CHECK, 0, "1 resource: 1 unchanged; 0 warnings").await;
+    workspace.commit();
+
+    add_setting(&workspace, "rules: [{files: Amount.avsc, subject: shop.amounts-value}]");
+    workspace.expect(CHECK, 0, "; 0 warnings").await;
+}
+
+#[tokio::test]
+async fn only_the_level_of_its_user_judges_a_part() {
+    let workspace = project("avroTypes: Inline\nrules: [{files: '*-value.avsc', compatibility: FORWARD}]");
+
+    workspace.write(MONEY, record("Money", "cents:long unit:string"));
+    workspace.expect(CHECK, 0, "1 resource: 1 changed").await;
+
+    workspace.write(MONEY, record("Money", "cents:string"));
+    workspace.expect(CHECK, 1, "schemas/Money.avsc:2:").await;
+}
+
+#[tokio::test]
+async fn shared_type_that_moves_away_from_its_rule_is_rejected() {
+    let workspace = project("avroTypes: Inline\nrules: [{files: schemas/Money.avsc, subject: shop.money-value}]");
+    workspace.git(&format!("mv {MONEY} schemas/Amount.avsc"));
+
+    workspace.expect(CHECK, 1, "moved away from its rule").await;
+}
+
+#[tokio::test]
+async fn earlier_manifest_of_a_part_is_kept_current_until_it_is_deleted() {
+    let workspace = project("");
+    let generated = workspace.expect("generate", 0, "up to date: 2.").await;
+    let manifest = generated.split(':').next().unwrap();
+    add_setting(&workspace, "avroTypes: Inline");
+    workspace.write(MONEY, record("Money", "cents:long tax:int=0"));
+
+    workspace.expect("generate", 0, &format!("{manifest} can be deleted, because {MONEY} is only inlined")).await;
+    assert!(workspace.read(manifest).contains("tax"));
+    workspace.commit();
+
+    workspace.remove(manifest);
+    workspace.expect("generate --check", 0, "up to date: 1.").await;
+    workspace.expect(CHECK, 0, "; 0 warnings").await;
+}
+
+#[tokio::test]
+async fn files_that_only_inline_each_other_keep_their_subjects() {
+    let workspace = project("avroTypes: Inline");
+    for (name, other) in [("Parent", "Child"), ("Child", "Parent")] {
+        let optional = record(name, "other:OTHER").replace(r#""OTHER""#, &format!(r#"["null", "{other}"]"#));
+        workspace.write(&format!("schemas/{name}.avsc"), optional);
+    }
+
+    workspace.expect("generate", 0, "up to date: 3.").await;
+}
