@@ -1,6 +1,6 @@
 //! The disposable cluster that KUBECONFIG names, with a registry and an S3 server in its namespace `kafka`.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use serde_json::{Value, json};
@@ -11,6 +11,7 @@ use tokio::sync::OnceCell;
 use crate::{dist_file, images};
 
 pub const REGISTRY_URL: &str = "http://schema-registry.kafka:8080/apis/ccompat/v7";
+pub const REGISTRY_PROXY: &str = "/api/v1/namespaces/kafka/services/schema-registry:8080/proxy/apis/ccompat/v7";
 
 pub struct Cluster {
     pub kubeconfig: PathBuf,
@@ -28,11 +29,8 @@ impl Cluster {
         let is_allowed = std::env::var("DISPOSABLE_CLUSTER").is_ok_and(|answer| answer == "yes");
         assert!(is_allowed, "these tests delete resources in the whole cluster; run them with `make test-pod`");
         let kubeconfig = std::env::var_os("KUBECONFIG").expect("set KUBECONFIG to the disposable cluster's file");
-        let loader = std::env::var("LOAD_IMAGE").expect("set LOAD_IMAGE, such as to `kind load image-archive`");
-        for image in images::servers().into_iter().chain(images::producers()).chain([dist_file("-image.tar")]) {
-            let mut load = Command::new("sh");
-            load.arg("-c").arg(format!("{loader} \"$0\"")).arg(image);
-            tools::run("sh", load, "").await.ok();
+        for image in images::servers().into_iter().chain([dist_file("-image.tar")]) {
+            load_image(&image).await;
         }
 
         let cluster = Cluster { kubeconfig: kubeconfig.into(), pki: Pki::new() };
@@ -98,10 +96,16 @@ impl Cluster {
 
     /// Reads from the registry, through the API server.
     pub async fn read_registry(&self, path: &str) -> Value {
-        let proxy = "/api/v1/namespaces/kafka/services/schema-registry:8080/proxy/apis/ccompat/v7";
-        let body = self.namespace("kafka").kubectl(&format!("get --raw={proxy}{path}")).await.ok();
+        let body = self.namespace("kafka").kubectl(&format!("get --raw={REGISTRY_PROXY}{path}")).await.ok();
         body.parse().expect("the registry answers in JSON")
     }
+}
+
+pub async fn load_image(tarball: &Path) {
+    let loader = std::env::var("LOAD_IMAGE").expect("set LOAD_IMAGE, such as to `kind load image-archive`");
+    let mut load = Command::new("sh");
+    load.arg("-c").arg(format!("{loader} \"$0\"")).arg(tarball);
+    tools::run("sh", load, "").await.ok();
 }
 
 fn tls_secret(name: &str, identity: Identity) -> Value {

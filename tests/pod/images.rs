@@ -26,20 +26,11 @@ pub fn servers() -> [PathBuf; 2] {
     [registry.tarball(), store.tarball()]
 }
 
-pub const PRODUCERS: [&str; 3] =
-    ["registry.test/checkout:first", "registry.test/checkout:rejected", "registry.test/checkout:fixed"];
-
-/// Three builds of an application that reports the id which it found at its start, as its termination message.
-pub fn producers() -> [PathBuf; 3] {
-    const SCRIPT: &str = r#"
-        read -r id </ids/receipts-value
-        echo "${id:-none}" >/dev/termination-log
-        trap exit TERM
-        "$0" infinity & wait"#;
+/// A shell, as the base of an application's image.
+pub fn shell() -> PathBuf {
     let sleep = programs::on_path("sleep").expect("sleep is installed");
-    let arguments = ["-c", SCRIPT, sleep.to_str().expect("the path is text")];
-    PRODUCERS
-        .map(|name| Image { name, program: Path::new("/bin/sh"), arguments: &arguments, contents: &[&sleep] }.tarball())
+    Image { name: "registry.test/shell:1", program: Path::new("/bin/sh"), arguments: &[], contents: &[&sleep] }
+        .tarball()
 }
 
 /// Replacements for the public images that a cluster with a network would pull.

@@ -14,7 +14,8 @@ mod hardened;
 mod images;
 mod install;
 mod node;
-mod producer_chart;
+mod producer;
+mod producer_image;
 
 use std::path::{Path, PathBuf};
 use std::process::Command;

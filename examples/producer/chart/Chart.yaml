@@ -1,5 +1,5 @@
-# A producer with its schema: helm upgrade --install checkout examples/producer/chart --wait
-# New pods start only when their schema is registered; see docs/guides/deploy-producers.md.
+# The same service as a chart: helm upgrade --install checkout chart --namespace shop --wait
+# Its folder manifests is a link. Without kustomize, set "output: chart/manifests" in registrar.yaml instead.
 apiVersion: v2
 name: checkout
 version: 0.1.0

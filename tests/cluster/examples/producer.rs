@@ -1,37 +1,77 @@
-//! Both forms of the producer example give the Schema and the pods the text of one file.
+//! The example of a service: both forms deploy the same, and its pull request check finds what the guide says.
 
+use rstest::rstest;
 use serde_json::Value;
-use test_support::harness::workspace::Workspace;
+use test_support::harness::workspace::{Workspace, record};
 
+use crate::cli::cases::script_in;
 use crate::examples::root;
-use crate::fixture::control_planes::without_operator;
 use crate::fixture::shell::{bash, commit_copy};
 
-#[tokio::test]
-async fn kustomization_renders_the_same_text_for_the_schema_and_the_pods() {
-    let folder = root().join("examples/producer/kustomize");
-
-    let rendered = without_operator().await.kubectl(&["kustomize", folder.to_str().unwrap()], "").await.ok();
-
-    let objects: Vec<Value> = serde_saphyr::from_multiple(&rendered).unwrap();
-    let of_kind = |kind: &str| objects.iter().find(|object| object["kind"] == kind).expect(kind);
-    let (schema, config_map) = (&of_kind("Schema")["spec"], of_kind("ConfigMap"));
-    let (source, pod) = (&schema["schemaFrom"]["configMapKeyRef"], &of_kind("Deployment")["spec"]["template"]);
-    let text = std::fs::read_to_string(folder.join("receipt.avsc")).unwrap();
-    assert_eq!(source["name"], config_map["metadata"]["name"]);
-    assert_eq!(config_map["data"][source["key"].as_str().unwrap()], text);
-    assert_eq!(pod["metadata"]["annotations"]["schema"], text);
-    let file = format!("{}.avsc", schema["subject"].as_str().unwrap());
-    assert_eq!(pod["spec"]["volumes"][0]["downwardAPI"]["items"][0]["path"], file);
+async fn example() -> Workspace {
+    let workspace = Workspace::new();
+    commit_copy(&workspace, &root().join("examples/producer")).await;
+    workspace.git("branch --move main");
+    workspace
 }
 
-#[rstest::rstest]
+async fn render(workspace: &Workspace, command: &str, kind: &str) -> Value {
+    let rendered = bash(workspace, &format!("{command} 2>/dev/null"), &[]).await.ok();
+    let objects: Vec<Value> = serde_saphyr::from_multiple(&rendered).expect("YAML");
+    objects.into_iter().find(|object| object["kind"] == kind).expect(kind)["spec"].clone()
+}
+
+/// The check of the example's workflow.
+async fn check(workspace: &Workspace) -> (i32, String) {
+    let fail_on = script_in("examples/producer/.github/workflows/schemas.yaml", "/jobs/check/steps/1/with/fail-on");
+    let ran =
+        bash(workspace, &format!("schema-registrar check --render --against-git main --fail-on {fail_on}"), &[]).await;
+    (ran.code, ran.stdout)
+}
+
+#[rstest]
+#[case("base", "")]
+#[case("preview", "--namespace shop-preview --set preview=true")]
 #[tokio::test]
-async fn check_accepts_the_example_without_a_warning(#[values("chart", "kustomize")] form: &str) {
-    let workspace = Workspace::new();
-    commit_copy(&workspace, &root().join("examples/producer").join(form)).await;
+async fn chart_and_kustomization_deploy_the_same(#[case] overlay: &str, #[case] flags: &str) {
+    let workspace = example().await;
+    workspace.expect("generate --check", 0, "up to date: 1.").await;
+    let forms = [format!("kubectl kustomize kustomize/{overlay}"), format!("helm template checkout chart {flags}")];
 
-    let ran = bash(&workspace, "schema-registrar check --render", &[]).await;
+    for kind in ["Schema", "Deployment"] {
+        let mut specs = [render(&workspace, &forms[0], kind).await, render(&workspace, &forms[1], kind).await];
+        // One form takes the context from the downward API.
+        for variable in specs.iter_mut().filter_map(|spec| spec.pointer_mut("/template/spec/initContainers/0/env/0")) {
+            *variable = variable["name"].clone();
+        }
+        assert_eq!(specs[0], specs[1]);
+    }
+}
 
-    assert!(ran.code == 0 && ran.stdout.contains("1 valid") && ran.stdout.contains("0 warnings"), "{}", ran.stdout);
+#[tokio::test]
+async fn check_passes_a_new_subject_once_it_is_generated_and_fails_a_break() {
+    let workspace = example().await;
+    workspace.write("schemas/shop.refunds-value.avsc", record("shop.Refund", "total:Money"));
+    let (code, output) = check(&workspace).await;
+    assert!(code == 1 && output.contains("StaleOutput"), "{output}");
+
+    workspace.expect("generate", 0, "").await;
+    let (code, output) = check(&workspace).await;
+    assert!(code == 0 && output.contains("; 0 warnings"), "{output}");
+
+    workspace.write("schemas/Money.avsc", record("shop.Money", "cents:long currency:string vat:long"));
+    workspace.expect("generate", 0, "").await;
+    let (code, output) = check(&workspace).await;
+    assert!(code == 1 && output.contains("was added without a default"), "{output}");
+}
+
+#[test]
+fn lookup_adds_at_most_twenty_lines_to_the_pod_template() {
+    let deployment = std::fs::read_to_string(root().join("examples/producer/kustomize/base/deployment.yaml")).unwrap();
+    let (before, after) = deployment.split_once("      containers:\n").unwrap();
+
+    let init_container = before.lines().skip_while(|line| !line.contains("initContainers:")).count();
+    let for_ids = after.lines().filter(|line| line.contains("name: ids")).count();
+
+    assert!((1..=20).contains(&(init_container + for_ids)), "{init_container} + {for_ids}");
 }

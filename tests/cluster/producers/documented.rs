@@ -21,6 +21,10 @@ async fn every_example_produces() {
     let mut by_directory = BTreeMap::<PathBuf, Vec<Value>>::new();
     for file in files_below(&root.join("examples")) {
         let directory = file.parent().unwrap();
+        // All forms of that example deploy the same generated Schemas.
+        if file.starts_with(root.join("examples/producer")) && !directory.ends_with("producer/manifests") {
+            continue;
+        }
         let text = if file.ends_with("registrar.yaml") || file.ends_with("compose.yaml") {
             Workspace::new().pipe(&format!("generate {}/schemas", directory.display()), "").await.ok()
         } else if file.ends_with("Chart.yaml") {

@@ -6,9 +6,10 @@ use test_support::harness::Preset;
 
 use crate::cli::repository::{GOOD, avro, committed};
 
+#[rstest]
 #[tokio::test]
-async fn init_writes_the_recommended_settings_beside_an_application() {
-    let repository = committed(&[("pom.xml", "<project/>"), ("src/main/avro/orders-value.avsc", &*avro(GOOD))]);
+async fn init_writes_the_recommended_settings_beside_an_application(#[values("pom.xml", "Dockerfile")] build: &str) {
+    let repository = committed(&[(build, ""), ("src/main/avro/orders-value.avsc", &*avro(GOOD))]);
 
     repository.expect("init", 0, "").await;
 
@@ -22,8 +23,9 @@ async fn init_writes_the_recommended_settings_beside_an_application() {
 #[rstest]
 #[case::readme("README.md", &["urls"])]
 #[case::connection("docs/guides/connect.md", &["urls", "auth", "tls"])]
+#[case::shared_registry_guide("docs/guides/share-a-registry.md", &["urls", "auth", "global", "access"])]
 #[case::shared_registry("examples/platform/shared-registry.yaml", &["urls", "global", "access"])]
-#[case::producer("examples/producer/kustomize/schema.yaml", &["subject", "schemaFrom"])]
+#[case::producer("examples/producer/manifests/shop.receipts-value.yaml", &["subject", "schema", "schemaType", "registryRef"])]
 fn first_resource_of_a_recipe_has_the_recommended_settings(#[case] file: &str, #[case] own_fields: &[&str]) {
     let text = std::fs::read_to_string(format!("{}/{file}", test_support::ROOT)).unwrap();
     let start = text.find("apiVersion: schemaregistrar.dev").unwrap();

@@ -202,3 +202,21 @@ fn the_readme_is_short() {
     let bytes = include_str!("../../../README.md").len();
     assert!(bytes <= 9000, "README.md has {bytes} bytes; move details to docs/");
 }
+
+/// A block whose first line is a comment with the path of an example has only lines of that file, in their order.
+#[test]
+fn excerpts_of_examples_have_their_lines() {
+    let mut checked = 0;
+    for (page, text) in pages() {
+        for block in text.split("```").skip(1).step_by(2) {
+            let mut lines = block.lines().skip(1).map(str::trim);
+            let Some(path) = lines.next().and_then(|first| first.strip_prefix("# examples/")) else { continue };
+            let example = fs::read_to_string(Path::new(ROOT).join("examples").join(path)).expect(path);
+            let mut own = example.lines().map(str::trim);
+            let unknown = lines.find(|line| !own.any(|own| own == *line));
+            assert_eq!(unknown, None, "{} quotes {path}", page.display());
+            checked += 1;
+        }
+    }
+    assert!(checked >= 6, "only {checked} excerpts were found");
+}

@@ -20,7 +20,9 @@ fn files(directory: &str) -> impl Iterator<Item = PathBuf> {
 async fn scripts_pass_shellcheck() {
     let Some(shellcheck) = shellcheck() else { return };
     let mut command = Command::new(shellcheck);
-    command.args([source(".ci/run"), source("examples/ci/apply.sh")]).args(files("scripts"));
+    command
+        .args([source(".ci/run"), source("examples/ci/apply.sh"), source("examples/producer/checkout.sh")])
+        .args(files("scripts"));
     command.args(files("tests/pod/node").filter(|file| file.extension().is_some_and(|extension| extension == "sh")));
     tools::run("shellcheck", command, "").await.ok();
 }
@@ -31,5 +33,6 @@ async fn workflows_pass_actionlint() {
     let Some(shellcheck) = shellcheck() else { return };
     let mut command = Command::new(actionlint);
     command.arg("-shellcheck").arg(shellcheck).args(files(".github/workflows"));
+    command.args(files("examples/producer/.github/workflows"));
     tools::run("actionlint", command, "").await.ok();
 }

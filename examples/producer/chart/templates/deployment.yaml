@@ -5,46 +5,40 @@ metadata:
 spec:
   replicas: {{ .Values.replicas }}
   strategy:
-    # An old pod stops only when a new one is ready.
-    rollingUpdate: {maxUnavailable: 0}
+    rollingUpdate: {maxUnavailable: 0}    # An old pod stops only when a new one is ready.
   selector:
     matchLabels: {app: {{ quote .Release.Name }}}
   template:
     metadata:
       labels: {app: {{ quote .Release.Name }}}
-      annotations:
-        # Part of the pod template, so that the replacement of an old pod still gets the old text.
-        schema: {{ .Files.Get .Values.file | toJson }}
     spec:
       securityContext:
         runAsNonRoot: true
-        runAsUser: 65532
         seccompProfile: {type: RuntimeDefault}
       initContainers:
         - name: lookup
-          image: {{ quote .Values.lookup.image }}
-          args: [lookup, /schemas, --registry, {{ quote .Values.lookup.registry }}, --wait, "600", --ids-to, /ids]
-          volumeMounts:
-            - {name: schemas, mountPath: /schemas}
-            - {name: ids, mountPath: /ids}
+          image: {{ quote .Values.image }}    # The application's own image.
+          workingDir: /app
+          command: [schema-registrar, lookup, --wait, "600", --ids-to, /ids]
+          {{- if .Values.preview }}
+          env: [{name: SCHEMA_REGISTRAR_CONTEXT, value: {{ quote .Release.Namespace }}}]
+          {{- end }}
+          envFrom: [{secretRef: {name: schema-registry}}]
+          volumeMounts: [{name: ids, mountPath: /ids}]
+          resources:
+            requests: {cpu: 10m, memory: 32Mi}
+            limits: {cpu: 500m, memory: 128Mi}
           securityContext:
             allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
             capabilities: {drop: [ALL]}
       containers:
         - name: application
           image: {{ quote .Values.image }}
-          volumeMounts:
-            - {name: ids, mountPath: /ids, readOnly: true}
+          volumeMounts: [{name: ids, mountPath: /ids, readOnly: true}]
+          resources:
+            requests: {cpu: 10m, memory: 32Mi}
+            limits: {cpu: 500m, memory: 128Mi}
           securityContext:
             allowPrivilegeEscalation: false
             capabilities: {drop: [ALL]}
-      volumes:
-        - name: schemas
-          downwardAPI:
-            items:
-              # The file's name gives the subject, and its extension the format.
-              - path: {{ .Values.subject }}{{ ext .Values.file }}
-                fieldRef: {fieldPath: "metadata.annotations['schema']"}
-        - name: ids
-          emptyDir: {}
+      volumes: [{name: ids, emptyDir: {}}]

@@ -1,0 +1,18 @@
+apiVersion: argoproj.io/v1alpha1
+kind: Application
+metadata:
+  name: checkout
+  namespace: argocd
+spec:
+  project: default
+  source:
+    repoURL: https://git.example.com/shop/checkout.git
+    targetRevision: main
+    path: kustomize/base
+  destination: {server: "https://kubernetes.default.svc", namespace: shop}
+  syncPolicy:
+    automated: {prune: true}
+    retry:
+      limit: -1
+      refresh: true    # After a failed sync, each retry takes the newest commit.
+      backoff: {duration: 5s, factor: 2, maxDuration: 30s}

@@ -1,0 +1,13 @@
+# A service that ships with its schema; docs/guides/ship-a-service.md explains each file.
+# These are the settings that `schema-registrar init` writes beside an application, with a registry and a subject.
+include: [schemas]
+output: manifests
+resetRemovedSettings: true
+normalize: [PROTOBUF]
+avroTypes: Inline
+registryRef: {kind: ClusterSchemaRegistry, name: main}
+subject: "{default}"
+rules:
+  - {files: "schemas/Receipt.avsc", subject: "shop.receipts-value"}
+readyWhen: Registered
+adoption: IfAdditive
