@@ -244,7 +244,8 @@ impl RegistryFlags {
         let properties = self.command_config.clone().unwrap_or_default();
         self.refuse_variable_for_another_registry(&properties)?;
         let urls = self.urls();
-        let url = urls.first().ok_or_else(|| CommandError::Usage("this command needs --registry URL".into()))?;
+        let missing = || CommandError::Usage(format!("this command needs --registry URL, or {REGISTRY_VARIABLE}"));
+        let url = urls.first().ok_or_else(missing)?;
         let source = if self.registry.is_some() { "--registry" } else { "schema.registry.url" };
         let base = BaseUrl::parse(url).map_err(|error| CommandError::Usage(format!("{source}: {error}")))?;
         let mut headers = split_name_value_pairs("--header", &self.header)?;

@@ -65,7 +65,7 @@ fn describe_registry_error(failure: &RegistryFailure) -> String {
     // The flags stand for a registry resource, whose name means nothing to the user.
     let message = failure.message.replace(r#"registry "--registry""#, "the registry");
     match failure.reason {
-        Reason::RegistryUnauthorized if !failure.is_of_subject => "the registry rejected the credentials, or needs some; check --username and --password-file, --token-file or --oauth2-token-url, or the file of --command-config".to_owned(),
+        Reason::RegistryUnauthorized if !failure.is_of_subject => "the registry rejected the credentials, or needs some; check SCHEMA_REGISTRAR_USERNAME and SCHEMA_REGISTRAR_PASSWORD, --username and --password-file, --token-file or --oauth2-token-url, or the file of --command-config".to_owned(),
         Reason::RegistryUnavailable if !failure.is_transient() => format!("{message} (on the command line: --ca-file, --cert-file and --key-file)"),
         _ => message,
     }

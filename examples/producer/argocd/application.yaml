@@ -12,6 +12,7 @@ spec:
   destination: {server: "https://kubernetes.default.svc", namespace: shop}
   syncPolicy:
     automated: {prune: true}
+    syncOptions: [FailOnSharedResource=true]    # Never overwrite a Schema of another service.
     retry:
       limit: -1
       refresh: true    # After a failed sync, each retry takes the newest commit.

@@ -153,7 +153,7 @@ impl Review<'_> {
             if let Some(base) = base {
                 file_outcomes::mark_old_warnings(&mut project_warnings, head, &base.tip, &rendered_subjects);
             }
-            file_outcomes::attach_findings(&mut files, self.stale_output(head, base)?);
+            file_outcomes::attach_findings(&mut files, self.stale_output(unit)?);
             file_outcomes::attach_findings(&mut files, project_warnings);
         }
 
@@ -173,17 +173,19 @@ impl Review<'_> {
     }
 
     /// Two changes may each have current manifests, while their merge does not.
-    fn stale_output(&self, head: &Revision, base: Option<&Base>) -> Result<Vec<Diagnostic>, CommandError> {
+    fn stale_output(&self, unit: &ReviewUnit) -> Result<Vec<Diagnostic>, CommandError> {
+        let (head, base) = (&unit.head, unit.base.as_ref());
         if let Some(base) = base
             && (head.has_generated_files() || base.tip.has_generated_files())
             && let Some(merged) = base.merged_files(self.disk)?
         {
-            return Ok(generated_files::warnings_after_merge(
-                &merged,
-                &head.inventory,
-                &base.tip.inventory,
-                &base.label,
-            ));
+            let mut warnings = generated_files::warnings(&merged, || Some(&base.tip.inventory));
+            if !warnings.is_empty() {
+                // `head` has the merged resources.
+                let branch = Inventory::load(self.disk, &mut unit.loader.reader.borrow_mut(), &unit.loader.scope)?;
+                generated_files::ask_for_merge(&mut warnings, &branch, &base.label);
+            }
+            return Ok(warnings);
         }
         Ok(generated_files::warnings(&head.inventory, || Some(&base?.tip.inventory)))
     }

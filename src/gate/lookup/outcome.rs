@@ -112,7 +112,8 @@ fn remedy(mismatch: &Mismatch) -> &'static str {
             "register it, or remove spec.ruleSet if the registry drops rules, as Confluent's community edition does"
         }
         Mismatch::SharedType { .. } => {
-            "register it first; a Schema resource needs follow: Always on the references that lead to it, and \"kubectl get rschema -o wide\" shows why it waits"
+            "to see why it is not registered, run \"kubectl get rschema -o wide\"; if all are Ready, set follow: Always on \
+             the references that lead to that type"
         }
         _ => NEXT_STEP,
     }

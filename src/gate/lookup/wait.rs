@@ -43,14 +43,11 @@ pub async fn look_up_all(
 ) -> Result<Conclusion, CommandError> {
     let start = Instant::now();
     let mut lookups: Vec<_> = schemas.iter().map(Lookup::new).collect();
-    let mut silent_since = None;
     let mut is_error_announced = false;
     let mut retries = 0;
     loop {
-        let poll_start = Instant::now();
         let result = poll(connection, &mut lookups).await;
-        let is_silent = matches!(result, Err(PollError::Outage(_))) && connection.got_no_answer();
-        silent_since = is_silent.then(|| silent_since.unwrap_or(poll_start));
+        let silent_since = connection.silent_since().filter(|_| matches!(result, Err(PollError::Outage(_))));
         let (limit, since) = match limits.allowed_outage.zip(silent_since) {
             // An exit would restart the container, and the next outage would then let a rejected build through.
             _ if limits.allowed_outage.is_some() && lookups.iter().any(Lookup::is_missing) => (None, start),
@@ -70,7 +67,9 @@ pub async fn look_up_all(
                 lookups.iter_mut().filter_map(Lookup::announcement).for_each(|line| announce(limit, &line));
             }
             Err(PollError::Permanent(error)) if limit.is_some() => return Err(error),
-            Err(PollError::Outage(error)) if remaining.is_zero() => return conclude_outage(error, limits, is_silent),
+            Err(PollError::Outage(error)) if remaining.is_zero() => {
+                return conclude_outage(error, limits, silent_since.is_some());
+            }
             Err(PollError::Outage(error) | PollError::Permanent(error)) => {
                 if !std::mem::replace(&mut is_error_announced, true) {
                     announce(limit, &error.to_string());

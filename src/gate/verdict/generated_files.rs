@@ -28,19 +28,13 @@ pub fn warnings<'a>(head: &Inventory, base: impl FnOnce() -> Option<&'a Inventor
     warnings
 }
 
-/// The warnings about the `merged` files. Those that `branch` lacks say that the base has to be merged first.
-pub fn warnings_after_merge(merged: &Inventory, branch: &Inventory, base: &Inventory, label: &str) -> Vec<Diagnostic> {
-    let is_stale_in_branch: HashSet<_> = branch
-        .resources
-        .iter()
-        .filter(|resource| resource.source.role == Role::Generated)
-        .map(|resource| resource.document.file_name())
-        .collect();
-    let mut all = warnings(merged, || Some(base));
-    for warning in all.iter_mut().filter(|warning| !is_stale_in_branch.contains(&*warning.location.file)) {
-        warning.message = format!("after the merge, {}, once this branch is up to date with {label}", warning.message);
+/// Says of each warning about the merged files that `branch` alone lacks that the base has to be merged first.
+pub fn ask_for_merge(warnings: &mut [Diagnostic], branch: &Inventory, base_label: &str) {
+    let stale_in_branch: HashSet<_> = stale_output(branch, |_| true).into_iter().map(|own| own.location.file).collect();
+    for warning in warnings.iter_mut().filter(|warning| !stale_in_branch.contains(&warning.location.file)) {
+        warning.message =
+            format!("after the merge, {}, once this branch is up to date with {base_label}", warning.message);
     }
-    all
 }
 
 /// The names of the resources that `base` does not have with the same content in the same file.

@@ -46,6 +46,8 @@ pub struct Judge<'a> {
     /// The base revision, and the past of each Schema in `head`.
     base: Option<(&'a Revision, &'a [SchemaPast])>,
     assumptions: Assumptions,
+    /// Whether generated manifests show that the operator deploys `head`.
+    is_for_operator: bool,
     /// The index of each Schema in `head`.
     positions: HashMap<ResourceId, usize>,
     /// The policies of each Schema in `head`. Empty if they are not judged.
@@ -66,7 +68,8 @@ impl<'a> Judge<'a> {
         let positions = head.schemas.iter().enumerate().map(|(index, placed)| (placed.resource.id, index)).collect();
         let validator = Validator::new();
         let searches = SearchBudget::default();
-        Judge { head, base, assumptions, positions, scopes: &[], unchanged: None, validator, searches }
+        let is_for_operator = head.has_generated_files();
+        Judge { head, base, assumptions, is_for_operator, positions, scopes: &[], unchanged: None, validator, searches }
     }
 
     /// Enables the policy checks. `scopes` has an entry for each Schema in `head`.
@@ -91,7 +94,7 @@ impl<'a> Judge<'a> {
     /// Checks all resources without a registry. Also returns the notes for the report.
     pub fn check_offline(&mut self) -> (CheckedResources, Vec<String>) {
         let mut all: CheckedResources = self.head.sets.iter().flat_map(|set| self.check_set_offline(set)).collect();
-        all.retain(|(resource, _)| !parts::is_judged_in_its_users(resource, self.past_of(resource)));
+        all.retain(|(resource, entry)| self.needs_own_verdict(resource, entry));
         let unchecked = self.review_consumers(&mut all);
 
         let mut notes = Vec::new();
@@ -100,6 +103,10 @@ impl<'a> Judge<'a> {
             notes.push(format!("the versions that {whom} must read are not all known; add --registry to check them"));
         }
         (self.add_warnings_and_drop_unreported(all), notes)
+    }
+
+    fn needs_own_verdict(&self, resource: &Rc<Resource>, entry: &ReportEntry) -> bool {
+        !parts::is_judged_in_its_users(resource, self.past_of(resource)) || parts::breaks_own_level(resource, entry)
     }
 
     /// Checks only the `wanted` resources, without the later passes over consumers and warnings.
@@ -286,10 +293,9 @@ impl<'a> Judge<'a> {
         notes.extend(live::review_against_registry(&set.catalog, &mut checked, base, policies, remote).await?);
 
         // Only `apply` keeps the subject of a part current without a manifest.
-        let shows_apply = is_plan && !self.head.has_generated_files();
+        let shows_apply = is_plan && !self.is_for_operator;
         checked.retain(|(resource, entry)| {
-            !parts::is_judged_in_its_users(resource, self.past_of(resource))
-                || (shows_apply && parts::has_own_subject(entry))
+            self.needs_own_verdict(resource, entry) || (shows_apply && parts::has_own_subject(entry))
         });
         for (resource, entry) in &mut checked {
             self.compare_unregistered_with_base(
@@ -397,6 +403,11 @@ impl<'a> Judge<'a> {
     /// Validates resources. With a base, also rejects edits of immutable fields, and warns of loosened levels.
     fn preflight(&mut self, set: &DeploymentSet, resources: &[Rc<Resource>]) -> CheckedResources {
         let mut checked = preflight::check_resources(&mut self.validator, &set.catalog, resources);
+        if self.is_for_operator {
+            for (resource, entry) in checked.iter_mut().filter(|(resource, _)| resource.source.role == Role::Manifest) {
+                parts::reject_reference_to_part(&set.catalog, resource, entry);
+            }
+        }
         let Some((base, _)) = self.base else { return checked };
         let before = ResourceMatcher::new(&base.inventory.resources);
         let catalogs = base.catalogs_by_resource();

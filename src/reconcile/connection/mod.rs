@@ -146,8 +146,8 @@ struct ConnectionState {
     global_error: Option<RegistryFailure>,
     /// When the last call ended.
     last_response: Option<Instant>,
-    /// Whether the registry gave no answer to that call.
-    got_no_answer: bool,
+    /// When the first of the calls ended that have all had no answer since.
+    silent_since: Option<Instant>,
 }
 
 impl Connection {
@@ -308,7 +308,8 @@ impl Connection {
         let failure = result.as_ref().err().map(|error| self.describe(&error.about_registry()));
         let mut state = self.state();
         state.last_response = Some(Instant::now());
-        state.got_no_answer = result.as_ref().is_err_and(RegistryError::is_silence);
+        let is_silent = result.as_ref().is_err_and(RegistryError::is_silence);
+        state.silent_since = is_silent.then(|| state.silent_since.unwrap_or_else(Instant::now));
         match result {
             // While Kafka is down only writes time out, so each trial read would close the breaker again. The read-back
             // shows whether the registry is reachable.
@@ -433,9 +434,9 @@ impl Connection {
         self.state().last_response
     }
 
-    /// Whether the registry gave no answer to the last call.
-    pub(crate) fn got_no_answer(&self) -> bool {
-        self.state().got_no_answer
+    /// Since when the registry has given no answer. None if the last call had one.
+    pub(crate) fn silent_since(&self) -> Option<Instant> {
+        self.state().silent_since
     }
 
     /// When the next trial call may be made, while the breaker is open.

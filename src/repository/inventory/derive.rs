@@ -7,7 +7,7 @@ use std::rc::Rc;
 use serde_json::{Value, json};
 
 use super::usage::{Candidate, usages};
-use crate::api::{Acknowledgement, Level, SchemaType};
+use crate::api::{Acknowledgement, Adoption, Level, SchemaType};
 use crate::codes::{self, Code};
 use crate::repository::formats::document::Document;
 use crate::repository::formats::outline::SchemaFile;
@@ -82,6 +82,8 @@ impl<'a> DerivedSubject<'a> {
             let reason = "registrar.yaml has avroTypes: References".to_owned();
             acknowledged.push(Acknowledgement { code: Code::SharedTypeChanged.to_string(), path: None, reason });
         }
+        // A subject with the name of a part may be another team's, and its text may differ only by additions.
+        let adoption = project.adoption.filter(|adoption| self.usage != Usage::Part || *adoption == Adoption::Update);
         let value = json!({
             "apiVersion": API_VERSION,
             "kind": "Schema",
@@ -96,8 +98,7 @@ impl<'a> DerivedSubject<'a> {
                 "normalize": project.normalize.as_ref().and_then(|normalize| normalize.of(body.schema_type)),
                 "driftPolicy": project.drift_policy,
                 "readyWhen": project.ready_when,
-                // A subject with the name of a part may be another team's.
-                "adoption": project.adoption.filter(|_| self.usage != Usage::Part),
+                "adoption": adoption,
                 "override": project.override_of(&self.subject),
                 "acknowledge": Some(acknowledged).filter(|entries| !entries.is_empty()),
             },

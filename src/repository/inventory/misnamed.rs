@@ -2,10 +2,11 @@
 
 use std::path::Path;
 
-use crate::repository::formats::shape;
+use crate::repository::formats::shape::{self, AVRO_PRIMITIVES};
 use crate::repository::paths;
 use crate::repository::project::names_a_subject;
 use crate::repository::tree::{Tree, TreeEntry};
+use crate::schema::json_text::Json;
 
 pub const MISNAMED: &str = "it looks like a schema, but its name does not end in .avsc, .avdl, .proto or .json; rename \
                             it, or give it a rule with schemaType in registrar.yaml";
@@ -22,19 +23,27 @@ fn suggests_a_schema(name: &str) -> bool {
     let name = name.to_lowercase();
     let Some((stem, extension)) = name.rsplit_once('.') else { return names_a_subject(&name) };
     let is_misspelt = |known: &&str| strsim::damerau_levenshtein(known, extension) <= 1;
-    names_a_subject(stem)
-        || ["avro", "protobuf", "schema", "txt"].contains(&extension)
-        || ["avsc", "avdl", "proto", "json"].iter().any(is_misspelt)
+    let is_similar = ["avro", "pb", "protobuf", "txt"].contains(&extension)
+        || extension.contains("schema")
+        || ["avsc", "avdl", "proto", "json"].iter().any(is_misspelt);
+    let is_backup = name.ends_with('~') || ["bak", "orig"].contains(&extension);
+    (names_a_subject(stem) || is_similar) && !is_backup
 }
 
 fn starts_like_a_schema(text: &str) -> bool {
-    let text = text.trim_start_matches('\u{feff}').trim_start();
-    if text.starts_with(['{', '[']) {
-        return shape::intended_type(text).is_some();
+    let text = text.trim_start_matches('\u{feff}').trim();
+    if text.starts_with(['{', '[', '"']) {
+        let is_primitive = AVRO_PRIMITIVES.contains(&text.trim_matches('"'));
+        let has_shape = Json::read(text).is_ok_and(|json| shape::schema_type(&json).is_some());
+        return is_primitive || has_shape || shape::intended_type(text).is_some();
     }
-    let is_protobuf = |line: &str| line.starts_with("syntax") && line.contains("proto");
-    let is_idl = |line: &str| line.starts_with("@namespace(") || (line.starts_with("protocol ") && line.contains('{'));
-    text.lines().any(|line| is_protobuf(line) || is_idl(line))
+    let opens_a_block = |line: &str, keyword| line.starts_with(keyword) && line.contains('{');
+    text.lines().any(|line| {
+        line.starts_with("syntax = \"proto")
+            || line.starts_with("@namespace(")
+            || opens_a_block(line, "message ")
+            || opens_a_block(line, "protocol ")
+    })
 }
 
 #[cfg(test)]
@@ -49,6 +58,10 @@ mod tests {
     #[case("Order.AVRO", RECORD, true)]
     #[case("order.prot", "// An order.\nsyntax = \"proto3\";", true)]
     #[case("order.avd", "protocol Shop {}", true)]
+    #[case("k-key.avcs", "\"string\"\n", true)]
+    #[case("q-value.pb", "edition = \"2023\";\nmessage Q {}", true)]
+    #[case("h.avschema", RECORD, true)]
+    #[case::backup("t-value.avsc~", RECORD, false)]
     #[case::container_with_data("orders.avro", "Obj\u{1}avro.schema{\"type\":\"record\"}", false)]
     #[case::messages("orders.jsonl", r#"{"id": 1}"#, false)]
     #[case::prose("notes.txt", "Use \"type\": \"record\" here.", false)]

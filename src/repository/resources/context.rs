@@ -281,6 +281,10 @@ impl<'a> RelatedResourceSearch<'a> {
                 names.push(("ConfigMap", user.key.sibling(&source.config_map_key_ref.name)));
             }
         }
+        // Another environment's Schema of that name may have another subject, but the input's own one is meant.
+        names.retain(|(kind, key)| {
+            *kind != "Schema" || self.input.catalog.resources_named(kind, key.clone()).next().is_none()
+        });
         let read_subject =
             if user.consumer().is_some() { self.input.catalog.subject_of(user).and_then(Result::ok) } else { None };
 

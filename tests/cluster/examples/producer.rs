@@ -8,6 +8,8 @@ use crate::cli::cases::script_in;
 use crate::examples::root;
 use crate::fixture::shell::{bash, commit_copy};
 
+const PREVIEW: &str = "kustomize/preview/kustomization.yaml";
+
 async fn example() -> Workspace {
     let workspace = Workspace::new();
     commit_copy(&workspace, &root().join("examples/producer")).await;
@@ -31,7 +33,7 @@ async fn check(workspace: &Workspace) -> (i32, String) {
 
 #[rstest]
 #[case("base", "")]
-#[case("preview", "--namespace shop-preview --set preview=true")]
+#[case("preview", "--namespace preview --set preview=true")]
 #[tokio::test]
 async fn chart_and_kustomization_deploy_the_same(#[case] overlay: &str, #[case] flags: &str) {
     let workspace = example().await;
@@ -74,4 +76,34 @@ fn lookup_adds_at_most_twenty_lines_to_the_pod_template() {
     let for_ids = after.lines().filter(|line| line.contains("name: ids")).count();
 
     assert!((1..=20).contains(&(init_container + for_ids)), "{init_container} + {for_ids}");
+}
+
+#[tokio::test]
+async fn preview_overlay_can_be_added_to_a_service_with_imports() {
+    let workspace = example().await;
+    let header = "syntax = \"proto3\";\npackage shop;\n";
+    workspace.write("schemas/shop/tip.proto", format!("{header}message Tip {{ int64 cents = 1; }}\n"));
+    let visit = format!("{header}import \"shop/tip.proto\";\nmessage Visit {{ Tip tip = 1; }}\n");
+    workspace.write("schemas/shop.visits-value.proto", visit);
+    workspace.expect("generate", 0, "").await;
+    let overlay = workspace.read(PREVIEW);
+    workspace.remove(PREVIEW);
+    workspace.commit();
+
+    workspace.write(PREVIEW, overlay);
+
+    let (code, output) = check(&workspace).await;
+    assert!(code == 0 && output.contains("3 new") && output.contains("; 0 warnings"), "{output}");
+}
+
+#[tokio::test]
+async fn check_fails_a_reverted_field_that_returns_with_another_type() {
+    let workspace = example().await;
+    for (is_last, field) in [(false, " vat:long=0"), (false, ""), (true, " vat:boolean=true")] {
+        workspace.write("schemas/Money.avsc", record("shop.Money", &format!("cents:long currency:string{field}")));
+        workspace.expect("generate", 0, "").await;
+        let (code, output) = check(&workspace).await;
+        assert_eq!(code, i32::from(is_last), "{output}");
+        workspace.commit();
+    }
 }

@@ -69,7 +69,9 @@ async fn service_can_read_a_topic_and_then_write_it(
         return programs::skip("python3 is not installed");
     }
     with_project(&format!("python-{extension}"), async |project| {
-        project.write_schema(&format!("parcels-value.{extension}"), &text(&[]));
+        // The client confuses only texts that the registry returns as they are.
+        let compact = text(&[]).parse::<serde_json::Value>().unwrap().to_string();
+        project.write_schema(&format!("parcels-value.{extension}"), &compact);
         project.workspace.write("requirements.txt", "");
         let printed = project.workspace.expect("init", 0, "").await;
         project.apply("registered").await;

@@ -117,3 +117,20 @@ async fn manifest_that_the_merge_makes_stale_fails_until_it_is_generated_again(#
 async fn branch_that_is_only_behind_passes(#[case] edits: [(&str, String); 2]) {
     diverged(edits).await.expect(STRICT, 0, "").await;
 }
+
+#[rstest]
+#[case::on_the_base("main", true)]
+#[case::on_the_branch("change", false)]
+#[tokio::test]
+async fn advice_names_the_merge_only_if_the_branch_alone_is_current(#[case] forgetful: &str, #[case] expected: bool) {
+    let workspace =
+        diverged([("schemas/carts-value.avsc", record("Cart", "id:string")), ("README.md", String::new())]).await;
+    workspace.git(&format!("checkout --quiet {forgetful}"));
+    workspace.write(REFUNDS, record("Refund", "id:string"));
+    workspace.commit();
+    workspace.git("checkout --quiet change");
+
+    let output = workspace.expect(STRICT, 1, "no resource has been generated").await;
+
+    assert_eq!(output.contains("once this branch is up to date with main"), expected, "{output}");
+}

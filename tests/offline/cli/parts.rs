@@ -1,6 +1,6 @@
 //! A file that is only inlined in others has no subject, so nothing that concerns a subject applies to it.
 
-use test_support::harness::workspace::{Workspace, record};
+use test_support::harness::workspace::{Workspace, manifest, record};
 
 use crate::cli::repository::{CHECK, committed};
 
@@ -28,8 +28,9 @@ async fn part_gets_no_schema_and_no_denial() {
     let workspace = project("avroTypes: Inline\nregistryRef: {kind: ClusterSchemaRegistry, name: main}");
     workspace.write("registry.yaml", SHARED_REGISTRY);
 
-    workspace.expect("generate", 0, "up to date: 1.").await;
+    let generated = workspace.expect("generate", 0, "up to date: 1.").await;
 
+    assert!(generated.contains("no Schema for shared types that are only inlined: schemas/Money.avsc"), "{generated}");
     workspace.expect("check --fail-on advice", 0, "2 resources: 2 valid").await;
 }
 
@@ -89,4 +90,30 @@ async fn files_that_only_inline_each_other_keep_their_subjects() {
     }
 
     workspace.expect("generate", 0, "up to date: 3.").await;
+}
+
+#[tokio::test]
+async fn rule_with_a_level_for_a_part_is_judged() {
+    let workspace = project("avroTypes: Inline\nrules: [{files: Money.avsc, compatibility: FULL}]");
+
+    workspace.write(MONEY, record("Money", "tax:int=0"));
+
+    workspace.expect(CHECK, 1, "not FULL compatible").await;
+}
+
+#[tokio::test]
+async fn handwritten_schema_cannot_reference_a_part() {
+    let workspace = project("");
+    let generated = workspace.expect("generate", 0, "").await;
+    let file = generated.split(':').next().unwrap();
+    let name = file.trim_start_matches("manifests/").trim_end_matches(".yaml");
+    let references = format!("references: [{{name: Money, schemaRef: {{name: {name}}}}}]");
+    workspace.write("fees.yaml", manifest("shop.fees-value", &references, &record("Fee", "amount:Money")));
+    add_setting(&workspace, "avroTypes: Inline");
+    workspace.expect("generate", 0, "").await;
+    workspace.expect("check", 0, "").await;
+
+    workspace.remove(file);
+
+    workspace.expect("check", 1, "is not generated, because schemas/Money.avsc is only inlined").await;
 }

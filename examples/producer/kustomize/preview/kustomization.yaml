@@ -1,7 +1,7 @@
 # A copy of the service whose schemas are registered in a context that is named after its namespace.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
-namespace: shop-preview
+namespace: preview    # The preview's Application replaces this.
 resources: [../base]
 patches:
   # Any commit of a branch may follow any other. The pull request's check compares it with the main branch.
@@ -9,21 +9,26 @@ patches:
     patch: |
       - {op: add, path: /spec/compatibility, value: NONE}
       - {op: add, path: /spec/adoption, value: Update}
-  - patch: |
+  - target: {kind: Deployment}
+    patch: |
       apiVersion: apps/v1
       kind: Deployment
-      metadata: {name: checkout}
+      metadata: {name: any}
       spec:
         template:
           spec:
             initContainers:
               - name: lookup
                 env: [{name: SCHEMA_REGISTRAR_CONTEXT, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}]
-# These two put ":.NAMESPACE:" before each subject.
+# The rest puts ":.NAMESPACE:" before each subject. The ConfigMap only provides those parts, and is not deployed.
+configMapGenerator:
+  - name: context
+    literals: ["colon=:"]
+    options: {annotations: {config.kubernetes.io/local-config: "true"}}
 replacements:
-  - source: {kind: Deployment, name: checkout, fieldPath: metadata.namespace}
+  - source: {kind: ConfigMap, name: context, fieldPath: metadata.namespace}
     targets:
       - {select: {group: schemaregistrar.dev}, fieldPaths: [spec.subject], options: {delimiter: ":", index: -1}}
-  - sourceValue: ":"
+  - source: {kind: ConfigMap, name: context, fieldPath: data.colon}
     targets:
       - {select: {group: schemaregistrar.dev}, fieldPaths: [spec.subject], options: {delimiter: ".", index: -1}}

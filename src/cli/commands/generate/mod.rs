@@ -9,6 +9,7 @@ use std::rc::Rc;
 use self::output_directory::OutputDirectory;
 use crate::api::Level;
 use crate::cli::output::{self, files, message_line, print_warning};
+use crate::compat::diff::listed;
 use crate::compat::model::profile::CONFLUENT_8_3;
 use crate::gate::report::{Action, ReportEntry, Severity};
 use crate::gate::verdict::invalid::{self, SchemaErrorCause};
@@ -109,23 +110,38 @@ fn generate_manifests(
     remote
         .chain(&unused)
         .for_each(|finding| print_warning(&format!("{}: {}", finding.location, finding.message_with_hint())));
-    print_unneeded_manifests(&checked, project);
+    notes_on_parts(&revision, project).iter().for_each(|note| eprintln!("note: {}", message_line(note)));
     Ok(checked
         .iter()
         .map(|(resource, _)| (resource.generated_file_name(), files::to_lossless_yaml(&resource.document.value)))
         .collect())
 }
 
-fn print_unneeded_manifests(checked: &CheckedResources, project: &Project) {
-    let Some(output) = &project.output else { return };
-    for (resource, entry) in checked.iter().filter(|(resource, _)| resource.source.usage == Usage::PartWithManifest) {
-        let note = format!(
+/// Says which manifests are no longer needed. Without earlier output, it names the files that get none.
+fn notes_on_parts(revision: &Revision, project: &Project) -> Vec<String> {
+    let with_usage = |usage| {
+        revision.schemas.iter().map(|placed| &placed.resource).filter(move |resource| resource.source.usage == usage)
+    };
+    let Some(output) = project.output.as_ref().filter(|output| output.exists()) else {
+        let parts = with_usage(Usage::Part).filter_map(|part| part.source.plain.as_ref());
+        let names: Vec<_> =
+            parts.map(|plain| plain.part.clone().unwrap_or_else(|| paths::display(&plain.path))).collect();
+        if names.is_empty() {
+            return Vec::new();
+        }
+        return vec![format!(
+            "no Schema for shared types that are only inlined: {}; a rule with a subject adds one",
+            listed(&names)
+        )];
+    };
+    let note = |part: &Rc<Resource>| {
+        format!(
             "{} can be deleted, because {} is only inlined in other files; its subject would stay in the registry",
-            paths::display(&output.join(resource.generated_file_name())),
-            entry.file
-        );
-        eprintln!("note: {}", message_line(&note));
-    }
+            paths::display(&output.join(part.generated_file_name())),
+            part.document.file_name()
+        )
+    };
+    with_usage(Usage::PartWithManifest).map(note).collect()
 }
 
 /// Leaves out each new file that names itself in a `$ref`, and the files that reference it. Other tools accept such a

@@ -103,7 +103,11 @@ pub fn run(arguments: &InitArguments) -> Result<u8, CommandError> {
             "register them without a cluster; at first with --new-registry",
             !layout.roots.is_empty(),
         ),
-        ("schema-registrar generate", "or write a Schema resource for each", !layout.roots.is_empty()),
+        (
+            "schema-registrar generate",
+            "or write a Schema resource for each; for kustomize, add --kustomization",
+            !layout.roots.is_empty(),
+        ),
         (&apply, "needs the operator; for a shared registry, first set registryRef", !layout.roots.is_empty()),
         (&format!("{check} --against-git {}", default_branch(&directory)), "in each pull request", true),
     ];

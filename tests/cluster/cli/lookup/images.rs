@@ -84,3 +84,13 @@ async fn context_has_its_own_id_in_a_file_of_the_same_name() {
     assert_eq!(setting.workspace.read("ids/orders-value"), id.to_string());
     setting.expect("schemas --context preview --subject :.eu:orders-value", 2, "names another context").await;
 }
+
+/// A pod gets these from a Secret, and has no such flags.
+#[tokio::test]
+async fn errors_name_the_variables() {
+    let (setting, fake) = Setting::with_orders(Flavour::Confluent, &[A], A).await;
+    fake.fail("*", usize::MAX, Fault::Reply(Answer::empty(401)));
+
+    setting.expect("schemas", 2, "SCHEMA_REGISTRAR_PASSWORD").await;
+    setting.workspace.expect("lookup schemas", 2, "SCHEMA_REGISTRAR_REGISTRY").await;
+}
