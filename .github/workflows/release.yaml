@@ -22,7 +22,7 @@ jobs:
       version: ${{ steps.names.outputs.version }}
       image: ${{ steps.names.outputs.image }}
     steps:
-      - uses: actions/checkout@v7
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
       - name: Check that the tag, the crate and the chart have the same version, and the repository's address
@@ -33,7 +33,7 @@ jobs:
           grep -Fx "version: $version" charts/schema-registrar/Chart.yaml
           grep -Fx "appVersion: $version" charts/schema-registrar/Chart.yaml
           grep -Fx "repository = \"$GITHUB_SERVER_URL/$GITHUB_REPOSITORY\"" Cargo.toml
-          if git grep OWNER/schema-registrar -- SECURITY.md docs charts; then echo "run make address" >&2; exit 1; fi
+          if git grep OWNER/schema-registrar -- SECURITY.md docs charts examples; then echo "run make address" >&2; exit 1; fi
           echo "version=$version" >> "$GITHUB_OUTPUT"
           echo "image=ghcr.io/${GITHUB_REPOSITORY,,}" >> "$GITHUB_OUTPUT"
       - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --no-self-update
@@ -54,10 +54,10 @@ jobs:
       IMAGE: ${{ needs.check.outputs.image }}:${{ needs.check.outputs.version }}
       ARCH: ${{ matrix.arch }}
     steps:
-      - uses: actions/checkout@v7
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-      - uses: azure/setup-helm@v5
+      - uses: azure/setup-helm@9bc31f4ebc9c6b171d7bfbaa5d006ae7abdb4310 # v5.0.1
         with:
           version: v4.2.0
       # In the Dockerfile's builder, so that the image has the same glibc as one that is built from it.
@@ -70,14 +70,14 @@ jobs:
         run: |
           docker load --input target/dist/*-image.tar
           docker run --rm --read-only --cap-drop ALL "$IMAGE" --version
-      - uses: actions/upload-artifact@v7
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: dist-${{ matrix.arch }}
           path: target/dist/*-image.tar
           if-no-files-found: error
       # Both builds write these under the same names. Downloading two of each into one directory can corrupt them.
       - if: matrix.arch == 'amd64'
-        uses: actions/upload-artifact@v7
+        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: dist-shared
           path: |
@@ -107,7 +107,7 @@ jobs:
     env:
       PLATFORM: ${{ matrix.platform }}
     steps:
-      - uses: actions/checkout@v7
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
       - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --no-self-update
@@ -122,7 +122,7 @@ jobs:
           fi
           "$binary" check examples/generate
           scripts/tarball.sh "$binary" "$PLATFORM" target/dist
-      - uses: actions/upload-artifact@v7
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: dist-${{ matrix.platform }}
           path: target/dist/*.tar.gz
@@ -141,10 +141,10 @@ jobs:
       VERSION: ${{ needs.check.outputs.version }}
       GH_TOKEN: ${{ github.token }}
     steps:
-      - uses: actions/checkout@v7
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-      - uses: actions/download-artifact@v8
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         with:
           pattern: dist-*
           merge-multiple: true
@@ -166,21 +166,21 @@ jobs:
       # Most plans of GitHub offer attestations only for public repositories.
       - name: Attest the image
         if: ${{ !github.event.repository.private }}
-        uses: actions/attest-build-provenance@v3
+        uses: actions/attest-build-provenance@96278af6caaf10aea03fd8d33a09a777ca52d62f # v3.2.0
         with:
           subject-name: ${{ env.IMAGE }}
           subject-digest: ${{ steps.image.outputs.digest }}
           push-to-registry: true
       - name: Attest the chart
         if: ${{ !github.event.repository.private }}
-        uses: actions/attest-build-provenance@v3
+        uses: actions/attest-build-provenance@96278af6caaf10aea03fd8d33a09a777ca52d62f # v3.2.0
         with:
           subject-name: ${{ steps.chart.outputs.name }}
           subject-digest: ${{ steps.chart.outputs.digest }}
           push-to-registry: true
       - name: Attest the files
         if: ${{ !github.event.repository.private }}
-        uses: actions/attest-build-provenance@v3
+        uses: actions/attest-build-provenance@96278af6caaf10aea03fd8d33a09a777ca52d62f # v3.2.0
         with:
           subject-path: dist/schema-registrar-*
       - name: Create the release

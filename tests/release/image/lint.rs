@@ -36,3 +36,16 @@ async fn workflows_pass_actionlint() {
     command.args(files("examples/producer/.github/workflows"));
     tools::run("actionlint", command, "").await.ok();
 }
+
+/// A tag can be moved to other code. Dependabot updates a commit together with the version in its comment.
+#[test]
+fn workflows_name_each_action_by_its_commit() {
+    for file in files(".github/workflows").chain([source("action.yml")]) {
+        let text = fs::read_to_string(&file).unwrap();
+        let actions = text.lines().filter_map(|line| line.split_once("uses: ")?.1.split_once('@'));
+        for (action, revision) in actions {
+            let is_pinned = revision.split_once(" # v").is_some_and(|(commit, _)| commit.len() == 40);
+            assert!(is_pinned, "{}: {action}@{revision}", file.display());
+        }
+    }
+}
