@@ -42,7 +42,8 @@ pub struct SchemaReference {
     #[schemars(schema_with = "version_schema")]
     pub version: Option<IntOrString>,
     /// When to use a newer version of a schemaRef or latest reference. OnOwnChange (default): the next time this schema
-    /// changes. Always: immediately, as a new version of this schema, if that is compatible.
+    /// changes. Always: immediately. A Schema then registers a new version, if that is compatible. A SchemaConsumer no
+    /// longer protects that type.
     #[serde(default)]
     pub follow: Follow,
 }

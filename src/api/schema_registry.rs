@@ -74,7 +74,7 @@ pub struct SchemaRegistrySpec {
     pub identity: Option<String>,
 
     /// Credentials: at most one of basic, bearer and oauth2. Secrets used for auth, headers or a client certificate must be
-    /// in this namespace and have the label schemaregistrar.dev/credentials: "true".
+    /// in the namespace of a SchemaRegistry, or in the operator's for a ClusterSchemaRegistry, and have the label schemaregistrar.dev/credentials: "true".
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub auth: Option<Auth>,
 
@@ -289,7 +289,8 @@ pub enum ImplementationChoice {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Limits {
-    /// The maximum average request rate. Default 1,000, 1 to 100,000. On Confluent Cloud, 100 and 1,000 mean 20.
+    /// The maximum average request rate. Default 1,000, 1 to 100,000. Confluent Cloud gets 20 instead, unless you set a
+    /// value other than 100 or 1,000.
     #[serde(default = "default_requests_per_second")]
     #[schemars(range(min = 1, max = 100000))]
     pub requests_per_second: i32,

@@ -115,7 +115,7 @@ pub struct RegistryFlags {
     /// The timeout of one request.
     #[arg(long, hide_short_help = true, value_name = "SECONDS", default_value_t = 10, value_parser = clap::value_parser!(u8).range(1..=120))]
     timeout: u8,
-    /// The maximum request rate. Default: 20 on Confluent Cloud, where 100 and 1000 mean that too; elsewhere no limit, until the registry answers HTTP 429.
+    /// The maximum request rate. Default: no limit, until the registry answers HTTP 429. Confluent Cloud gets 20, unless you set a value other than 100 or 1000.
     #[arg(long, hide_short_help = true, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
     requests_per_second: Option<u16>,
 }

@@ -5,10 +5,6 @@ use std::path::{Component, Path, PathBuf};
 
 use super::repository::{ROOT, pages, texts};
 
-/// Paths that the source and the examples of released commits cite. All but the first point to the page's new place.
-const RELEASED: [&str; 5] =
-    ["docs/architecture.md", "docs/advice.md", "docs/clients.md", "docs/compatibility-rules.md", "docs/reasons.md"];
-
 /// The lines outside fenced code blocks.
 fn prose(page: &str) -> impl Iterator<Item = &str> {
     let mut is_code = false;
@@ -65,7 +61,7 @@ fn every_relative_link_and_anchor_resolves() {
 fn the_index_links_to_every_page_of_the_manual() {
     let (pages, index) = (BTreeMap::from_iter(pages()), Path::new("docs/README.md"));
     let mut listed: BTreeSet<_> = links(&pages[index]).iter().map(|link| destination(index, link)).collect();
-    listed.extend(RELEASED[1..].iter().map(PathBuf::from).chain([index.to_owned()]));
+    listed.insert(index.to_owned());
     let unlisted: Vec<_> = pages.keys().filter(|it| it.starts_with("docs") && !listed.contains(*it)).collect();
     assert!(unlisted.is_empty(), "{unlisted:#?}");
 }
@@ -83,11 +79,4 @@ fn pages_cited_by_messages_alerts_and_examples_exist() {
         }
     }
     assert!(cited >= 5, "only {cited} citations were found");
-}
-
-#[test]
-fn pages_cited_by_released_commits_still_exist() {
-    for page in RELEASED {
-        assert!(Path::new(ROOT).join(page).is_file(), "{page}");
-    }
 }
