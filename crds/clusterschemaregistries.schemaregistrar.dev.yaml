@@ -184,7 +184,7 @@ spec:
                 maxItems: 256
                 type: array
               auth:
-                description: "Credentials: at most one of basic, bearer and oauth2. Secrets used for auth, headers or a client certificate must be in this namespace and have the label schemaregistrar.dev/credentials: \"true\"."
+                description: "Credentials: at most one of basic, bearer and oauth2. Secrets used for auth, headers or a client certificate must be in the namespace of a SchemaRegistry, or in the operator's for a ClusterSchemaRegistry, and have the label schemaregistrar.dev/credentials: \"true\"."
                 properties:
                   basic:
                     description: HTTP basic authentication. On Confluent Cloud, the API key and secret.
@@ -621,8 +621,8 @@ spec:
                   requestsPerSecond:
                     default: 1000
                     description: >-
-                      The maximum average request rate. Default 1,000, 1 to 100,000. On Confluent
-                      Cloud, 100 and 1,000 mean 20.
+                      The maximum average request rate. Default 1,000, 1 to 100,000. Confluent Cloud
+                      gets 20 instead, unless you set a value other than 100 or 1,000.
                     format: int32
                     maximum: 100000
                     minimum: 1

@@ -200,7 +200,7 @@ spec:
                   properties:
                     follow:
                       default: OnOwnChange
-                      description: "When to use a newer version of a schemaRef or latest reference. OnOwnChange (default): the next time this schema changes. Always: immediately, as a new version of this schema, if that is compatible."
+                      description: "When to use a newer version of a schemaRef or latest reference. OnOwnChange (default): the next time this schema changes. Always: immediately. A Schema then registers a new version, if that is compatible. A SchemaConsumer no longer protects that type."
                       enum:
                       - OnOwnChange
                       - Always
