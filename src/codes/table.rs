@@ -546,6 +546,7 @@ other_findings! {
         remedy: "declare a level for the rejected environment too",
     }
     /// A new Schema, or a generated one that changes, is in a file that no kustomization lists and no deployer applies.
+    /// Or a change takes a generated Schema out of all environments.
     NOT_DEPLOYED = "NotDeployed" {
         reporter: CommandLine, audience: Author,
         remedy: "add the file to `resources`, or move it",

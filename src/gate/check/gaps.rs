@@ -51,6 +51,8 @@ pub struct Gaps {
     pub unread_policies: Vec<String>,
     /// The files that some environment reads.
     pub deployed_files: HashSet<PathBuf>,
+    /// Those of them that a deployer applies, or that an environment in another folder reads.
+    pub included_manifests: HashSet<PathBuf>,
 }
 
 pub struct CoveragePass<'a> {
@@ -134,10 +136,16 @@ impl CoveragePass<'_> {
     fn add_environment_inputs(&self, gaps: &mut Gaps) {
         let found = &self.environments.found;
         for environment in found.selected.iter().chain(&found.possible).chain(&found.deployed.parent_environments) {
-            let inputs = inputs_of(environment, self.change.head);
+            let mut inputs = inputs_of(environment, self.change.head);
             if let Some(chart) = &environment.chart {
                 gaps.findings.extend(self.changed_values_of_other_tools(chart, &inputs));
+                // A chart reads files outside its folder through symbolic links.
+                let entries: Vec<_> = inputs.files.iter().filter_map(|file| self.change.head.tree.file(file)).collect();
+                inputs.files.extend(entries.into_iter().map(|entry| entry.real));
             }
+            let is_included =
+                |file: &&PathBuf| environment.deployer.is_some() || paths::parent(file) != environment.root();
+            gaps.included_manifests.extend(inputs.files.iter().filter(is_included).cloned());
             gaps.deployed_files.extend(inputs.files);
             if let Some(deployer) = &environment.deployer {
                 gaps.deployed_files.extend(deployer.sources.iter().cloned());

@@ -4,6 +4,7 @@
 
 mod conditional_warning;
 mod cross_environment;
+mod dropped_output;
 mod environments;
 mod former;
 mod gaps;
@@ -46,6 +47,7 @@ pub fn run(options: &Options, preview: Option<Preview>, connect: &dyn Connect) -
 
     let unchecked = unchecked_parts(&review, &report)?;
     file_outcomes::attach_findings(&mut report.files, unchecked);
+    file_outcomes::attach_findings(&mut report.files, dropped_output::warnings(&input));
 
     if report.entries.iter().any(|entry| entry.is_level_assumed) {
         report.notes.push("BACKWARD is assumed where no level is declared".to_owned());

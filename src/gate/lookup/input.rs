@@ -41,6 +41,8 @@ pub struct LocalSchema {
     pub subject: Subject,
     /// Whether the subject is only the file's path, because nothing gives it one.
     pub has_default_subject: bool,
+    /// Whether a project includes the file, so that its Schema follows each new version of a shared type.
+    pub(super) is_in_project: bool,
     /// The text and its format. The version number and the id are placeholders.
     pub(super) own: Stored,
     /// The direct and indirect references whose text is among the files.
@@ -306,6 +308,7 @@ pub fn local_schema(
     Ok(LocalSchema {
         subject: subject.cloned().map_or_else(own_subject, Ok)?,
         has_default_subject: subject.is_none() && resource.source.is_unnamed(),
+        is_in_project: resource.source.role == Role::Included,
         own: snapshot.stored,
         shared_types,
         external_references,

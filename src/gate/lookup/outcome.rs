@@ -77,7 +77,7 @@ impl Missing {
                 format!(
                     "subject {subject:?} has no version with this schema ({}); {}",
                     detail(*version, mismatch),
-                    remedy(mismatch)
+                    remedy(mismatch, schema)
                 )
             }
             Missing::InOtherContext { context, here } => {
@@ -106,12 +106,12 @@ fn detail(version: Version, mismatch: &Mismatch) -> String {
     }
 }
 
-fn remedy(mismatch: &Mismatch) -> &'static str {
+fn remedy(mismatch: &Mismatch, schema: &LocalSchema) -> &'static str {
     match mismatch {
         Mismatch::Contract { lacks_only_rules: true, .. } => {
             "register it, or remove spec.ruleSet if the registry drops rules, as Confluent's community edition does"
         }
-        Mismatch::SharedType { .. } => {
+        Mismatch::SharedType { .. } if !schema.is_in_project => {
             "to see why it is not registered, run \"kubectl get rschema -o wide\"; if all are Ready, set follow: Always on \
              the references that lead to that type"
         }

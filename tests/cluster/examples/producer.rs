@@ -107,3 +107,47 @@ async fn check_fails_a_reverted_field_that_returns_with_another_type() {
         workspace.commit();
     }
 }
+
+#[rstest]
+#[case::alone("")]
+#[case::with_an_edit(" vat:long=0")]
+#[tokio::test]
+async fn check_fails_a_change_that_drops_the_manifests_from_the_base(#[case] new_field: &str) {
+    let workspace = example().await;
+    workspace.git("rm --quiet -r chart");
+    workspace.write("schemas/Money.avsc", record("shop.Money", "cents:long"));
+    workspace.expect("generate", 0, "").await;
+    workspace.commit();
+
+    let base = "kustomize/base/kustomization.yaml";
+    workspace.write(base, workspace.read(base).replace("  - ../../manifests\n", ""));
+    workspace.write("schemas/Money.avsc", record("shop.Money", &format!("cents:long{new_field}")));
+    workspace.expect("generate", 0, "").await;
+
+    let (code, output) = check(&workspace).await;
+    assert!(code == 1 && output.contains("include manifests again"), "{output}");
+}
+
+#[rstest]
+#[case::preview("kustomize/preview")]
+#[case::all_but_the_chart("kustomize argocd")]
+#[tokio::test]
+async fn check_passes_the_removal_of_some_environments(#[case] folders: &str) {
+    let workspace = example().await;
+
+    workspace.git(&format!("rm --quiet -r {folders}"));
+
+    let (code, output) = check(&workspace).await;
+    assert_eq!(code, 0, "{output}");
+}
+
+#[tokio::test]
+async fn check_fails_two_protobuf_fields_with_one_number() {
+    let workspace = example().await;
+    let merged = "syntax = \"proto3\";\nmessage Visit { string a = 1; string b = 1; }\n";
+    workspace.write("schemas/shop.visits-value.proto", merged);
+    workspace.expect("generate", 0, "").await;
+
+    let (code, output) = check(&workspace).await;
+    assert!(code == 1 && output.contains("InvalidElsewhere"), "{output}");
+}

@@ -10,4 +10,4 @@ jobs:
       - uses: actions/checkout@v7
         with: {fetch-depth: 0}
       - uses: OWNER/schema-registrar@v0.6.0
-        with: {fail-on: "StaleOutput,NotDeployed,BreaksRevertedVersion,NumberReused"}
+        with: {fail-on: "StaleOutput,NotDeployed,SubjectChanged,InvalidElsewhere,BreaksRevertedVersion,NumberReused"}

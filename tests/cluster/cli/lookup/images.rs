@@ -94,3 +94,16 @@ async fn errors_name_the_variables() {
     setting.expect("schemas", 2, "SCHEMA_REGISTRAR_PASSWORD").await;
     setting.workspace.expect("lookup schemas", 2, "SCHEMA_REGISTRAR_REGISTRY").await;
 }
+
+#[tokio::test]
+async fn only_files_without_a_project_are_told_to_follow_their_shared_types() {
+    let (setting, _fake) = Setting::with_orders(Flavour::Confluent, &[], "total:Money").await;
+    setting.register("money", &record("Money", A), json!([])).await;
+    setting.register("orders-value", &record("Order", "total:Money"), money(1, "money")).await;
+    setting.workspace.write("schemas/Money.avsc", record("Money", B));
+    setting.expect("schemas", 1, "follow: Always").await;
+
+    setting.workspace.write("registrar.yaml", "include: [schemas]");
+
+    assert!(!setting.expect("schemas", 1, r#"with another "Money""#).await.contains("follow"));
+}
