@@ -78,6 +78,15 @@ fn lookup_adds_at_most_twenty_lines_to_the_pod_template() {
     assert!((1..=20).contains(&(init_container + for_ids)), "{init_container} + {for_ids}");
 }
 
+/// OpenShift assigns the user, and refuses a pod that names one.
+#[rstest]
+fn no_pod_names_a_user(
+    #[values("kustomize/base/deployment.yaml", "chart/templates/deployment.yaml", "argocd/lookup-job.yaml")] file: &str,
+) {
+    let text = std::fs::read_to_string(root().join("examples/producer").join(file)).unwrap();
+    assert!(text.contains("runAsNonRoot: true") && !text.contains("runAsUser"), "{text}");
+}
+
 #[tokio::test]
 async fn preview_overlay_can_be_added_to_a_service_with_imports() {
     let workspace = example().await;
