@@ -27,6 +27,18 @@ pub struct Limits {
     pub allowed_outage: Option<Duration>,
 }
 
+impl Limits {
+    /// The longest wait, if there is a limit, and when it began.
+    fn in_force(self, start: Instant, silent_since: Option<Instant>, has_missing: bool) -> (Option<Duration>, Instant) {
+        match (self.allowed_outage, silent_since) {
+            // An exit would restart the container, and the next outage would then let a rejected build through.
+            (Some(_), _) if has_missing => (None, start),
+            (Some(allowed), Some(since)) => (Some(allowed), since),
+            _ => (Some(self.wait), start),
+        }
+    }
+}
+
 pub enum Conclusion {
     /// The outcome of each schema.
     Answered(Vec<LookupOutcome>),
@@ -48,12 +60,7 @@ pub async fn look_up_all(
     loop {
         let result = poll(connection, &mut lookups).await;
         let silent_since = connection.silent_since().filter(|_| matches!(result, Err(PollError::Outage(_))));
-        let (limit, since) = match limits.allowed_outage.zip(silent_since) {
-            // An exit would restart the container, and the next outage would then let a rejected build through.
-            _ if limits.allowed_outage.is_some() && lookups.iter().any(Lookup::is_missing) => (None, start),
-            Some((allowed, since)) => (Some(allowed), since),
-            None => (Some(limits.wait), start),
-        };
+        let (limit, since) = limits.in_force(start, silent_since, lookups.iter().any(Lookup::is_missing));
         let remaining = limit.map_or(Duration::MAX, |limit| limit.saturating_sub(since.elapsed()));
 
         match result {
@@ -178,4 +185,31 @@ fn classify(failure: RegistryFailure, schema: &LocalSchema, connection: &Connect
         (Reason::RegistryUnauthorized, false) if uses_oauth2 => CommandError::OAuth2(failure),
         (_, false) => CommandError::Registry(failure),
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// All times are seconds since the start.
+    #[rstest::rstest]
+    #[case::outage_is_not_allowed(None, Some(5), false, Some(600))]
+    #[case::registry_answers(Some(60), None, false, Some(600))]
+    #[case::outage_counts_from_the_last_answer(Some(60), Some(5), false, Some(65))]
+    #[case::outage_after_a_missing_schema(Some(60), Some(5), true, None)]
+    #[case::missing_schema(None, None, true, Some(600))]
+    fn wait_ends_at_the_limit_in_force(
+        #[case] allowed_outage: Option<u64>,
+        #[case] silent_since: Option<u64>,
+        #[case] has_missing: bool,
+        #[case] end: Option<u64>,
+    ) {
+        let start = Instant::now();
+        let at = |seconds| start + Duration::from_secs(seconds);
+        let limits = Limits { wait: Duration::from_secs(600), allowed_outage: allowed_outage.map(Duration::from_secs) };
+
+        let (limit, since) = limits.in_force(start, silent_since.map(at), has_missing);
+
+        assert_eq!(limit.map(|limit| since + limit), end.map(at));
+    }
 }

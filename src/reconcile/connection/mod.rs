@@ -566,6 +566,19 @@ mod tests {
         assert_eq!((connection.is_breaker_open(), connection.failure()), (false, None));
     }
 
+    #[tokio::test(start_paused = true)]
+    async fn silence_starts_again_after_any_answer() {
+        let connection = connection();
+        let down = Err(RegistryError::Unreachable { host: "registry:8081".into(), cause: Cause::Refused });
+        let mut seconds_of_silence = Vec::new();
+        for result in [&down, &down, &Ok(()), &down] {
+            connection.record(result);
+            tokio::time::advance(Duration::from_secs(1)).await;
+            seconds_of_silence.push(connection.silent_since().map(|since| since.elapsed().as_secs()));
+        }
+        assert_eq!(seconds_of_silence, [Some(1), Some(2), None, Some(1)]);
+    }
+
     #[test]
     fn closing_a_connection_fails_callers_that_wait_for_the_first_probe() {
         let connection = connection();

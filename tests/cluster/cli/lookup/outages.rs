@@ -54,18 +54,3 @@ async fn missing_schema_is_awaited_without_a_limit(#[case] status: u16, #[case] 
     assert_eq!(process.exit(TIMEOUT).await.code(), Some(0));
     assert!(setting.workspace.read("log").contains("orders-value  2"), "{}", setting.workspace.read("log"));
 }
-
-#[tokio::test]
-async fn registry_that_answers_some_requests_is_no_outage() {
-    let (setting, fake) = Setting::with_orders(Flavour::Confluent, &[A], A).await;
-    fake.fail("GET /subjects/{}/versions/{}", usize::MAX, Fault::Reply(Answer::empty(502)));
-    let command = setting.workspace.command(&setting.line(ALLOWED));
-    let mut process = Process::start("lookup", command, &setting.workspace.0.join("log"));
-
-    // The pauses between these polls add up to more than the allowed outage.
-    fake.until_count(VERSIONS, 5).await;
-    fake.heal();
-
-    assert_eq!(process.exit(TIMEOUT).await.code(), Some(0));
-    assert!(!setting.workspace.read("log").contains("passing"), "{}", setting.workspace.read("log"));
-}
