@@ -1,9 +1,13 @@
-//! The entry point: parses arguments and installs the TLS provider.
+//! The entry point: parses arguments, and installs the allocator and the TLS provider.
 
 use std::process::ExitCode;
 
 use clap::Parser;
 use schema_registrar::cli::{self, Arguments};
+
+/// Parsing makes many small allocations, at which the system's allocator is slower. Users of the library choose their own.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 #[expect(deprecated, reason = "ring has no post-quantum key exchange, but is the one provider that we build")]
 fn main() -> ExitCode {

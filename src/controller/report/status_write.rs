@@ -186,7 +186,7 @@ async fn apply<K: Object, S: Serialize>(
     });
     let params = PatchParams::apply(MANAGER).force();
     loop {
-        let result = send(api, name, &params, &Patch::Apply(object.clone())).await;
+        let result = send(api, name, &params, &Patch::Apply(&object)).await;
         let Err(kube::Error::Api(answer)) = &result else { return result };
         if !remove_undeclared(&mut object, &answer.message) {
             return result;
@@ -222,7 +222,7 @@ async fn send<K: Object>(
     api: &Api<K>,
     name: &str,
     params: &PatchParams,
-    patch: &Patch<serde_json::Value>,
+    patch: &Patch<impl Serialize>,
 ) -> Result<PartialObjectMeta<K>, kube::Error> {
     let request = Request::new(api.resource_url()).patch_subresource("status", name, params, patch);
     let mut request = request.map_err(kube::Error::BuildRequest)?;

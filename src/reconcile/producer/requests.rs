@@ -4,6 +4,7 @@
 //! that they got. The other formats need one lookup.
 
 use std::collections::HashSet;
+use std::sync::OnceLock;
 
 use super::java_strings::has_some_java_strings;
 use super::obstacle::LookupProblem;
@@ -29,7 +30,8 @@ pub struct Request {
     pub expected: Stored,
     /// The imports whose versions it sends as references.
     pub imports: Vec<String>,
-    pub depends_on_normalization: bool,
+    /// Computed on first use, because it parses the text, and most writes do not need it.
+    depends_on_normalization: OnceLock<bool>,
     /// The full names of the Protobuf messages that it declares at the top level, each with whether a field uses it.
     messages: Vec<(String, bool)>,
 }
@@ -69,7 +71,7 @@ impl Requests {
 
     /// The obstacle for a version that is registered with or without normalization, on a registry that adds none.
     pub fn normalization_obstacle(&self, is_normalized: bool) -> Option<LookupProblem> {
-        if !self.in_order().any(|request| request.depends_on_normalization) {
+        if !self.in_order().any(Request::depends_on_normalization) {
             return None;
         }
         match (self.own.expected.schema_type, is_normalized) {
@@ -99,12 +101,17 @@ impl Requests {
 }
 
 impl Request {
+    pub fn depends_on_normalization(&self) -> bool {
+        let Stored { schema_type, text, .. } = &self.expected;
+        *self.depends_on_normalization.get_or_init(|| depends_on_normalization(*schema_type, text))
+    }
+
     fn of(name: &str, stored: &Stored) -> Request {
         let mut request = Request {
             name: name.to_owned(),
             expected: stored.clone(),
             imports: Vec::new(),
-            depends_on_normalization: depends_on_normalization(stored.schema_type, &stored.text),
+            depends_on_normalization: OnceLock::new(),
             messages: Vec::new(),
         };
         if stored.schema_type == SchemaType::Protobuf

@@ -40,7 +40,7 @@ pub fn predicted_obstacles(placed: &PlacedSchema, snapshot: &Snapshot, is_on_con
     if is_on_confluent && normalizes(&declared_settings(placed, None)) != Some(true) {
         obstacles.extend(requests.normalization_obstacle(schema_is_normalized));
         // A producer that normalizes its schema also normalizes the imports that it looks up.
-        for import in requests.imports.iter().filter(|import| import.depends_on_normalization) {
+        for import in requests.imports.iter().filter(|import| import.depends_on_normalization()) {
             if schema_is_normalized && !schema_of(&import.expected.subject).is_some_and(is_normalized) {
                 obstacles.push(LookupProblem::ImportNotFound { import: import.name.clone() });
             }

@@ -143,7 +143,7 @@ impl Producer<'_> {
             _ if was_just_registered => false,
             _ => {
                 latest.is_respelled
-                    || self.requests.own.depends_on_normalization
+                    || self.requests.own.depends_on_normalization()
                     || contract_setting(&self.declared).is_some()
             }
         }
@@ -172,7 +172,7 @@ impl Producer<'_> {
     /// Checks whether a successful lookup relies on a `normalize` setting that is about to be turned off.
     async fn ending_normalization(&self) -> LookupResult<Option<LookupProblem>> {
         let is_ending = normalizes(&self.declared) == Some(false)
-            && self.requests.own.depends_on_normalization
+            && self.requests.own.depends_on_normalization()
             && normalizes(&self.effective_settings().await?) == Some(true);
         Ok(is_ending.then_some(LookupProblem::NormalizationEnds))
     }
