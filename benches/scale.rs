@@ -165,24 +165,40 @@ async fn measure_consumers() {
     first.sigterm(TIMEOUT).await;
 
     fake.clear_log();
-    let second = start(&server).await;
+    // Without a lease, because losing it would empty the caches before the new list.
+    let mut second = chart::start_operator_with(&server, &["--log=warn"], &[]).await;
     reach(&second, "reconciles_total{kind=\"Schema\"", SUBJECTS, 200).await;
     reach(&second, "reconciles_total{kind=\"SchemaConsumer\"", CONSUMERS, 200).await;
+    let memory = memory.max(second.peak_memory());
+    let requests_for_restart = fake.log().len();
+    force_new_list(&server, &mut second).await;
 
     println!("\n| {CONSUMERS} consumers of {SUBJECTS} subjects | |\n|---|---|");
-    println!("| Peak memory | {} MiB |", memory.max(second.peak_memory()) >> 20);
+    println!("| Peak memory | {} MiB |", memory >> 20);
+    println!("| Peak memory when all are listed again | {} MiB |", second.peak_memory() >> 20);
     println!("| Registry requests until all are Ready | {requests} |");
     for (name, (requests, checks)) in [("without", without), ("with", with)] {
         println!(
             "| Registry requests in a minute of drift checks, {name} consumers | {requests} for {checks} checks |"
         );
     }
-    println!("| Registry requests for a restart | {} |", fake.log().len());
+    println!("| Registry requests for a restart | {requests_for_restart} |");
     for (name, (elapsed, spent)) in
         [("An added field, until it is registered", added), ("A removed field, until it is held", removed)]
     {
         println!("| {name}, with 200 consumers | {elapsed:.2?}, of which {spent:.2} s in reconciles |");
     }
+}
+
+/// Lets the watch of consumers miss an event that the API server then forgets, and waits until the operator has seen it.
+async fn force_new_list(server: &ApiServer, operator: &mut Operator) {
+    let writes = operator.metric(WRITES_OF_CONSUMERS).await as usize;
+    operator.signal("STOP");
+    server.restart().await;
+    create_consumer(&Api::namespaced(server.client().await, "default"), usize::MAX, 1).await;
+    server.restart().await;
+    operator.signal("CONT");
+    reach(operator, WRITES_OF_CONSUMERS, writes + 1, 1000).await;
 }
 
 /// Compares 1,000 consumers before and after they name ten pods each.
