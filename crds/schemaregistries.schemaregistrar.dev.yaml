@@ -65,7 +65,7 @@ spec:
               same namespace name it in registryRef.
             properties:
               access:
-                description: "The namespaces that may use this registry, and their permissions. One rule must permit everything that a resource declares. Unset: nobody for a ClusterSchemaRegistry, and no restriction for a SchemaRegistry."
+                description: "The namespaces that may use this registry, and their permissions. One rule must permit everything that a resource declares. Unset: nobody may use a ClusterSchemaRegistry. A SchemaRegistry serves only its own namespace, which these rules can restrict further."
                 items:
                   description: Grants some namespaces the right to manage some subjects.
                   properties:
@@ -171,7 +171,7 @@ spec:
                       maxItems: 3
                       type: array
                     subjects:
-                      description: "Subject patterns, with an asterisk for any text and ? for one character. {namespace} stands for the resource's namespace; set it off with a dot, slash or underscore, and put no wildcard before it. Patterns are relative to spec.context; another context must be spelled out. Unset: all subjects of that context."
+                      description: "Subject patterns, with an asterisk for any text and ? for one character. {namespace} stands for the resource's namespace; separate it with a dot, slash, colon or underscore, and put no wildcard before it. Patterns are relative to spec.context; another context must be spelled out. Unset: all subjects of that context."
                       items:
                         maxLength: 1024
                         minLength: 1

@@ -15,8 +15,8 @@ pub struct AccessRule {
     /// The namespaces that the rule applies to. An empty selector matches all.
     pub namespace_selector: NamespaceSelector,
     /// Subject patterns, with an asterisk for any text and ? for one character. {namespace} stands for the resource's
-    /// namespace; set it off with a dot, slash or underscore, and put no wildcard before it. Patterns are relative to
-    /// spec.context; another context must be spelled out. Unset: all subjects of that context.
+    /// namespace; separate it with a dot, slash, colon or underscore, and put no wildcard before it. Patterns are relative
+    /// to spec.context; another context must be spelled out. Unset: all subjects of that context.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 64), inner(length(min = 1, max = 1024)))]
     pub subjects: Option<Vec<String>>,

@@ -2,7 +2,9 @@
 
 use std::borrow::Cow;
 
-use k8s_openapi::apiextensions_apiserver::pkg::apis::apiextensions::v1::CustomResourceDefinition;
+use k8s_openapi::apiextensions_apiserver::pkg::apis::apiextensions::v1::{
+    CustomResourceDefinition, JSONSchemaProps, JSONSchemaPropsOrArray,
+};
 use kube::core::{ClusterResourceScope, ObjectMeta};
 use kube::{CustomResourceExt, Resource};
 use serde::Deserialize;
@@ -57,10 +59,25 @@ pub(super) fn crd() -> CustomResourceDefinition {
         let description = "A connection to one Kafka schema registry, shared by the namespaces in spec.access. \
                            Its Secrets are in the operator's namespace.";
         (root.title, root.description) = (Some(KIND.into()), Some(description.into()));
-        let spec = root.properties.as_mut().and_then(|properties| properties.get_mut("spec"));
-        if let Some(rules) = spec.and_then(|spec| spec.x_kubernetes_validations.as_mut()) {
+        let Some(spec) = root.properties.as_mut().and_then(|properties| properties.get_mut("spec")) else { continue };
+        spec.description = Some(description.into());
+        describe_references(spec);
+        if let Some(rules) = &mut spec.x_kubernetes_validations {
             rules.retain(|rule| rule.rule != NO_OPERATOR_TOKEN);
         }
     }
     crd
+}
+
+/// Says where the referenced Secrets and ConfigMaps are, because this kind has no namespace.
+fn describe_references(field: &mut JSONSchemaProps) {
+    if let Some(description) = &mut field.description {
+        *description = description.replace("the namespace of this resource", "the operator's namespace");
+    }
+    if let Some(properties) = &mut field.properties {
+        properties.values_mut().for_each(describe_references);
+    }
+    if let Some(JSONSchemaPropsOrArray::Schema(item)) = &mut field.items {
+        describe_references(item);
+    }
 }

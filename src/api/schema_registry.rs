@@ -132,7 +132,8 @@ pub struct SchemaRegistrySpec {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reset_removed_settings: Option<bool>,
     /// The namespaces that may use this registry, and their permissions. One rule must permit everything that a
-    /// resource declares. Unset: nobody for a ClusterSchemaRegistry, and no restriction for a SchemaRegistry.
+    /// resource declares. Unset: nobody may use a ClusterSchemaRegistry. A SchemaRegistry serves only its own namespace,
+    /// which these rules can restrict further.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 256))]
     pub access: Option<Vec<AccessRule>>,

@@ -17,7 +17,7 @@ use crate::repository::error::CommandError;
     // A variable that was set for `plan` may name production.
     mut_arg("registry", |flag| flag.env(None).required(true).help("The base URL of the registry to write to. No variable sets it")),
     mut_arg("against", |flag| flag.help("A directory or file with the manifests that were last applied. It stands in for git history")),
-    mut_arg("against_git", |flag| flag.help("The git revision that was last applied").long_help("The git revision that was last applied. Subjects that were added since count as new. Empty or all zeros: none")),
+    mut_arg("against_git", |flag| flag.help("The git revision that was last applied").long_help("The git revision that was last applied. Subjects that were added since count as new. Default, also if it is empty or all zeros: the parent of HEAD, or HEAD if a schema has uncommitted changes")),
     mut_arg("allow_empty_base", |flag| flag.help("Accepts an --against that is empty")),
     mut_arg("cluster", |flag| flag.hide_short_help(true)),
     mut_arg("level", |flag| flag.hide(true)),
@@ -26,18 +26,21 @@ use crate::repository::error::CommandError;
 pub struct ApplyArguments {
     /// For a pipeline: the ref on origin that records the last applied commit.
     ///
-    /// An example is refs/applied/production. The registry must have that commit's schemas, and the ref moves after
-    /// each success. Until it exists, --against-git stands in for it.
+    /// An example is refs/applied/production. The registry must have that commit's schemas. After a success the ref
+    /// moves to HEAD, except for a late job, or a hotfix that is behind the recorded commit or has an earlier date.
+    /// Until the ref exists, --against-git stands in for it.
     #[arg(long, value_name = "REF", conflicts_with = "against")]
     pub applied_ref: Option<String>,
     /// With --applied-ref: a further branch that may write; * is any text. Repeatable.
     ///
-    /// On GitHub and GitLab, a run only checks unless it is for the default branch, a protected branch or a tag.
+    /// On GitHub and GitLab, a run only checks unless it is for a tag, the default branch, a protected branch, or a
+    /// branch that has itself applied a commit that is not merged yet. A run for a pull request never writes.
     #[arg(long, hide_short_help = true, value_name = "NAME", requires = "applied_ref")]
     pub branch: Vec<String>,
     /// Confirms that no message carries an id that this registry has lost.
     ///
-    /// Needed if it is empty, or lacks an old subject.
+    /// A new subject needs it if the registry or its context is empty, if a subject of the last applied commit is
+    /// missing, or if there is no history to read. It also skips the check of the schemas of --applied-ref.
     #[arg(long)]
     pub new_registry: bool,
     /// Continues from the newest commit whose subjects the registry has, for a job that cannot record what it applied.

@@ -25,7 +25,7 @@ pub struct CheckArguments {
     pub against: Option<PathBuf>,
     /// The git revision that the change will be merged into.
     ///
-    /// Only changes since the merge base are judged.
+    /// Only changes since the merge base are judged. To plan a run of apply, name the last applied commit.
     #[arg(long, value_name = "REV", conflicts_with = "against")]
     pub against_git: Option<String>,
     /// Accepts a base that is empty, or that lacks a rendered file. Their Schemas count as new.

@@ -63,11 +63,11 @@ spec:
         properties:
           spec:
             description: >-
-              A connection to one Kafka Schema Registry. Schemas and SubjectConfigs of the
-              same namespace name it in registryRef.
+              A connection to one Kafka schema registry, shared by the namespaces in
+              spec.access. Its Secrets are in the operator's namespace.
             properties:
               access:
-                description: "The namespaces that may use this registry, and their permissions. One rule must permit everything that a resource declares. Unset: nobody for a ClusterSchemaRegistry, and no restriction for a SchemaRegistry."
+                description: "The namespaces that may use this registry, and their permissions. One rule must permit everything that a resource declares. Unset: nobody may use a ClusterSchemaRegistry. A SchemaRegistry serves only its own namespace, which these rules can restrict further."
                 items:
                   description: Grants some namespaces the right to manage some subjects.
                   properties:
@@ -173,7 +173,7 @@ spec:
                       maxItems: 3
                       type: array
                     subjects:
-                      description: "Subject patterns, with an asterisk for any text and ? for one character. {namespace} stands for the resource's namespace; set it off with a dot, slash or underscore, and put no wildcard before it. Patterns are relative to spec.context; another context must be spelled out. Unset: all subjects of that context."
+                      description: "Subject patterns, with an asterisk for any text and ? for one character. {namespace} stands for the resource's namespace; separate it with a dot, slash, colon or underscore, and put no wildcard before it. Patterns are relative to spec.context; another context must be spelled out. Unset: all subjects of that context."
                       items:
                         maxLength: 1024
                         minLength: 1
@@ -202,7 +202,7 @@ spec:
                         description: The Secret with the user name and password.
                         properties:
                           name:
-                            description: The name of the object, in the namespace of this resource.
+                            description: The name of the object, in the operator's namespace.
                             maxLength: 253
                             minLength: 1
                             pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
@@ -241,7 +241,7 @@ spec:
                         description: The Secret with the token.
                         properties:
                           name:
-                            description: The name of the object, in the namespace of this resource.
+                            description: The name of the object, in the operator's namespace.
                             maxLength: 253
                             minLength: 1
                             pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
@@ -304,7 +304,7 @@ spec:
                             pattern: ^[-._a-zA-Z0-9]+$
                             type: string
                           name:
-                            description: The name of the object, in the namespace of this resource.
+                            description: The name of the object, in the operator's namespace.
                             maxLength: 253
                             minLength: 1
                             pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
@@ -323,7 +323,7 @@ spec:
                             pattern: ^[-._a-zA-Z0-9]+$
                             type: string
                           name:
-                            description: The name of the object, in the namespace of this resource.
+                            description: The name of the object, in the operator's namespace.
                             maxLength: 253
                             minLength: 1
                             pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
@@ -432,7 +432,7 @@ spec:
                     description: "A Secret with the store's keys, such as AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. It needs the label schemaregistrar.dev/credentials: \"true\"."
                     properties:
                       name:
-                        description: The name of the object, in the namespace of this resource.
+                        description: The name of the object, in the operator's namespace.
                         maxLength: 253
                         minLength: 1
                         pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
@@ -532,7 +532,7 @@ spec:
                           pattern: ^[-._a-zA-Z0-9]+$
                           type: string
                         name:
-                          description: The name of the object, in the namespace of this resource.
+                          description: The name of the object, in the operator's namespace.
                           maxLength: 253
                           minLength: 1
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
@@ -974,7 +974,7 @@ spec:
                         - ConfigMap
                         type: string
                       name:
-                        description: The name of the object, in the namespace of this resource.
+                        description: The name of the object, in the operator's namespace.
                         maxLength: 253
                         minLength: 1
                         pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$

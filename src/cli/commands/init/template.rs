@@ -108,6 +108,7 @@ resetRemovedSettings: true
 subject: "{{default}}"
 
 # Settings for some files; for each setting, the first match wins. When you move a file, update its path here.
+# A second rule with the same files adds a second subject.
 # {review}
 {rules}
 
