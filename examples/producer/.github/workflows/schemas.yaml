@@ -9,5 +9,5 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with: {fetch-depth: 0}
-      - uses: OWNER/schema-registrar@v0.6.0
+      - uses: OWNER/schema-registrar@v0.7.0
         with: {fail-on: "StaleOutput,NotDeployed,SubjectChanged,InvalidElsewhere,BreaksRevertedVersion,NumberReused"}
