@@ -46,10 +46,11 @@ async fn format_version_1_is_restored(#[case] file: Vec<u8>) {
     assert_same(&dump(&target).await, &dump(&expected).await, "restored");
 }
 
-/// That release's operator wrote the prefix on Confluent 8.3.1, before and after it registered its versions.
+/// That release's operator wrote the prefix on Confluent 8.3.1. The last version that it registered is of `orders`.
 #[rstest::rstest]
 #[case("0.4.0", 5)]
 #[case("0.5.0", 6)]
+#[case("0.6.0", 11)]
 #[tokio::test]
 async fn prefix_of_an_earlier_release_is_restored(#[case] release: &str, #[case] versions: usize) {
     let prefix = format!("{}/tests/cluster/backup/prefix-{release}", env!("CARGO_MANIFEST_DIR"));

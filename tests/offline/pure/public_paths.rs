@@ -6,20 +6,21 @@ use schema_registrar::Timings;
 
 mod api {
     use schema_registrar::api::{
-        AccessRule, Acknowledgement, Adoption, AdviceStatus, Allow, AnyDeletionPolicy, Auth, BackupSpec, BackupStatus,
-        BasicAuth, BearerAuth, BrokenConsumer, BrokenDependent, CaRef, ClientAuthentication, CompatibilityStatus,
-        ConfigDeletionPolicy, ConsumerPods, ConsumersStatus, ContractRule, DataKind, DeclaredSchema, DeletionPolicy,
-        DriftPolicy, EarlierPods, Enforcement, Follow, GROUP, GlobalConfig, Header, HistoryStatus, HistoryViolation,
-        ImplementationChoice, ImplementationStatus, ImportedSchema, KeyRef, LabelOperator, LabelRequirement,
-        LastApplied, LeftAlone, Level, LevelEntry, LevelEntryStatus, LevelStatus, LevelVerdict, LevelVerdicts, Limits,
-        LocalRef, LossStatus, ManagedKind, Management, Metadata, MissingVersion, Mode, NameStyle, NamespaceSelector,
-        NamingStrategy, OAuth2, Override, OverrideStatus, PAUSED_ANNOTATION, PodDeclaration, PodSelector,
-        PolicyException, RECONCILE_ANNOTATION, ReadProblemStatus, Reason, RecordRole, ReferenceStatus, RegistryKind,
-        RegistryRef, RequiredTag, Requirement, Role, RolloutStatus, RuleSet, Schema, SchemaConsumer,
-        SchemaConsumerSpec, SchemaConsumerStatus, SchemaPolicy, SchemaReference, SchemaRegistry, SchemaRegistrySpec,
-        SchemaRegistryStatus, SchemaSource, SchemaSpec, SchemaStatus, SchemaType, SubjectConfig, SubjectConfigSpec,
-        SubjectConfigStatus, SubjectNaming, Tls, UnknownWord, VerdictChoice, ViolatedRule, ViolationStatus,
-        WaitingChange, WhenUnsure, crds, find_condition, to_yaml,
+        AccessRule, Acknowledgement, Adoption, AdviceStatus, Allow, AnyDeletionPolicy, AppliedSettings, Auth,
+        BackupSpec, BackupStatus, BasicAuth, BearerAuth, BrokenConsumer, BrokenDependent, CaRef, ClientAuthentication,
+        CompatibilityStatus, ConfigDeletionPolicy, ConsumerPods, ConsumersStatus, ContractRule, DataKind,
+        DeclaredSchema, DeletionPolicy, DriftPolicy, EarlierPods, EarlierVersion, Enforcement, Follow, GROUP,
+        GlobalConfig, Header, HistoryStatus, HistoryViolation, ImplementationChoice, ImplementationStatus,
+        ImportedSchema, KeyRef, LabelOperator, LabelRequirement, LastApplied, LeftAlone, Level, LevelEntry,
+        LevelEntryStatus, LevelStatus, LevelVerdict, LevelVerdicts, Limits, LocalRef, LossStatus, ManagedKind,
+        Management, Metadata, MissingVersion, Mode, NameStyle, NamespaceSelector, NamingStrategy, OAuth2, Override,
+        OverrideStatus, PAUSED_ANNOTATION, PodDeclaration, PodSelector, PolicyException, RECONCILE_ANNOTATION,
+        ReadProblemStatus, ReadyWhen, Reason, RecordRole, ReferenceStatus, RegistryKind, RegistryRef, RequiredTag,
+        Requirement, Role, RolloutStatus, RuleSet, Schema, SchemaConsumer, SchemaConsumerSpec, SchemaConsumerStatus,
+        SchemaPolicy, SchemaReference, SchemaRegistry, SchemaRegistrySpec, SchemaRegistryStatus, SchemaSource,
+        SchemaSpec, SchemaStatus, SchemaType, SubjectConfig, SubjectConfigSpec, SubjectConfigStatus, SubjectNaming,
+        Tls, UnknownWord, VerdictChoice, ViolatedRule, ViolationStatus, WaitingChange, WhenUnsure, crds,
+        find_condition, to_yaml,
     };
 }
 

@@ -21,6 +21,7 @@ use crate::fixture::world::World;
 #[case::from_35b9275b_on_confluent("35b9275b-confluent", Flavour::Confluent, include_str!("35b9275b-confluent.json"))]
 #[case::from_6ca64dc3_on_confluent("6ca64dc3-confluent", Flavour::Confluent, include_str!("6ca64dc3-confluent.json"))]
 #[case::from_9d4dd571_on_confluent("9d4dd571-confluent", Flavour::Confluent, include_str!("9d4dd571-confluent.json"))]
+#[case::from_0176c93d_on_confluent("0176c93d-confluent", Flavour::Confluent, include_str!("0176c93d-confluent.json"))]
 #[tokio::test]
 async fn an_upgrade_writes_nothing(#[case] name: &str, #[case] flavour: Flavour, #[case] fixture: &str) {
     let (world, fake) = (World::lease("upgrade").await, Fake::start(flavour).await);
@@ -56,8 +57,12 @@ async fn an_upgrade_writes_nothing(#[case] name: &str, #[case] flavour: Flavour,
         })
         .await;
         assert_eq!(now.object["status"]["candidate"].is_null(), old["status"]["candidate"].is_null(), "{now}");
-        for field in ["/latestVersion", "/id", "/lastApplied/version", "/compatibility/level"] {
+        for field in ["/latestVersion", "/id", "/lastApplied/version", "/compatibility/level", "/earlierVersion"] {
             assert_eq!(now.object["status"].pointer(field), old["status"].pointer(field), "{field} of {now}");
+        }
+        // A revert of the level depends on this record, which only later releases have.
+        if let Some(record) = old["status"].get("appliedSettings") {
+            assert_eq!(now.object["status"]["appliedSettings"], *record, "{now}");
         }
     }
     let log = fake.log();
