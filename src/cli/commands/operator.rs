@@ -84,8 +84,6 @@ enum RunError {
 
 /// Runs until a signal ends it.
 pub fn run(arguments: &RunArguments) -> ExitCode {
-    // By default the allocator keeps freed pages for a while, which adds about 10 MiB to a pod's peak.
-    mimalloc::option_set(mimalloc::sys::mi_option_purge_delay, 0);
     telemetry::start_logs(arguments.log_format, &arguments.log);
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build();
     match runtime.map_err(RunError::from).and_then(|runtime| runtime.block_on(run_operator(arguments))) {
