@@ -33,8 +33,9 @@ pub struct ApplyArguments {
     pub applied_ref: Option<String>,
     /// With --applied-ref: a further branch that may write; * is any text. Repeatable.
     ///
-    /// On GitHub and GitLab, a run only checks unless it is for a tag, the default branch, a protected branch, or a
-    /// branch that has itself applied a commit that is not merged yet. A run for a pull request never writes.
+    /// On GitHub and GitLab, a run only checks unless it is for a tag, the default branch, a protected branch, or the
+    /// branch that has applied the recorded commit, while that is not merged. A pull request only checks there, and on
+    /// Azure Pipelines, Bitbucket and Jenkins.
     #[arg(long, hide_short_help = true, value_name = "NAME", requires = "applied_ref")]
     pub branch: Vec<String>,
     /// Confirms that no message carries an id that this registry has lost.
