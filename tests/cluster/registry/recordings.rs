@@ -43,7 +43,7 @@ async fn the_fake_applies_settings_as_confluent_did() {
 }
 
 /// Scenarios that the fake follows only up to a step, because it does not model something.
-const PARTIAL: [(&str, usize); 12] = [
+const PARTIAL: [(&str, usize); 11] = [
     ("cfg-metadata-rules", 22),  // Unknown keys in metadata.
     ("mode-import-subject", 16), // Ids after an import.
     ("mode-import-existing", 15),
@@ -52,10 +52,9 @@ const PARTIAL: [(&str, usize); 12] = [
     ("cfg-reserved", 3),
     ("cfg-validate-fields", 16),
     ("meta-group", 10),
-    ("meta-shape", 0),      // The sorting of tags.
-    ("mode-forward", 0),    // The mode FORWARD.
-    ("ctx-lookup-leak", 3), // Reads that fall back to another context.
-    ("ctx-names", 4),       // Malformed context names.
+    ("meta-shape", 0),   // The sorting of tags.
+    ("mode-forward", 0), // The mode FORWARD.
+    ("ctx-names", 4),    // Malformed context names.
 ];
 
 /// Unsupported reads are skipped, and a scenario ends at its first unsupported write.

@@ -13,6 +13,7 @@ const OLDER: Option<[u32; 3]> = Some([7, 6, 1]);
 #[case::confluent(Flavour::Confluent, None, "suite-confluent-8.3.1")]
 #[case::older_confluent(Flavour::Confluent, OLDER, "suite-confluent-7.6.1")]
 #[case::karapace(Flavour::Karapace, None, "suite-karapace-6.2.0")]
+#[case::confluent_contexts(Flavour::Confluent, None, "contexts-confluent-8.3.1")]
 #[case::confluent_backup(Flavour::Confluent, None, "backup-confluent-8.3.1")]
 #[case::confluent_restore(Flavour::Confluent, None, "restore-confluent-8.3.1")]
 #[case::older_confluent_backup(Flavour::Confluent, OLDER, "backup-confluent-7.6.1")]

@@ -16,7 +16,7 @@ use super::references::referenced_by;
 use super::store::{GLOBAL, Store, context, qualified};
 use compatibility::check;
 use delete::{delete_subject, delete_version};
-use read::{by_id, find, lookup, schema, stored, subjects, versions};
+use read::{by_id_in, context_of_id, find, in_any_context, lookup, schema, stored, subjects, versions};
 use register::register;
 use settings::{config, mode, mode_of};
 
@@ -62,24 +62,19 @@ fn route(store: &mut Store, judge: &Judge, request: &Request) -> Answered {
     match (method, path.as_slice()) {
         ("GET", []) => Ok(Answer::ok(json!({}))),
         ("GET", ["subjects"]) => Ok(subjects(store, request)),
-        ("POST", ["subjects", subject]) => lookup(store, request, subject),
+        ("POST", ["subjects", subject]) => in_any_context(store, subject, |name| lookup(store, request, name)),
         ("DELETE", ["subjects", subject]) => delete_subject(store, request, subject),
         ("GET", ["subjects", subject, "versions"]) => versions(store, request, subject),
         ("POST", ["subjects", subject, "versions"]) => register(store, judge, request, subject),
-        ("GET", ["subjects", subject, "versions", version]) => {
-            let read = |name: &str| {
-                find(store, name, version, request.flag("deleted")).map(|it| Answer::ok(stored(name, it, true)))
-            };
-            // A name without a context is also searched in the other contexts.
-            let others = || store.names(":.", |name| name[context(name).len()..] == **subject);
-            read(subject).or_else(|missing| others().iter().find_map(|name| read(name).ok()).ok_or(missing))
-        }
+        ("GET", ["subjects", subject, "versions", version]) => in_any_context(store, subject, |name| {
+            find(store, name, version, request.flag("deleted")).map(|it| Answer::ok(stored(name, it, true)))
+        }),
         ("GET", ["subjects", subject, "versions", version, "schema"]) => {
-            find(store, subject, version, request.flag("deleted")).map(schema)
+            in_any_context(store, subject, |name| find(store, name, version, request.flag("deleted")).map(schema))
         }
-        ("GET", ["subjects", subject, "versions", version, "referencedby"]) => {
-            Ok(referenced_by(store, subject, find(store, subject, version, false)?.version, request.flag("deleted")))
-        }
+        ("GET", ["subjects", subject, "versions", version, "referencedby"]) => in_any_context(store, subject, |name| {
+            Ok(referenced_by(store, name, find(store, name, version, true)?.version, request.flag("deleted")))
+        }),
         ("DELETE", ["subjects", subject, "versions", version]) => delete_version(store, request, subject, version),
         ("POST", ["compatibility", "subjects", subject, "versions"]) => check(store, judge, request, subject, None),
         ("POST", ["compatibility", "subjects", subject, "versions", version]) => {
@@ -95,7 +90,9 @@ fn route(store: &mut Store, judge: &Judge, request: &Request) -> Answered {
         ("GET", ["schemas"]) => Ok(read::all_versions(store, request)),
         ("GET", ["contexts"]) => Ok(read::contexts(store)),
         ("GET", ["schemas", "types"]) => Ok(Answer::ok(json!(["JSON", "PROTOBUF", "AVRO"]))),
-        ("GET", ["schemas", "ids", id, what @ ..]) => by_id(store, request, id, what),
+        ("GET", ["schemas", "ids", id, what @ ..]) => {
+            by_id_in(store, request, context_of_id(store, request, id), id, what)
+        }
         ("GET", ["v1", "metadata", "version"]) => {
             let [major, minor, patch] = store.deployment.release.unwrap_or([8, 3, 1]);
             Ok(Answer::ok(json!({"version": format!("{major}.{minor}.{patch}"), "commitId": "0"})))

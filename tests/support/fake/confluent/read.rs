@@ -99,11 +99,38 @@ pub fn registered(entry: &Entry, complete: bool) -> Value {
     body
 }
 
+/// The subjects of other contexts that have this name. None for a subject in a named context.
+fn namesakes<'a>(store: &'a Store, subject: &'a str) -> impl Iterator<Item = &'a str> {
+    let names = store.subjects.keys().map(String::as_str).filter(|name| !context(name).is_empty());
+    names.filter(move |name| name[context(name).len()..] == *subject)
+}
+
+/// What the default context lacks is searched in the other contexts. No setting turns that off.
+pub fn in_any_context(store: &Store, subject: &str, read: impl Fn(&str) -> Answered) -> Answered {
+    match read(subject) {
+        Err(missing) if missing.status == 404 => {
+            namesakes(store, subject).find_map(|name| read(name).ok()).ok_or(missing)
+        }
+        answered => answered,
+    }
+}
+
+/// The context in which an id is read. The parameter `subject` in another context beats the default context's own id.
+pub fn context_of_id<'a>(store: &'a Store, request: &'a Request, id: &str) -> &'a str {
+    let asked = request.param("subject").unwrap_or_default();
+    let has_id = |name: &&str| store.all(name).any(|entry| id.parse() == Ok(entry.id));
+    context(std::iter::once(asked).chain(namesakes(store, asked)).find(has_id).unwrap_or(asked))
+}
+
 pub fn by_id(store: &Store, request: &Request, id: &str, what: &[&str]) -> Answered {
+    by_id_in(store, request, request.param("subject").unwrap_or_default(), id, what)
+}
+
+/// `asked` is a subject or a context.
+pub fn by_id_in(store: &Store, request: &Request, asked: &str, id: &str, what: &[&str]) -> Answered {
     let Ok(number) = id.parse::<i64>() else {
         return Err(Answer::error(404, 404, "HTTP 404 Not Found"));
     };
-    let asked = request.param("subject").unwrap_or_default();
     let is_visible = |name: &str| context(name) == context(asked) || name == qualified(name, asked);
     let Some((subject, entry)) = store.everything().find(|(name, entry)| entry.id == number && is_visible(name)) else {
         let message =
