@@ -75,6 +75,16 @@ spec:
                         block:
                           description: "Whether a SchemaConsumer may block the changes of a Schema in another namespace. The rule must list SchemaConsumer in resources. Unset: no."
                           type: boolean
+                        compatibilityPolicies:
+                          description: "List LENIENT to permit that compatibilityPolicy. STRICT and LOGICAL are always permitted. Unset: LENIENT is permitted only if the level NONE is."
+                          items:
+                            enum:
+                            - STRICT
+                            - LENIENT
+                            - LOGICAL
+                            type: string
+                          maxItems: 3
+                          type: array
                         deletionPolicies:
                           description: "The permitted deletion policies besides Retain. Unset: SoftDelete and Reset."
                           items:
@@ -87,7 +97,7 @@ spec:
                           maxItems: 4
                           type: array
                         levels:
-                          description: "The permitted compatibility levels. compatibilityGroup and LENIENT weaken the check, and need NONE here. Unset: all."
+                          description: "The permitted compatibility levels. compatibilityGroup weakens the check, and needs NONE here. Unset: all."
                           items:
                             enum:
                             - NONE
@@ -889,7 +899,7 @@ spec:
                       minItems: 1
                       type: array
                     subjects:
-                      description: "Subject patterns, with an asterisk for any text and ? for one character. They are relative to the registry's context; another context must be spelled out. Unset: all subjects."
+                      description: "Subject patterns, with an asterisk for any text and ? for one character. {namespace} stands for the Schema's namespace. They are relative to the registry's context; another context must be spelled out. Unset: all subjects."
                       items:
                         maxLength: 1024
                         minLength: 1

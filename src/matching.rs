@@ -11,6 +11,12 @@ pub type Labels = BTreeMap<String, String>;
 /// The label in which Kubernetes repeats a namespace's name.
 pub const NAME_LABEL: &str = "kubernetes.io/metadata.name";
 
+/// In a subject pattern, this stands for the namespace of the resource.
+pub const PLACEHOLDER: &str = "{namespace}";
+
+/// What the placeholder matches if the namespace's name is not known.
+pub const ANY_NAME: &str = "?*";
+
 /// What is known about a namespace. Manifests often leave its name to a deployer, and rarely include its labels.
 #[derive(Clone, Debug, Default)]
 pub struct Namespace {

@@ -35,11 +35,15 @@ pub struct AccessRule {
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct Allow {
-    /// The permitted compatibility levels. compatibilityGroup and LENIENT weaken the check, and need NONE here. Unset:
-    /// all.
+    /// The permitted compatibility levels. compatibilityGroup weakens the check, and needs NONE here. Unset: all.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 7))]
     pub levels: Option<Vec<Level>>,
+    /// List LENIENT to permit that compatibilityPolicy. STRICT and LOGICAL are always permitted. Unset: LENIENT is
+    /// permitted only if the level NONE is.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 3), extend("items" = {"type": "string", "enum": ["STRICT", "LENIENT", "LOGICAL"]}))]
+    pub compatibility_policies: Option<Vec<String>>,
     /// The permitted subject modes. Unset: none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 5))]

@@ -36,8 +36,8 @@ pub struct SchemaPolicy {
     /// The name by which messages refer to the policy.
     #[schemars(length(min = 1, max = 63))]
     pub name: String,
-    /// Subject patterns, with an asterisk for any text and ? for one character. They are relative to the registry's
-    /// context; another context must be spelled out. Unset: all subjects.
+    /// Subject patterns, with an asterisk for any text and ? for one character. {namespace} stands for the Schema's
+    /// namespace. They are relative to the registry's context; another context must be spelled out. Unset: all subjects.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 64), inner(length(min = 1, max = 1024)))]
     pub subjects: Option<Vec<String>>,

@@ -8,7 +8,7 @@ use serde_json::Value;
 use super::violation::Rule;
 use crate::api::{Enforcement, Level, SchemaPolicy, ViolatedRule};
 use crate::compat::advice::Code;
-use crate::matching::{Namespace, matches_subject, relative_to};
+use crate::matching::{ANY_NAME, Namespace, PLACEHOLDER, matches_subject, relative_to};
 use crate::schema::Subject;
 
 /// The policies of one registry resource or project file.
@@ -54,6 +54,7 @@ pub(super) struct Binding<'a> {
     pub policy: &'a SchemaPolicy,
     set: &'a PolicySet,
     subject: &'a str,
+    namespace: &'a Namespace,
     pub is_former: bool,
     /// Whether it applies only because the namespace's labels are unknown.
     pub is_assumed: bool,
@@ -106,11 +107,11 @@ impl PolicyScope {
 
     /// Whether a rule is checked on the types of an imported subject. Not if they are checked in that subject.
     pub(super) fn checks_import(&self, binding: Binding<'_>, rule: Rule, subject: &str) -> bool {
-        let Binding { policy, set, is_former, .. } = binding;
-        // The subject's Schema may use another registry resource, or be in a namespace that the selector excludes.
+        let Binding { policy, set, namespace, is_former, .. } = binding;
+        // The subject's Schema may use another registry resource, or be in a namespace that the policy leaves out.
         let has_policy = |sets: &Vec<PolicySet>| sets.iter().any(|set| set.policies.contains(policy));
         let is_bound = is_former || self.sets_of_imports.get(subject).is_none_or(has_policy);
-        let is_covered = is_bound && policy.namespace_selector.is_none() && set.covers(policy, subject);
+        let is_covered = is_bound && !depends_on_namespace(policy) && set.covers(policy, subject, namespace);
         !is_covered && !binding.has_exception(rule, subject)
     }
 
@@ -119,15 +120,23 @@ impl PolicyScope {
         sets.flat_map(move |(set, is_former)| {
             let namespace = self.former_namespace.as_ref().filter(|_| is_former).unwrap_or(&self.namespace);
             self.subjects.iter().flat_map(move |subject| {
-                set.policies.iter().filter(move |policy| set.covers(policy, subject)).filter_map(move |policy| {
-                    let selection =
-                        policy.namespace_selector.as_ref().map_or(Some(true), |selector| namespace.meets(selector));
-                    let binding = Binding { policy, set, subject, is_former, is_assumed: selection.is_none() };
-                    selection.unwrap_or(true).then_some(binding)
-                })
+                set.policies.iter().filter(move |policy| set.covers(policy, subject, namespace)).filter_map(
+                    move |policy| {
+                        let selection =
+                            policy.namespace_selector.as_ref().map_or(Some(true), |selector| namespace.meets(selector));
+                        let binding =
+                            Binding { policy, set, subject, namespace, is_former, is_assumed: selection.is_none() };
+                        selection.unwrap_or(true).then_some(binding)
+                    },
+                )
             })
         })
     }
+}
+
+fn depends_on_namespace(policy: &SchemaPolicy) -> bool {
+    let mut patterns = policy.subjects.iter().flatten().chain(&policy.exclude_subjects);
+    policy.namespace_selector.is_some() || patterns.any(|pattern| pattern.contains(PLACEHOLDER))
 }
 
 impl PolicySet {
@@ -142,17 +151,22 @@ impl PolicySet {
         Some(PolicySet { policies: [policy].into(), context: None, origin: PolicyOrigin::Flag })
     }
 
-    fn matches(&self, patterns: &[String], subject: &str) -> bool {
-        patterns.iter().any(|pattern| matches_subject(pattern, self.context.as_deref(), subject))
+    /// A policy grants no subject, so unlike in an access rule, the placeholder may stand anywhere in a pattern.
+    fn matches(&self, patterns: &[String], subject: &str, namespace: &Namespace) -> bool {
+        let matches = |pattern: &str| matches_subject(pattern, self.context.as_deref(), subject);
+        let name = namespace.name.as_deref().unwrap_or(ANY_NAME);
+        patterns.iter().any(|pattern| {
+            if pattern.contains(PLACEHOLDER) { matches(&pattern.replace(PLACEHOLDER, name)) } else { matches(pattern) }
+        })
     }
 
-    fn covers(&self, policy: &SchemaPolicy, subject: &str) -> bool {
+    fn covers(&self, policy: &SchemaPolicy, subject: &str, namespace: &Namespace) -> bool {
         let is_included = match &policy.subjects {
-            Some(patterns) => self.matches(patterns, subject),
+            Some(patterns) => self.matches(patterns, subject, namespace),
             None if self.origin == PolicyOrigin::Own || self.context.is_none() => true,
             None => relative_to(self.context.as_deref(), subject).is_some(),
         };
-        is_included && !self.matches(&policy.exclude_subjects, subject)
+        is_included && !self.matches(&policy.exclude_subjects, subject, namespace)
     }
 }
 
@@ -171,7 +185,7 @@ impl Binding<'_> {
             .exceptions
             .iter()
             .filter(|exception| exception.rule == rule.name() || exception.rule == rule.field());
-        exceptions.any(|exception| self.set.matches(&exception.subjects, subject))
+        exceptions.any(|exception| self.set.matches(&exception.subjects, subject, self.namespace))
     }
 
     pub fn level(self) -> Option<Level> {

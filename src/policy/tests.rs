@@ -497,3 +497,24 @@ fn copy_of_another_subject_is_excused_under_the_same_policy(
 
     assert_eq!(paths(policy, &named(&["userId"]), &past).is_empty(), is_excused);
 }
+
+#[rstest]
+#[case::own(json!({"subjects": ["{namespace}.*"]}), Some("public"), true)]
+#[case::other(json!({"subjects": ["{namespace}.*"]}), Some("shop"), false)]
+#[case::unknown_name(json!({"subjects": ["{namespace}.*"]}), None, true)]
+#[case::beside_a_wildcard(json!({"subjects": ["{namespace}*"]}), Some("pub"), true)]
+#[case::excluded(json!({"excludeSubjects": ["{namespace}.orders"]}), Some("public"), false)]
+#[case::other_is_excluded(json!({"excludeSubjects": ["{namespace}.orders"]}), Some("shop"), true)]
+#[case::exception(json!({"exceptions": [{"subjects": ["{namespace}.o*"], "rule": "fieldNames", "reason": "old"}]}), Some("public"), false)]
+#[case::exception_of_another(json!({"exceptions": [{"subjects": ["{namespace}.o*"], "rule": "fieldNames", "reason": "old"}]}), Some("shop"), true)]
+fn placeholder_stands_for_the_schemas_namespace(
+    #[case] mut policy: Value,
+    #[case] name: Option<&str>,
+    #[case] applies: bool,
+) {
+    policy["fieldNames"] = json!("snake_case");
+    let mut scope = scope(policy);
+    scope.namespace.name = name.map(str::to_owned);
+
+    assert_eq!(judge(&scope, &named(&["userId"]), &PriorVersions::default()).len(), usize::from(applies));
+}

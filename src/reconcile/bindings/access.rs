@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::request::Request;
+use super::request::{LENIENT, Request};
 use super::subject_pattern;
 use crate::api::{AccessRule, AnyDeletionPolicy, Level, ManagedKind};
 use crate::compat::diff::listed;
@@ -16,6 +16,8 @@ pub enum Denied {
     /// The subject, and the patterns that the namespace may use instead.
     Subject(String, Vec<String>),
     Value(String),
+    /// Only `compatibilityPolicy: LENIENT` is not permitted.
+    Lenient,
 }
 
 /// Succeeds if one of the rules that select a namespace permits the whole request. Subject patterns are relative to `context`.
@@ -34,6 +36,8 @@ pub fn check(
             closest = closest.max(Denied::Value(format!("alias: {target}")));
         } else if let Some(value) = forbidden_value(rule, request) {
             closest = closest.max(Denied::Value(value));
+        } else if request.is_lenient && !allows_lenient(rule) {
+            closest = closest.max(Denied::Lenient);
         } else {
             return Ok(());
         }
@@ -94,10 +98,8 @@ fn forbidden_value(rule: &AccessRule, request: &Request) -> Option<String> {
         return Some(format!("compatibility: {level}"));
     }
     // A setting that bypasses the compatibility check needs the same permission as the level NONE.
-    if let Some(setting) = request.weakens_check
-        && !allows_level(&Level::None)
-    {
-        return Some(setting.to_owned());
+    if request.has_group && !allows_level(&Level::None) {
+        return Some("compatibilityGroup".to_owned());
     }
     if let Some(mode) = request.mode
         && !allow.modes.as_ref().is_some_and(|modes| modes.contains(&mode))
@@ -111,6 +113,15 @@ fn forbidden_value(rule: &AccessRule, request: &Request) -> Option<String> {
         return Some("spec.override".to_owned());
     }
     None
+}
+
+/// Without `compatibilityPolicies`, LENIENT needs the same permission as the level NONE.
+fn allows_lenient(rule: &AccessRule) -> bool {
+    let Some(allow) = &rule.allow else { return true };
+    match &allow.compatibility_policies {
+        Some(policies) => policies.iter().any(|policy| policy == LENIENT),
+        None => allow.levels.as_ref().is_none_or(|levels| levels.contains(&Level::None)),
+    }
 }
 
 /// The message for a request that the rules of `by` deny.
@@ -135,6 +146,10 @@ pub fn denial(by: &ObjectKey, kind: ManagedKind, denied: Denied) -> String {
         Denied::Value(value) => {
             format!("{by} does not allow {value} for this subject; change the spec, or ask its owner to allow it")
         }
+        Denied::Lenient => format!(
+            "{by} does not allow compatibilityPolicy: LENIENT for this subject; remove it, or ask its owner to list it \
+             in allow.compatibilityPolicies"
+        ),
     }
 }
 
@@ -200,7 +215,13 @@ mod tests {
     #[case::context(json!({"subjects": ["*"]}), |it: &mut Request| it.subjects = vec![":.p:a".into()], subject(":.p:a", &["*"]))]
     #[case::named_context(json!({"subjects": ["*", ":.p:*"]}), |it: &mut Request| it.subjects.push(":.p:a".into()), None)]
     #[case::level(json!({"allow": {"levels": ["FULL"]}}), |it: &mut Request| it.level = Some(Level::None), value("compatibility: NONE"))]
-    #[case::group(json!({"allow": {"levels": ["FULL"]}}), |it: &mut Request| it.weakens_check = Some("g"), value("g"))]
+    #[case::group(json!({"allow": {"levels": ["FULL"]}}), |it: &mut Request| it.has_group = true, value("compatibilityGroup"))]
+    #[case::lenient_by_default(json!({}), |it: &mut Request| it.is_lenient = true, None)]
+    #[case::lenient_with_none(json!({"allow": {"levels": ["NONE"]}}), |it: &mut Request| it.is_lenient = true, None)]
+    #[case::lenient_without_none(json!({"allow": {"levels": ["FULL"]}}), |it: &mut Request| it.is_lenient = true, Some(Denied::Lenient))]
+    #[case::lenient_listed(json!({"allow": {"levels": [], "compatibilityPolicies": ["LENIENT"]}}), |it: &mut Request| it.is_lenient = true, None)]
+    #[case::lenient_not_listed(json!({"allow": {"compatibilityPolicies": ["STRICT"]}}), |it: &mut Request| it.is_lenient = true, Some(Denied::Lenient))]
+    #[case::lenient_permits_no_group(json!({"allow": {"levels": [], "compatibilityPolicies": ["LENIENT"]}}), |it: &mut Request| (it.is_lenient, it.has_group) = (true, true), value("compatibilityGroup"))]
     #[case::mode(json!({}), |it: &mut Request| it.mode = Some(Mode::Import), value("mode: IMPORT"))]
     #[case::soft(json!({}), |it: &mut Request| it.deletion = AnyDeletionPolicy::SoftDelete, None)]
     #[case::hard(json!({}), |it: &mut Request| it.deletion = AnyDeletionPolicy::HardDelete, value("deletionPolicy: HardDelete"))]

@@ -6,6 +6,8 @@ use crate::api::{
 };
 use crate::schema::Subject;
 
+pub const LENIENT: &str = "LENIENT";
+
 /// The permissions that a resource needs. The default asks only whether a namespace is admitted.
 #[derive(Clone, Debug, Default)]
 pub struct Request {
@@ -13,8 +15,10 @@ pub struct Request {
     /// Its subject and the target of an alias, without the default context.
     pub subjects: Vec<String>,
     pub level: Option<Level>,
-    /// A declared setting that lets changes bypass the level.
-    pub weakens_check: Option<&'static str>,
+    /// Whether it declares `compatibilityGroup`, which lets changes bypass the level.
+    pub has_group: bool,
+    /// Whether it declares `compatibilityPolicy: LENIENT`.
+    pub is_lenient: bool,
     pub mode: Option<Mode>,
     pub deletion: AnyDeletionPolicy,
     /// Whether it has `spec.override`, which registers an incompatible version.
@@ -68,18 +72,12 @@ impl Managed for SubjectConfig {
         {
             subjects.push(subject.qualify(alias));
         }
-        let weakens_check = if spec.compatibility_group.as_ref().is_some_and(|group| !group.is_empty()) {
-            Some("compatibilityGroup")
-        } else if spec.compatibility_policy.as_deref() == Some("LENIENT") {
-            Some("compatibilityPolicy: LENIENT")
-        } else {
-            None
-        };
         Request {
             kind: ManagedKind::SubjectConfig,
             subjects,
             level: spec.compatibility,
-            weakens_check,
+            has_group: spec.compatibility_group.as_ref().is_some_and(|group| !group.is_empty()),
+            is_lenient: spec.compatibility_policy.as_deref() == Some(LENIENT),
             mode: spec.mode,
             overrides: false,
             deletion: match spec.deletion_policy.unwrap_or_default() {

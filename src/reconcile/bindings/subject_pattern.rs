@@ -3,8 +3,8 @@
 use std::borrow::Cow;
 
 use crate::api::AccessRule;
+use crate::matching::{ANY_NAME, PLACEHOLDER};
 
-const PLACEHOLDER: &str = "{namespace}";
 const WILDCARDS: [char; 2] = ['*', '?'];
 
 /// A pattern that would give one subject to several namespaces. It grants nothing.
@@ -51,7 +51,7 @@ pub fn for_namespace<'a>(pattern: &'a str, namespace: Option<&str>) -> Option<Co
 
 /// Like [`for_namespace`], but an unknown name matches any text, so that a denial is always certain.
 pub fn glob<'a>(pattern: &'a str, namespace: Option<&str>) -> Option<Cow<'a, str>> {
-    for_namespace(pattern, namespace.or(Some("?*")))
+    for_namespace(pattern, namespace.or(Some(ANY_NAME)))
 }
 
 #[cfg(test)]

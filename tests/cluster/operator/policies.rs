@@ -5,7 +5,7 @@ use test_support::fake::{Fake, Flavour};
 use test_support::harness::workspace::{Workspace, record};
 
 use crate::fixture::judge::engine;
-use crate::fixture::stage::Stage;
+use crate::fixture::stage::{Stage, with_spec};
 use crate::fixture::world::World;
 
 const BLOCKED: &str = "PolicyViolation";
@@ -304,5 +304,31 @@ async fn change_that_breaks_a_table_is_held_and_a_revert_is_not() {
 
     stage.apply(&stage.schema("orders", &order("total:int exact:int=0"))).await;
     assert_blocked(&stage, "is double in version 2, and now int", &[1, 2, 3]).await;
+    stage.end().await;
+}
+
+#[tokio::test]
+async fn placeholder_in_a_policy_and_its_exception_stands_for_the_namespace() {
+    let rules = json!({"subjects": ["{namespace}.*"], "fieldNames": "snake_case"});
+    let mut registry = policies("Block", rules);
+    let (stage, _fake) = under("policy-placeholder", registry.clone()).await;
+    let schema = stage.schema("orders", &order("userId:int"));
+    let check = async |registry: &Value, code: i32| {
+        let workspace = Workspace::new();
+        workspace.write("registry.yaml", with_spec(stage.default_registry(), registry.clone()).to_string());
+        workspace.commit();
+        workspace.write("orders.yaml", schema.to_string());
+        workspace.expect("check --against-git HEAD", code, "").await;
+    };
+
+    check(&registry, 1).await;
+    stage.apply(&schema).await;
+    assert_blocked(&stage, "rule fieldNames", &[]).await;
+
+    let exception = json!({"subjects": ["{namespace}.orders"], "rule": "fieldNames", "reason": "old"});
+    registry["policies"][0]["exceptions"] = json!([exception]);
+    check(&registry, 0).await;
+    stage.connect(registry).await;
+    stage.until_version("orders", 1).await;
     stage.end().await;
 }
