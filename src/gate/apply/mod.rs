@@ -42,7 +42,7 @@ pub fn run(
     let applied_revision = applied_ref.and_then(|applied_ref| applied_ref.commit.clone()).or(applied_revision);
     let disk = Disk::excluding_path(options.against.as_deref().map(paths::absolute));
     let asks_a_registry = true;
-    let input = read_input(&options, &disk, asks_a_registry)?;
+    let input = read_input(&options, &disk, asks_a_registry, /* is_plan */ true)?;
     let unit = refusals::only_unit(&input.units)?;
     let argument_paths = InputScope::new(&options.paths, None)?.paths;
     let named_paths = unit.environment.is_none().then_some(&argument_paths[..]);

@@ -13,6 +13,7 @@ use super::conditional_warning::ConditionalWarning;
 use super::environments::{EnvironmentSearch, Environments, RenderPurpose};
 use super::gaps::{CoveragePass, Gaps};
 use super::options::Options;
+use super::platform::PlatformManifests;
 use super::revisions::{Revisions, open_revisions};
 use super::units::{AllUnitResources, ReviewUnit, UnitBuilder};
 use super::{cross_environment, unrendered};
@@ -65,8 +66,9 @@ pub struct CheckInput {
     pub notes: Vec<String>,
 }
 
-/// Reads the files, renders the environments and builds the units. `is_live` says whether a registry is compared too.
-pub fn read_input(options: &Options, disk: &Disk, is_live: bool) -> Result<CheckInput, CommandError> {
+/// Reads the files, renders the environments and builds the units. `is_live` says whether a registry is compared too,
+/// and `is_plan` whether the command is `plan` or `apply`.
+pub fn read_input(options: &Options, disk: &Disk, is_live: bool, is_plan: bool) -> Result<CheckInput, CommandError> {
     let mut scope = InputScope::new(&options.paths, options.config.as_deref())?;
     let classifier = Rc::new(RefCell::new(FileClassifier::default()));
     let Revisions { mut files, only_ours, origin, changes } =
@@ -146,7 +148,11 @@ pub fn read_input(options: &Options, disk: &Disk, is_live: bool) -> Result<Check
 
     let scope = InputScope { working_tree_projects: Some(files.projects.clone()), ..scope };
     let loader = Loader { reader: classifier, scope, registry: options.registry_name.clone(), ..Loader::default() };
-    let builder = UnitBuilder { options, origin: origin.as_ref(), neighbours: &neighbours };
+    let top = loader.scope.paths.first().and_then(|path| disk.top_of(path));
+    // `apply` writes what a registry resource declares, so it has to know every field.
+    let platform =
+        (!is_plan).then_some(PlatformManifests { disk, top, origin: origin.as_ref(), changes: changes.as_ref() });
+    let builder = UnitBuilder { options, origin: origin.as_ref(), neighbours: &neighbours, platform };
     let mut input = CheckInput::of_environments(options, &mut environments, &loader, flux_kustomizations, gaps);
     let rendered: Vec<_> = environments.rendered.iter().map(|rendered| &rendered.head).collect();
     let listing = if is_live || change.is_some() { Some(&environments.found.listing[..]) } else { None };

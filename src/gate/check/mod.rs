@@ -10,6 +10,7 @@ mod former;
 mod gaps;
 pub mod input;
 pub mod options;
+mod platform;
 mod possible;
 pub mod review;
 mod revisions;
@@ -39,7 +40,7 @@ pub fn run(options: &Options, preview: Option<Preview>, connect: &dyn Connect) -
         let checked = options.paths.first().map_or(paths::current_directory(), |path| path);
         disk = disk.with_absent_files(&paths::absolute(checked))?;
     }
-    let input = input::read_input(options, &disk, options.asks_a_registry(is_plan))?;
+    let input = input::read_input(options, &disk, options.asks_a_registry(is_plan), is_plan)?;
     let review = Review { options, is_plan, preview, connect, disk: &disk, input: &input };
     let mut report = review.report_on_all()?;
     report.fail_on = options.fail_on.clone();

@@ -7,6 +7,7 @@ use std::rc::Rc;
 
 use super::environments::{RenderPurpose, RenderedEnvironment};
 use super::options::Options;
+use super::platform::PlatformManifests;
 use crate::gate::remote::block_on;
 use crate::repository::environments::render::Rendering;
 use crate::repository::error::CommandError;
@@ -170,12 +171,17 @@ pub struct UnitBuilder<'a> {
     pub options: &'a Options,
     pub origin: Option<&'a BaseOrigin>,
     pub neighbours: &'a AllUnitResources,
+    pub platform: Option<PlatformManifests<'a>>,
 }
 
 impl UnitBuilder<'_> {
     /// Builds the unit of the files that are in no environment.
     pub fn unit_of_files(&self, mut head: Inventory, mut loader: Loader) -> Result<ReviewUnit, CommandError> {
         loader.context = self.neighbours.former_context_of_files.clone();
+        if let Some(platform) = &self.platform {
+            // The change did not bring these rules, so they count for the base too.
+            loader.context.extend(head.resources.iter().filter(|resource| platform.is_foreign(resource)).cloned());
+        }
         head.resources.extend(self.neighbours.context_of_files.iter().cloned());
         self.build_unit(None, head, None, loader)
     }
@@ -205,6 +211,9 @@ impl UnitBuilder<'_> {
         rendered_base: Option<(Rendering, Option<Rendering>)>,
         mut loader: Loader,
     ) -> Result<ReviewUnit, CommandError> {
+        if let Some(platform) = &self.platform {
+            platform.mark(&mut loader.context);
+        }
         if let Some(reader) = &self.options.cluster {
             let cluster = block_on(reader.read(&head.resources, None))?;
             head.resources = cluster.apply_cluster_state(&head.resources);
@@ -232,6 +241,9 @@ impl UnitBuilder<'_> {
 
         if let Some(Base { fork: Some(fork), tip, .. }) = &base {
             head.resources = merge::merge_three_way(&head.resources, &fork.resources, &tip.inventory.resources);
+        }
+        if let Some(platform) = &self.platform {
+            platform.mark(&mut head.resources);
         }
         if let Some(cluster) = &loader.cluster {
             // A consumer that is no longer under the named paths may only have moved, so it does not count as removed.

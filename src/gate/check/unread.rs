@@ -7,7 +7,7 @@ use std::collections::HashSet;
 
 use crate::codes;
 use crate::gate::report::Action;
-use crate::gate::verdict::preflight::CheckedResources;
+use crate::gate::verdict::preflight::{CheckedResources, newer_fields};
 use crate::matching::has_word;
 use crate::reconcile::other_levels::UnreadableFile;
 use crate::repository::formats::validate::Validator;
@@ -59,7 +59,10 @@ pub fn withhold_verdicts(unread: &[UnreadableFile], head: &Revision, checked: &m
             .chain(placed.catalog.registries_of(resource))
             .filter(|source| !settled.contains(&source.id) && source.source.role != Role::Cluster);
         let of_resource = || {
-            sources.find_map(|source| validator.require_valid(&source.document).err()).map(|error| error.to_string())
+            sources.find_map(|source| {
+                let error = validator.require_valid(&source.document).err()?;
+                newer_fields(&mut validator, source).is_none().then(|| error.to_string())
+            })
         };
         let Some(error) = unread.iter().find(has_rules).map(|file| file.error.clone()).or_else(of_resource) else {
             continue;

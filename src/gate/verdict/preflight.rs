@@ -34,10 +34,21 @@ pub fn check_resources(validator: &mut Validator, catalog: &Catalog, resources: 
 fn check_resource(validator: &mut Validator, catalog: &Catalog, resource: &Resource) -> ReportEntry {
     let document = &resource.document;
     let mut entry = empty_entry(catalog, resource);
-    for (pointer, why) in validator.validate(&document.value) {
-        // "/spec/subject" becomes "spec.subject".
-        let field = pointer[1..].replace('/', ".");
-        entry.reject(Reason::InvalidResource, format!("{field}: {why}"), document.locate_field(&pointer));
+    // "/spec/subject" becomes "spec.subject".
+    let field = |pointer: &str| pointer[1..].replace('/', ".");
+    if let Some(pointers) = newer_fields(validator, resource) {
+        for pointer in pointers {
+            let message = format!(
+                "{}: unknown field, which this check ignores; if a newer release has it, upgrade schema-registrar",
+                field(&pointer)
+            );
+            entry.warn(codes::ALREADY_INVALID, message, document.locate_field(&pointer));
+        }
+    } else {
+        for (pointer, why) in validator.validate(&document.value) {
+            let message = format!("{}: {why}", field(&pointer));
+            entry.reject(Reason::InvalidResource, message, document.locate_field(&pointer));
+        }
     }
     if entry.action == Action::Valid
         && let Some(problem) = first_problem(catalog, resource)
@@ -52,6 +63,11 @@ fn check_resource(validator: &mut Validator, catalog: &Catalog, resource: &Resou
         entry.action = Action::Unknown;
     }
     entry
+}
+
+/// The unknown fields of a resource that may be written for a newer release. None if it has another problem.
+pub fn newer_fields(validator: &mut Validator, resource: &Resource) -> Option<Vec<String>> {
+    if resource.source.may_be_newer { validator.only_unknown_fields(&resource.document.value) } else { None }
 }
 
 /// Finds a new `registryRef` that leads nowhere in a cluster with shared registries. It is only a warning, because

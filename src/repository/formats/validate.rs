@@ -56,6 +56,15 @@ impl Validator {
         Err(CommandError::for_file(document.locate_field(&pointer).to_string(), format!("{field}: {why}")))
     }
 
+    /// The JSON pointers of the unknown fields in a resource's spec, if nothing else is wrong with it.
+    pub fn only_unknown_fields(&mut self, resource: &Value) -> Option<Vec<String>> {
+        let problems = self.validate(resource);
+        let (schema, _) = self.kinds.get(resource["kind"].as_str()?)?;
+        let mut walk = SchemaWalk::new(&mut self.patterns);
+        walk.visit(schema, &resource["spec"], "/spec");
+        problems.iter().all(|(pointer, _)| walk.unknown_fields.contains(pointer)).then_some(walk.unknown_fields)
+    }
+
     pub fn validate(&mut self, resource: &Value) -> Vec<Problem> {
         let one = |pointer: &str, why: String| vec![(pointer.to_owned(), why)];
         let kind = resource["kind"].as_str().unwrap_or_default();
@@ -88,7 +97,7 @@ impl Validator {
             return one(&format!("/{key}"), "unknown field; check its indentation".into());
         }
         let spec = kube_cel::apply_defaults(schema, &resource["spec"]);
-        let mut walk = SchemaWalk { patterns: &mut self.patterns, problems: Vec::new() };
+        let mut walk = SchemaWalk::new(&mut self.patterns);
         walk.visit(schema, &spec, "/spec");
         if !walk.problems.is_empty() {
             return walk.problems;
@@ -128,9 +137,15 @@ pub fn did_you_mean(word: &str, known: impl Iterator<Item = impl AsRef<str>>) ->
 struct SchemaWalk<'a> {
     patterns: &'a mut HashMap<String, Option<Regex>>,
     problems: Vec<Problem>,
+    /// The pointers of those problems that are unknown fields.
+    unknown_fields: Vec<String>,
 }
 
-impl SchemaWalk<'_> {
+impl<'a> SchemaWalk<'a> {
+    fn new(patterns: &'a mut HashMap<String, Option<Regex>>) -> SchemaWalk<'a> {
+        SchemaWalk { patterns, problems: Vec::new(), unknown_fields: Vec::new() }
+    }
+
     fn visit(&mut self, schema: &Value, value: &Value, pointer: &str) {
         if let Some(why) = type_mismatch(schema, value)
             .or_else(|| out_of_bounds(schema, value))
@@ -147,7 +162,10 @@ impl SchemaWalk<'_> {
             );
             match schema["properties"].get(name).or(schema.get("additionalProperties")) {
                 Some(schema) => self.visit(schema, field, &pointer),
-                None => self.problems.push((pointer, format!("unknown field{}", did_you_mean(name, known)))),
+                None => {
+                    self.unknown_fields.push(pointer.clone());
+                    self.problems.push((pointer, format!("unknown field{}", did_you_mean(name, known))));
+                }
             }
         }
         let mut seen = HashSet::new();

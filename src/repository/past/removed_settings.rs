@@ -5,7 +5,9 @@ use std::rc::Rc;
 
 use super::levels::{assumed_global, declared_in, retained_remedy};
 use super::revision::Revision;
-use crate::api::{AdviceStatus, AppliedSettings, ConfigDeletionPolicy, DeletionPolicy, Level, LevelEntry, Mode};
+use crate::api::{
+    AdviceStatus, AppliedSettings, ConfigDeletionPolicy, DeletionPolicy, Level, LevelEntry, Mode, SchemaRegistry,
+};
 use crate::codes::LEVEL_RETAINED;
 use crate::matching::has_word;
 use crate::reconcile::levels::removed::removed_entries;
@@ -321,7 +323,10 @@ fn removed_from_scope(
     }
     // A deleted Schema leaves its subject as it is, which only a weaker level makes worth a warning.
     if old.schema().is_some() && edited.is_none() && applied.mode.is_none() {
-        return setting.only_weaker_level();
+        // The subjects of a disposable registry, such as those of previews, are not worth one either.
+        let is_disposable =
+            registry_in(head, &setting.registry).is_some_and(|registry| registry.spec.disposable == Some(true));
+        return setting.only_weaker_level().filter(|_| !is_disposable);
     }
     Some(setting)
 }
@@ -335,11 +340,13 @@ fn removed_from_entries<'a>(old: &'a Revision, head: &'a Revision) -> impl Itera
     })
 }
 
+fn registry_in<'a>(head: &'a Revision, key: &ObjectKey) -> Option<&'a SchemaRegistry> {
+    head.inventory.resources.iter().filter(|other| other.key == *key).find_map(|other| other.registry())
+}
+
 fn setting_of(scope: RemovedFrom, resource: &Rc<Resource>, head: &Revision) -> RemovedSetting {
     let registry = resource.registry_key().unwrap_or_else(|| resource.key.clone());
-    let mut registries =
-        head.inventory.resources.iter().filter(|other| other.key == registry).filter_map(|other| other.registry());
-    let registry_resets = registries.next().map(|registry| registry.spec.resets_removed_settings());
+    let registry_resets = registry_in(head, &registry).map(|registry| registry.spec.resets_removed_settings());
     let resets = registry_resets == Some(true) || head.inventory.project_of(resource).reset_removed_settings;
     let has_schema = matches!(&scope, RemovedFrom::Subject(name) if head.schemas_of_subject(name).next().is_some());
     let inherited = if scope == RemovedFrom::Global { Level::Backward } else { assumed_global(head) };

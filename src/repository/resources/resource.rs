@@ -76,6 +76,8 @@ pub struct ResourceSource {
     /// Whether it was found outside the checked paths, and may belong to another cluster. It can then only make the
     /// check stricter.
     pub may_not_apply: bool,
+    /// Whether it may be written for a newer release, so that an unknown field is no error.
+    pub may_be_newer: bool,
     /// The registry resource that it names in the cluster, if `--cluster` has found it there.
     pub deployed_registry: Option<ObjectKey>,
 }
@@ -152,6 +154,7 @@ impl ResourceSource {
             has_default_subject: false,
             usage: Usage::Subject,
             may_not_apply: false,
+            may_be_newer: false,
             deployed_registry: None,
         }
     }

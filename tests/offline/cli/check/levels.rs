@@ -55,6 +55,68 @@ async fn change_gets_no_verdict_while_its_registry_resource_is_invalid(#[case] s
     removing_a_field(&registry(&spec)).expect(CHECK, 2, "[NotChecked]").await;
 }
 
+/// The Schema uses a shared registry, which has a field of a newer release.
+fn on_newer_platform(level: &str, fields: &str) -> Workspace {
+    let spec = format!(
+        "urls: ['http://a'], global: {{compatibility: {level}}}, access: [{{namespaceSelector: {{}}}}], quota: 3"
+    );
+    let schema =
+        |fields| manifest("orders", "registryRef: {kind: ClusterSchemaRegistry, name: main}", &record("Order", fields));
+    let platform = resource("ClusterSchemaRegistry", "name: main", &spec);
+    let workspace = committed(&[("platform/all.yaml", &platform), ("app/orders.yaml", &schema("a:int b:int"))]);
+    workspace.write("app/orders.yaml", schema(fields));
+    workspace
+}
+
+/// Makes the platform's folder a checkout of another repository.
+fn move_platform_out(workspace: &Workspace) {
+    workspace.git("rm --quiet --cached platform/all.yaml");
+    workspace.git("-c user.name=test -c user.email=test@example.com commit --quiet --message=moved");
+    workspace.git("init --quiet platform");
+}
+
+#[rstest]
+#[case::accepted("BACKWARD", "a:int", 0)]
+#[case::rejected("FULL", "a:int", 1)]
+#[case::other_direction("FORWARD", "a:int b:int c:int", 0)]
+#[tokio::test]
+async fn unknown_field_of_an_untouched_shared_registry_only_warns(
+    #[case] level: &str,
+    #[case] fields: &str,
+    #[case] code: i32,
+    #[values(false, true)] is_foreign: bool,
+) {
+    let workspace = on_newer_platform(level, fields);
+    if is_foreign {
+        move_platform_out(&workspace);
+    }
+
+    let output = workspace.expect(&format!("{CHECK} --verbose"), code, "spec.quota: unknown field, which").await;
+
+    assert!(output.contains("1 compared") && !output.contains("LevelLoosened"), "{output}");
+}
+
+#[tokio::test]
+async fn unknown_field_of_a_shared_registry_fails_its_own_check() {
+    let workspace = on_newer_platform("BACKWARD", "a:int b:int");
+    workspace.expect("check platform", 1, "error[InvalidResource]: spec.quota").await;
+
+    workspace.write("platform/all.yaml", workspace.read("platform/all.yaml").replace("quota: 3", "quota: 4"));
+
+    workspace.expect(CHECK, 1, "error[InvalidResource]: spec.quota").await;
+}
+
+#[rstest]
+#[tokio::test]
+async fn unknown_value_of_a_shared_registry_still_withholds_the_verdict(#[values(false, true)] is_foreign: bool) {
+    let workspace = on_newer_platform("FUL", "a:int");
+    if is_foreign {
+        move_platform_out(&workspace);
+    }
+
+    workspace.expect(CHECK, 2, "[NotChecked]").await;
+}
+
 /// Unlike a file without permissions, this one cannot even be read by root.
 #[cfg(target_os = "linux")]
 #[tokio::test]
