@@ -1,25 +1,39 @@
-# One connection for the cluster, with a global level.
-# Each namespace may manage the subjects that start with its name: "shop.carts-value" belongs to the namespace shop.
+# The platform's manifest: one registry for all teams, and another for their previews.
+# docs/guides/share-a-registry.md explains it. Each team's pull request check reads it too.
 apiVersion: schemaregistrar.dev/v1alpha1
 kind: ClusterSchemaRegistry
 metadata:
   name: main
 spec:
-  urls: ["http://localhost:8081"]
-  global: {compatibility: BACKWARD}
+  urls: ["https://schema-registry.example.com"]
+  auth:
+    basic: {secretRef: {name: registry}}
+  # Change only the level's name. "*level" below repeats it, so that no team can declare less.
+  global: {compatibility: &level BACKWARD}
   resetRemovedSettings: true
+  # Subjects that Kafka Streams or a connector's clean-up deletes permanently. Such a delete could otherwise stop every team.
+  transientSubjects: ["*-changelog-*", "*-repartition-*", "test-connector.*"]
+  # Add no rule for a context: Confluent answers production's lookups from other contexts too.
   access:
     - namespaceSelector: {}
       subjects: ["{namespace}.*", "{namespace}/*"]
       allow:
-        levels: [BACKWARD, BACKWARD_TRANSITIVE, FULL, FULL_TRANSITIVE]
+        levels: [*level, FULL_TRANSITIVE]
+        # Lets a team add an optional property to an open JSON Schema, on Confluent 8.0.3 and later.
+        # LENIENT also accepts removing a property from a closed one, and narrowing additionalProperties.
+        compatibilityPolicies: [LENIENT]
         deletionPolicies: []
 ---
+# Only for previews. This must be another server than the one above, with its own storage.
 apiVersion: schemaregistrar.dev/v1alpha1
-kind: Schema
+kind: ClusterSchemaRegistry
 metadata:
-  name: shop.carts-value
+  name: previews
 spec:
-  registryRef: {kind: ClusterSchemaRegistry, name: main}
-  schema: |
-    {"type": "record", "namespace": "shop", "name": "Cart", "fields": [{"name": "id", "type": "string"}]}
+  urls: ["https://preview-registry.example.com"]
+  disposable: true
+  # Each namespace has a schema context with its name, in which any level is allowed.
+  access:
+    - namespaceSelector: {}
+      subjects: [":.{namespace}:*"]
+      allow: {override: true}

@@ -21,8 +21,10 @@ async fn new_team_registers_a_schema_through_an_operator_that_reads_no_other_sec
         assert_eq!(cluster.namespace(namespace).kubectl(&question).await.stdout.trim(), "no", "{namespace}");
     }
 
-    let example = std::fs::read_to_string(source("examples/platform/shared-registry.yaml")).unwrap();
-    let [mut main, carts] = <[Value; 2]>::try_from(serde_saphyr::from_multiple(&example).unwrap()).unwrap();
+    let [mut main, carts] = ["shared-registry", "team-schema"].map(|name| {
+        let example = std::fs::read_to_string(source(&format!("examples/platform/{name}.yaml"))).unwrap();
+        serde_saphyr::from_multiple::<Value>(&example).unwrap().swap_remove(0)
+    });
     main["spec"]["urls"] = json!([REGISTRY_URL]);
     main["spec"]["auth"] = json!({"bearer": {"serviceAccountToken": "api"}});
     operator.apply(&main).await;

@@ -19,6 +19,9 @@ use crate::producer_image::Builder;
 use crate::{copy_of, source};
 
 const SCHEMA: &str = "rschema/shop.receipts-value";
+const TLS_URL: &str = "https://schema-registry.kafka:8443/apis/ccompat/v7";
+/// The same server under another port stands for that of the previews. Apicurio searches no other context.
+const PREVIEWS_URL: &str = "http://schema-registry.kafka:8081";
 const FIRST: &str = "registry.example.com/checkout:1.0.0";
 const REJECTED: &str = "registry.example.com/checkout:rejected";
 const FIXED: &str = "registry.example.com/checkout:fixed";
@@ -139,24 +142,31 @@ impl Service {
     }
 }
 
-/// Applies the guide's shared registry, without its credentials.
+/// Applies the platform's manifest, without its credentials.
 async fn share_the_registry(cluster: &Cluster) {
     cluster.delete_earlier_resources().await;
-    let guide = fs::read_to_string(source("docs/guides/share-a-registry.md")).expect("the guide");
-    let block = guide.split("```yaml\n").nth(1).and_then(|rest| rest.split("```").next()).expect("a manifest");
-    let mut main: Value = serde_saphyr::from_str(block).expect("YAML");
-    main["spec"]["urls"] = json!([REGISTRY_URL]);
-    main["spec"].as_object_mut().expect("a spec").remove("auth");
-    cluster.namespace(chart::NAME).apply(main).await;
+    let manifest = fs::read_to_string(source("examples/platform/shared-registry.yaml")).expect("the example");
+    let registries: Vec<Value> = serde_saphyr::from_multiple(&manifest).expect("YAML");
+    for (mut registry, url) in registries.into_iter().zip([REGISTRY_URL, PREVIEWS_URL]) {
+        registry["spec"]["urls"] = json!([url]);
+        registry["spec"].as_object_mut().expect("a spec").remove("auth");
+        cluster.namespace(chart::NAME).apply(registry).await;
+    }
 }
 
-async fn namespace_with_quota<'a>(cluster: &'a Cluster, name: &'static str) -> Namespace<'a> {
+/// Adds a team as the guide does. The certificate of an `https` URL is from a private CA.
+async fn namespace_with_quota<'a>(cluster: &'a Cluster, name: &'static str, url: &str) -> Namespace<'a> {
     let team = cluster.new_namespace(name, "restricted").await;
     team.kubectl("create quota team --hard=requests.cpu=1,requests.memory=1Gi,limits.cpu=4,limits.memory=2Gi")
         .await
         .ok();
-    let url = format!("--from-literal=SCHEMA_REGISTRAR_REGISTRY={REGISTRY_URL}");
-    team.kubectl(&format!("create secret generic schema-registry {url}")).await.ok();
+    let mut keys = format!("--from-literal=SCHEMA_REGISTRAR_REGISTRY={url}");
+    if url.starts_with("https") {
+        let (metadata, files) = (json!({"name": "schema-registry-ca"}), json!({"ca.crt": cluster.pki.ca()}));
+        team.apply(json!({"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": files})).await;
+        keys += " --from-literal=SCHEMA_REGISTRAR_CA_FILE=/registry-ca/ca.crt";
+    }
+    team.kubectl(&format!("create secret generic schema-registry {keys}")).await.ok();
     team
 }
 
@@ -226,12 +236,15 @@ async fn releases(cluster: &Cluster, team: &Namespace<'_>, service: &Service, po
 
 /// The chart as a preview. Its Schema has a text that the main namespace would reject.
 async fn preview(cluster: &Cluster, service: &Service) {
-    let team = namespace_with_quota(cluster, "shop-preview").await;
+    let team = namespace_with_quota(cluster, "shop-preview", PREVIEWS_URL).await;
     service.edit_shared_type(" vat:long").await;
     fs::remove_dir_all(service.folder.path().join("schemas/shop")).expect("the Protobuf files exist");
+    let chart = service.folder.path().join("chart").display().to_string();
+    fs::rename(copy_of("examples/producer-chart").await.path(), &chart).expect("both are temporary folders");
+    fs::remove_dir_all(service.folder.path().join("manifests")).expect("they were generated");
+    service.write("registrar.yaml", &service.read("registrar.yaml").replace("output: ", "output: chart/"));
     service.generate().await;
 
-    let chart = service.folder.path().join("chart").display().to_string();
     let values = format!("--set=image={REJECTED},preview=true,replicas=1");
     let install = ["install", "checkout", &chart, &values, "--namespace", team.name, "--wait", "--timeout=150s"];
     tools::helm(&cluster.kubeconfig, &install).await.ok();
@@ -239,12 +252,16 @@ async fn preview(cluster: &Cluster, service: &Service) {
     assert!(schema_of_pod(cluster, &team, "deployment/checkout").await.contains("vat"));
 }
 
-/// The Job for a StatefulSet, under a user id that the cluster assigns, and a pod with the recipe of release 0.6.0.
+/// The Jobs for a StatefulSet, under a user id that the cluster assigns, and a pod with the recipe of release 0.6.0.
 async fn other_recipes(cluster: &Cluster, team: &Namespace<'_>, service: &Service) {
-    let mut job: Value = serde_saphyr::from_str(&service.read("argocd/lookup-job.yaml")).expect("YAML");
-    job["spec"]["template"]["spec"]["containers"][0]["image"] = json!(FIRST);
-    job["spec"]["template"]["spec"]["securityContext"]["runAsUser"] = json!(1_000_660_000);
-    team.apply(job).await;
+    for deployer in ["argocd", "flux"] {
+        let mut job: Value =
+            serde_saphyr::from_str(&service.read(&format!("{deployer}/lookup-job.yaml"))).expect("YAML");
+        job["metadata"]["name"] = json!(deployer);
+        job["spec"]["template"]["spec"]["containers"][0]["image"] = json!(FIRST);
+        job["spec"]["template"]["spec"]["securityContext"]["runAsUser"] = json!(1_000_660_000);
+        team.apply(job).await;
+    }
 
     let shared = "registryRef: {kind: ClusterSchemaRegistry, name: main}";
     team.apply(manifest("shop.events-value", shared, &record("Event", "id:string"))).await;
@@ -254,7 +271,7 @@ async fn other_recipes(cluster: &Cluster, team: &Namespace<'_>, service: &Servic
     team.apply(released.replace("APPLICATION_IMAGE", FIRST).replace("REGISTRY_URL", &json!(REGISTRY_URL).to_string()))
         .await;
 
-    team.kubectl("wait --for=condition=Complete --timeout=150s job/checkout-lookup").await.ok();
+    team.kubectl("wait --for=condition=Complete --timeout=150s job/argocd job/flux").await.ok();
     team.kubectl("wait --for=jsonpath={.status.phase}=Succeeded --timeout=150s pod/released").await.ok();
 }
 
@@ -263,7 +280,7 @@ async fn pods_run_only_with_their_own_id_through_a_rejection_a_fix_a_revert_and_
     let cluster = Cluster::get().await;
     cluster.install(&[]).await;
     share_the_registry(cluster).await;
-    let team = namespace_with_quota(cluster, "shop").await;
+    let team = namespace_with_quota(cluster, "shop", TLS_URL).await;
     let service = Service { folder: copy_of("examples/producer").await, builder: Builder::new() };
     register_as_java(cluster, &service).await;
 
@@ -276,5 +293,5 @@ async fn pods_run_only_with_their_own_id_through_a_rejection_a_fix_a_revert_and_
     tokio::join!(preview(cluster, &service), other_recipes(cluster, &team, &service));
 
     // Its rules would deny the other tests' Schemas.
-    team.kubectl("delete rcregistry main").await.ok();
+    team.kubectl("delete rcregistry main previews").await.ok();
 }

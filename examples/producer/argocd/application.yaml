@@ -15,5 +15,5 @@ spec:
     syncOptions: [FailOnSharedResource=true]    # Never overwrite a Schema of another service.
     retry:
       limit: -1
-      refresh: true    # After a failed sync, each retry takes the newest commit.
+      refresh: true    # After a failed sync, each retry takes the newest commit. Needs Argo CD 3.2.
       backoff: {duration: 5s, factor: 2, maxDuration: 30s}

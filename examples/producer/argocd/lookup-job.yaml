@@ -22,9 +22,12 @@ spec:
           workingDir: /app
           command: [schema-registrar, lookup, --wait, "20"]
           envFrom: [{secretRef: {name: schema-registry}}]
+          volumeMounts: [{name: registry-ca, mountPath: /registry-ca}]
           resources:
             requests: {cpu: 10m, memory: 32Mi}
             limits: {cpu: 500m, memory: 128Mi}
           securityContext:
             allowPrivilegeEscalation: false
             capabilities: {drop: [ALL]}
+      volumes:
+        - {name: registry-ca, configMap: {name: schema-registry-ca, optional: true}}

@@ -38,7 +38,7 @@ pub struct LookupArguments {
     /// The schema context of the subjects.
     #[arg(long, value_name = "NAME", env = "SCHEMA_REGISTRAR_CONTEXT", value_parser = parse_context)]
     context: Option<String>,
-    /// Passes with a warning if the registry has given no answer for this long. A missing version is then awaited without a limit.
+    /// Not recommended. Passes with a warning if the registry has given no answer for this long, so that an image whose schema was rejected can replace every good pod.
     #[arg(long, value_name = "SECONDS", conflicts_with = "ids_to", value_parser = clap::value_parser!(u32).range(..=86_400))]
     allow_outage: Option<u32>,
     /// Once all are found, writes a file for each subject with its id.

@@ -81,15 +81,19 @@ async fn hardened_operator_reads_only_its_own_secrets_and_is_never_forbidden() {
     world.restart_operator_with(&flags, &[("POD_NAMESPACE", release::NAME)]).await;
     let stage = Stage::bare(&world, "hardened", &fake.url()).await;
 
-    // The registry of the chart's notes, with a token and a Secret.
-    let (_, example) = notes.split_once("<<EOF\n").unwrap();
-    let mut main: Value = serde_saphyr::from_str(example.split_once("\nEOF").unwrap().0).unwrap();
+    // The registry that the chart's notes name, with a token and a Secret. They have no other sample.
+    let example = "examples/platform/shared-registry.yaml";
+    assert!(
+        notes.contains(example) && !notes.contains("kind: ClusterSchemaRegistry\n") && !notes.contains("Observe"),
+        "{notes}"
+    );
+    let text = std::fs::read_to_string(format!("{ROOT}/{example}")).unwrap();
+    let mut main: Value = serde_saphyr::from_multiple(&text).unwrap().swap_remove(0);
     assert_eq!(main["kind"], "ClusterSchemaRegistry");
     let own = |line: &str| format!("{line} --namespace={}", release::NAME);
     stage.kubectl(&own("create secret generic gateway --from-literal=key=value")).await;
     stage.kubectl(&own("label secret gateway schemaregistrar.dev/credentials=true")).await;
     main["spec"]["urls"] = json!([fake.url()]);
-    main["spec"]["management"] = json!("Full");
     main["spec"]["auth"] = json!({"bearer": {"serviceAccountToken": "registry"}});
     main["spec"]["headers"] = json!([{"name": "X-Key", "secretKeyRef": {"name": "gateway", "key": "key"}}]);
     stage.apply(&main).await;
@@ -99,7 +103,7 @@ async fn hardened_operator_reads_only_its_own_secrets_and_is_never_forbidden() {
     let from_file = json!({"configMapKeyRef": {"name": "schemas", "key": "orders"}});
     let schema = json!({"registryRef": reference, "subject": stage.subject("orders"), "schemaFrom": from_file});
     stage.apply(&stage.resource("Schema", "orders", schema)).await;
-    stage.apply_config("orders", json!({"registryRef": reference, "compatibility": "FULL"})).await;
+    stage.apply_config("orders", json!({"registryRef": reference, "compatibility": "FULL_TRANSITIVE"})).await;
     stage
         .apply(&stage.consumer("reader", json!({"registryRef": reference, "schema": V1, "pods": {"selector": {}}})))
         .await;

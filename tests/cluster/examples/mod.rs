@@ -1,6 +1,7 @@
 //! Validates the files in `examples/` and the YAML in the docs.
 
 mod consumer_chart;
+mod platform;
 mod producer;
 mod readme;
 

@@ -2,32 +2,66 @@
 
 use rstest::rstest;
 use serde_json::Value;
-use test_support::harness::workspace::{Workspace, record};
+use test_support::harness::workspace::{Workspace, consumer, record};
 
 use crate::cli::cases::script_in;
-use crate::examples::root;
+use crate::examples::{platform, root};
 use crate::fixture::shell::{bash, commit_copy};
 
 const PREVIEW: &str = "kustomize/preview/kustomization.yaml";
+const WORKFLOW: &str = "examples/producer/.github/workflows/schemas.yaml";
 
-async fn example() -> Workspace {
+/// The example as a pull request's job has it.
+pub async fn example() -> Workspace {
     let workspace = Workspace::new();
     commit_copy(&workspace, &root().join("examples/producer")).await;
     workspace.git("branch --move main");
+    check_out_platform(&workspace, &platform::manifest("BACKWARD")).await;
     workspace
 }
 
-async fn render(workspace: &Workspace, command: &str, kind: &str) -> Value {
+/// The example with the chart, as the guide sets it up.
+async fn example_with_chart() -> Workspace {
+    let workspace = example().await;
+    let chart = root().join("examples/producer-chart");
+    bash(&workspace, r#"cp -R "$CHART" chart"#, &[("CHART", &chart.to_string_lossy())]).await.ok();
+    workspace.git("rm --quiet -r manifests kustomize argocd");
+    workspace.write("registrar.yaml", workspace.read("registrar.yaml").replace("output: ", "output: chart/"));
+    workspace.expect("generate", 0, "").await;
+    workspace
+}
+
+/// Does what the workflow's second checkout does.
+pub async fn check_out_platform(workspace: &Workspace, manifest: &str) {
+    let [folder, file] =
+        ["path", "sparse-checkout"].map(|input| script_in(WORKFLOW, &format!("/jobs/check/steps/1/with/{input}")));
+    workspace.write(&format!("{folder}{file}"), manifest);
+    workspace.git(&format!("init --quiet {folder}"));
+}
+
+/// Commits the service's files. The platform's checkout is none of them.
+fn commit(workspace: &Workspace) {
+    workspace.git("add --all -- :!.platform");
+    workspace.git("commit --quiet --message=change");
+}
+
+pub async fn render_all(workspace: &Workspace, command: &str) -> Vec<Value> {
     let rendered = bash(workspace, &format!("{command} 2>/dev/null"), &[]).await.ok();
-    let objects: Vec<Value> = serde_saphyr::from_multiple(&rendered).expect("YAML");
+    serde_saphyr::from_multiple(&rendered).expect("YAML")
+}
+
+async fn render(workspace: &Workspace, command: &str, kind: &str) -> Value {
+    let objects = render_all(workspace, command).await;
     objects.into_iter().find(|object| object["kind"] == kind).expect(kind)["spec"].clone()
 }
 
 /// The check of the example's workflow.
-async fn check(workspace: &Workspace) -> (i32, String) {
-    let fail_on = script_in("examples/producer/.github/workflows/schemas.yaml", "/jobs/check/steps/1/with/fail-on");
-    let ran =
-        bash(workspace, &format!("schema-registrar check --render --against-git main --fail-on {fail_on}"), &[]).await;
+pub async fn check(workspace: &Workspace) -> (i32, String) {
+    let [paths, fail_on] =
+        ["paths", "fail-on"].map(|input| script_in(WORKFLOW, &format!("/jobs/check/steps/2/with/{input}")));
+    let line =
+        format!("schema-registrar check --render --against-git main --fail-on {fail_on} {}", paths.replace('\n', " "));
+    let ran = bash(workspace, &line, &[]).await;
     (ran.code, ran.stdout)
 }
 
@@ -36,12 +70,12 @@ async fn check(workspace: &Workspace) -> (i32, String) {
 #[case("preview", "--namespace preview --set preview=true")]
 #[tokio::test]
 async fn chart_and_kustomization_deploy_the_same(#[case] overlay: &str, #[case] flags: &str) {
-    let workspace = example().await;
+    let (workspace, with_chart) = tokio::join!(example(), example_with_chart());
     workspace.expect("generate --check", 0, "up to date: 1.").await;
     let forms = [format!("kubectl kustomize kustomize/{overlay}"), format!("helm template checkout chart {flags}")];
 
     for kind in ["Schema", "Deployment"] {
-        let mut specs = [render(&workspace, &forms[0], kind).await, render(&workspace, &forms[1], kind).await];
+        let mut specs = [render(&workspace, &forms[0], kind).await, render(&with_chart, &forms[1], kind).await];
         // One form takes the context from the downward API.
         for variable in specs.iter_mut().filter_map(|spec| spec.pointer_mut("/template/spec/initContainers/0/env/0")) {
             *variable = variable["name"].clone();
@@ -73,7 +107,7 @@ fn lookup_adds_at_most_twenty_lines_to_the_pod_template() {
     let (before, after) = deployment.split_once("      containers:\n").unwrap();
 
     let init_container = before.lines().skip_while(|line| !line.contains("initContainers:")).count();
-    let for_ids = after.lines().filter(|line| line.contains("name: ids")).count();
+    let for_ids = after.lines().filter(|line| line.contains("name: ids") || line.contains("name: registry-ca")).count();
 
     assert!((1..=20).contains(&(init_container + for_ids)), "{init_container} + {for_ids}");
 }
@@ -81,7 +115,13 @@ fn lookup_adds_at_most_twenty_lines_to_the_pod_template() {
 /// OpenShift assigns the user, and refuses a pod that names one.
 #[rstest]
 fn no_pod_names_a_user(
-    #[values("kustomize/base/deployment.yaml", "chart/templates/deployment.yaml", "argocd/lookup-job.yaml")] file: &str,
+    #[values(
+        "kustomize/base/deployment.yaml",
+        "../producer-chart/templates/deployment.yaml",
+        "argocd/lookup-job.yaml",
+        "flux/lookup-job.yaml"
+    )]
+    file: &str,
 ) {
     let text = std::fs::read_to_string(root().join("examples/producer").join(file)).unwrap();
     assert!(text.contains("runAsNonRoot: true") && !text.contains("runAsUser"), "{text}");
@@ -97,7 +137,7 @@ async fn preview_overlay_can_be_added_to_a_service_with_imports() {
     workspace.expect("generate", 0, "").await;
     let overlay = workspace.read(PREVIEW);
     workspace.remove(PREVIEW);
-    workspace.commit();
+    commit(&workspace);
 
     workspace.write(PREVIEW, overlay);
 
@@ -113,7 +153,7 @@ async fn check_fails_a_reverted_field_that_returns_with_another_type() {
         workspace.expect("generate", 0, "").await;
         let (code, output) = check(&workspace).await;
         assert_eq!(code, i32::from(is_last), "{output}");
-        workspace.commit();
+        commit(&workspace);
     }
 }
 
@@ -123,10 +163,9 @@ async fn check_fails_a_reverted_field_that_returns_with_another_type() {
 #[tokio::test]
 async fn check_fails_a_change_that_drops_the_manifests_from_the_base(#[case] new_field: &str) {
     let workspace = example().await;
-    workspace.git("rm --quiet -r chart");
     workspace.write("schemas/Money.avsc", record("shop.Money", "cents:long"));
     workspace.expect("generate", 0, "").await;
-    workspace.commit();
+    commit(&workspace);
 
     let base = "kustomize/base/kustomization.yaml";
     workspace.write(base, workspace.read(base).replace("  - ../../manifests\n", ""));
@@ -137,17 +176,15 @@ async fn check_fails_a_change_that_drops_the_manifests_from_the_base(#[case] new
     assert!(code == 1 && output.contains("include manifests again"), "{output}");
 }
 
-#[rstest]
-#[case::preview("kustomize/preview")]
-#[case::all_but_the_chart("kustomize argocd")]
 #[tokio::test]
-async fn check_passes_the_removal_of_some_environments(#[case] folders: &str) {
-    let workspace = example().await;
+async fn check_passes_the_removal_of_the_preview_and_the_move_to_the_chart() {
+    let without_preview = example().await;
+    without_preview.git("rm --quiet -r kustomize/preview");
 
-    workspace.git(&format!("rm --quiet -r {folders}"));
-
-    let (code, output) = check(&workspace).await;
-    assert_eq!(code, 0, "{output}");
+    for workspace in [without_preview, example_with_chart().await] {
+        let (code, output) = check(&workspace).await;
+        assert_eq!(code, 0, "{output}");
+    }
 }
 
 #[tokio::test]
@@ -159,4 +196,65 @@ async fn check_fails_two_protobuf_fields_with_one_number() {
 
     let (code, output) = check(&workspace).await;
     assert!(code == 1 && output.contains("InvalidElsewhere"), "{output}");
+}
+
+/// Flux leaves symbolic links out of what it deploys.
+#[tokio::test]
+async fn chart_needs_no_link_and_fails_without_a_schema() {
+    let workspace = example_with_chart().await;
+    assert_eq!(bash(&workspace, "find chart -type l", &[]).await.ok(), "");
+    commit(&workspace);
+    workspace.write("schemas/Money.avsc", record("shop.Money", "cents:long"));
+    workspace.expect("generate", 0, "").await;
+    let (code, output) = check(&workspace).await;
+    assert!(
+        code == 0 && output.contains("(in chart): BACKWARD compatible") && output.contains("; 0 warnings"),
+        "{output}"
+    );
+
+    workspace.remove("chart/manifests/shop.receipts-value.yaml");
+
+    let ran = bash(&workspace, "helm template checkout chart", &[]).await;
+    assert!(ran.code != 0 && ran.stdout.contains("output: chart/manifests"), "{}", ran.stdout);
+}
+
+#[rstest]
+#[case::production("", true)]
+#[case::preview("--set preview=true", false)]
+#[tokio::test]
+async fn chart_deploys_a_consumer_only_to_production(#[case] flags: &str, #[case] is_deployed: bool) {
+    let workspace = example_with_chart().await;
+    workspace
+        .write("chart/manifests/reader.yaml", consumer("reader", "billing.invoices-value", "", &record("A", "id:int")));
+
+    let objects = render_all(&workspace, &format!("helm template checkout chart {flags}")).await;
+
+    assert_eq!(objects.iter().any(|object| object["kind"] == "SchemaConsumer"), is_deployed);
+}
+
+#[tokio::test]
+async fn removing_a_schema_causes_no_warning_about_the_preview() {
+    let workspace = example().await;
+    workspace.write("schemas/shop.refunds-value.avsc", record("shop.Refund", "id:int"));
+    workspace.expect("generate", 0, "").await;
+    commit(&workspace);
+
+    workspace.remove("schemas/shop.refunds-value.avsc");
+    workspace.expect("generate", 0, "").await;
+
+    let (code, output) = check(&workspace).await;
+    assert!(code == 0 && output.contains("(in preview): removed") && output.contains("; 0 warnings"), "{output}");
+}
+
+/// OpenShift assigns the user, and refuses a pod that names one. Elsewhere, an image that names none would run as root.
+#[rstest]
+#[case::openshift("--api-versions security.openshift.io/v1", false)]
+#[case::elsewhere("", true)]
+#[tokio::test]
+async fn consumer_chart_names_a_user_except_on_openshift(#[case] flags: &str, #[case] has_user: bool) {
+    let chart = root().join("examples/consumers/invoicing");
+
+    let rendered = render_all(&Workspace::new(), &format!("helm template a {} {flags}", chart.display())).await;
+
+    assert_eq!(Value::from(rendered).to_string().contains("runAsUser"), has_user);
 }

@@ -22,7 +22,9 @@ async fn every_example_produces() {
     for file in files_below(&root.join("examples")) {
         let directory = file.parent().unwrap();
         // All forms of that example deploy the same generated Schemas.
-        if file.starts_with(root.join("examples/producer")) && !directory.ends_with("producer/manifests") {
+        let is_of_producer =
+            ["producer", "producer-chart"].iter().any(|it| file.starts_with(root.join("examples").join(it)));
+        if is_of_producer && !directory.ends_with("producer/manifests") {
             continue;
         }
         let text = if file.ends_with("registrar.yaml") || file.ends_with("compose.yaml") {

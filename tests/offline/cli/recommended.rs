@@ -23,8 +23,7 @@ async fn init_writes_the_recommended_settings_beside_an_application(#[values("po
 #[rstest]
 #[case::readme("README.md", &["urls"])]
 #[case::connection("docs/guides/connect.md", &["urls", "auth", "tls"])]
-#[case::shared_registry_guide("docs/guides/share-a-registry.md", &["urls", "auth", "global", "access"])]
-#[case::shared_registry("examples/platform/shared-registry.yaml", &["urls", "global", "access"])]
+#[case::shared_registry("examples/platform/shared-registry.yaml", &["urls", "auth", "global", "transientSubjects", "access"])]
 #[case::producer("examples/producer/manifests/shop.receipts-value.yaml", &["subject", "schema", "schemaType", "registryRef"])]
 fn first_resource_of_a_recipe_has_the_recommended_settings(#[case] file: &str, #[case] own_fields: &[&str]) {
     let text = std::fs::read_to_string(format!("{}/{file}", test_support::ROOT)).unwrap();
@@ -37,19 +36,12 @@ fn first_resource_of_a_recipe_has_the_recommended_settings(#[case] file: &str, #
     assert_eq!(resource["spec"], Preset::Recommended.spec(resource["kind"].as_str().unwrap(), json!({})));
 }
 
-/// The guide warns against selecting by labels, and against deletion policies.
 #[test]
-fn guide_example_and_chart_notes_recommend_the_same_access_rule() {
-    let rule = "
-  access:
-    - namespaceSelector: {}
-      subjects: [\"{namespace}.*\", \"{namespace}/*\"]
-      allow:
-        levels: [BACKWARD, BACKWARD_TRANSITIVE, FULL, FULL_TRANSITIVE]
-        deletionPolicies: []
-";
-    let notes = "charts/schema-registrar/templates/NOTES.txt";
-    for file in ["docs/guides/share-a-registry.md", "examples/platform/shared-registry.yaml", notes] {
-        assert!(std::fs::read_to_string(format!("{}/{file}", test_support::ROOT)).unwrap().contains(rule), "{file}");
-    }
+fn walkthrough_quotes_the_whole_manifest_of_the_platform() {
+    let read = |file: &str| std::fs::read_to_string(format!("{}/{file}", test_support::ROOT)).unwrap();
+    let example = read("examples/platform/shared-registry.yaml");
+
+    let without_introduction = &example[example.find("apiVersion:").unwrap()..];
+
+    assert!(read("docs/guides/share-a-registry.md").contains(&format!("{without_introduction}```")));
 }

@@ -25,7 +25,10 @@ helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 {{/* A container's security context that meets the Pod Security level restricted. */}}
 {{- define "invoicing.restricted" -}}
 runAsNonRoot: true
+{{- /* An image may name no user. OpenShift assigns one, and refuses a pod that names its own. */}}
+{{- if not (.Capabilities.APIVersions.Has "security.openshift.io/v1") }}
 runAsUser: 65532
+{{- end }}
 allowPrivilegeEscalation: false
 capabilities: {drop: [ALL]}
 seccompProfile: {type: RuntimeDefault}

@@ -9,5 +9,15 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with: {fetch-depth: 0}
+      - uses: actions/checkout@v7
+        with:
+          repository: example/platform    # If it is private, add a token that may read it.
+          path: .platform
+          sparse-checkout: /shared-registry.yaml
+          sparse-checkout-cone-mode: false
       - uses: OWNER/schema-registrar@v0.7.0
-        with: {fail-on: "StaleOutput,NotDeployed,SubjectChanged,InvalidElsewhere,BreaksRevertedVersion,NumberReused"}
+        with:
+          paths: |
+            .
+            .platform/shared-registry.yaml
+          fail-on: StaleOutput,NotDeployed,SubjectChanged,InvalidElsewhere,BreaksRevertedVersion,NumberReused

@@ -21,7 +21,7 @@ spec:
           workingDir: /app
           command: [schema-registrar, lookup, --wait, "600", --ids-to, /ids]
           envFrom: [{secretRef: {name: schema-registry}}]
-          volumeMounts: [{name: ids, mountPath: /ids}]
+          volumeMounts: [{name: ids, mountPath: /ids}, {name: registry-ca, mountPath: /registry-ca}]
           resources:
             requests: {cpu: 10m, memory: 32Mi}
             limits: {cpu: 500m, memory: 128Mi}
@@ -38,4 +38,6 @@ spec:
           securityContext:
             allowPrivilegeEscalation: false
             capabilities: {drop: [ALL]}
-      volumes: [{name: ids, emptyDir: {}}]
+      volumes:
+        - {name: ids, emptyDir: {}}
+        - {name: registry-ca, configMap: {name: schema-registry-ca, optional: true}}

@@ -84,7 +84,10 @@ async fn the_platform_examples_become_ready() {
     stage.connect_and_wait(json!({})).await;
     let yaml = files(&std::path::Path::new(EXAMPLES).join("platform"));
     // The shared registry's rules would deny the other examples.
-    let (shared, own): (Vec<_>, Vec<_>) = yaml.split("\n---\n").partition(|it| it.contains("ClusterSchemaRegistry"));
+    let (mut shared, own): (Vec<_>, Vec<_>) =
+        yaml.split("\n---\n").partition(|it| it.contains("ClusterSchemaRegistry"));
+    // It needs a second server, which `examples::platform` gives it.
+    shared.retain(|it| !it.contains("name: previews\n"));
 
     become_ready(&stage, &own.join("\n---\n")).await;
     stage.kubectl("delete rschema --all").await;

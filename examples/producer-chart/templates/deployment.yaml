@@ -24,7 +24,7 @@ spec:
           env: [{name: SCHEMA_REGISTRAR_CONTEXT, value: {{ quote .Release.Namespace }}}]
           {{- end }}
           envFrom: [{secretRef: {name: schema-registry}}]
-          volumeMounts: [{name: ids, mountPath: /ids}]
+          volumeMounts: [{name: ids, mountPath: /ids}, {name: registry-ca, mountPath: /registry-ca}]
           resources:
             requests: {cpu: 10m, memory: 32Mi}
             limits: {cpu: 500m, memory: 128Mi}
@@ -41,4 +41,6 @@ spec:
           securityContext:
             allowPrivilegeEscalation: false
             capabilities: {drop: [ALL]}
-      volumes: [{name: ids, emptyDir: {}}]
+      volumes:
+        - {name: ids, emptyDir: {}}
+        - {name: registry-ca, configMap: {name: schema-registry-ca, optional: true}}
