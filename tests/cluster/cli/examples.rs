@@ -40,7 +40,9 @@ async fn every_schema_of_the_examples_is_checked(#[values("", "--render")] flag:
 
     let schemas: Vec<_> =
         after["resources"].as_array().unwrap().iter().filter(|entry| entry["kind"] == "Schema").collect();
-    let passed: Vec<_> = schemas.iter().filter(|entry| entry["action"] != "rejected").collect();
+    // A preview accepts any text.
+    let passed: Vec<_> =
+        schemas.iter().filter(|entry| entry["action"] != "rejected" && entry["namespace"] != "preview").collect();
     assert!(schemas.len() >= 15 && passed.is_empty(), "{} Schemas, of which these pass: {passed:#?}", schemas.len());
 }
 
