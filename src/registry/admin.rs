@@ -21,6 +21,8 @@ pub const MODE: &str = "mode";
 /// The settings that an empty text removes.
 const TEXT_SETTINGS: [&str; 2] = ["alias", "compatibilityGroup"];
 
+pub(super) const VERSIONS: &str = "/subjects/{subject}/versions";
+
 const ASSOCIATED: &str = "the subject is associated with a topic, which GET /associations/subjects/SUBJECT names; \
     delete that association once the topic is no longer used";
 
@@ -112,15 +114,17 @@ impl Client {
                 None,
             )
             .await?;
-        if reply.is_not_found() || reply.is_missing_route() || reply.status == 204 {
+        // Every registry has `/config`, but not every one has `/mode`.
+        let lacks_modes = section == Section::Mode && self.confirms_missing_route(&reply).await?;
+        if reply.is_not_found() || lacks_modes || reply.status == 204 {
             return Ok(Settings::new());
         }
         super::settings::section_in(&reply)
     }
 
-    /// Whether the route of these settings is missing, so that every scope reads as having none.
+    /// Whether the route of these settings is missing.
     pub(crate) async fn lacks_route(&self, section: Section, scope: SettingsScope<'_>) -> Result<bool, RegistryError> {
-        Ok(self.settings_request("GET", section, scope, "", None).await?.is_missing_route())
+        self.confirms_missing_route(&self.settings_request("GET", section, scope, "", None).await?).await
     }
 
     /// Merges settings into a scope. Null removes one.
@@ -190,10 +194,10 @@ impl Client {
 
     /// The version numbers, including those of soft-deleted versions.
     pub(crate) async fn versions_with_deleted(&self, subject: &Subject) -> Result<Vec<i64>, RegistryError> {
-        self.list("/subjects/{subject}/versions", &versions_path(subject, None), "deleted=true").await
+        self.list(VERSIONS, &versions_path(subject, None), "deleted=true").await
     }
 
-    /// Gets a JSON list. Empty if the subject or the route does not exist.
+    /// Gets a JSON list. Empty if the subject or the id does not exist. Every registry lists versions, but may lack another route.
     pub(super) async fn list<T: serde::de::DeserializeOwned>(
         &self,
         template: &'static str,
@@ -203,7 +207,8 @@ impl Client {
         let reply = self.request(Endpoint("GET", template), path, query, None).await?;
         match reply.status {
             200 => reply.list(),
-            404 | 405 => Ok(Vec::new()),
+            _ if reply.is_not_found() => Ok(Vec::new()),
+            _ if template != VERSIONS && self.confirms_missing_route(&reply).await? => Ok(Vec::new()),
             _ => Err(reply.error()),
         }
     }
@@ -216,7 +221,11 @@ pub(super) fn written(reply: &Reply) -> Result<WriteResult, RegistryError> {
         (_, Some(42206)) => Ok(WriteResult::Referenced),
         (_, Some(40904 | 40905 | 40908)) => Ok(WriteResult::Rejected(ASSOCIATED.to_owned())),
         (_, Some(42205)) if reply.message().contains("read-only") => Ok(WriteResult::ReadOnly(reply.short_message())),
-        (400 | 404 | 405 | 409 | 422, _) => Ok(WriteResult::Rejected(reply.summary())),
+        _ if reply.rejects_content() || reply.is_known_conflict() || reply.is_not_found() => {
+            Ok(WriteResult::Rejected(reply.summary()))
+        }
+        // Karapace cannot set a mode, and not every release can remove a global setting.
+        _ if reply.is_missing_route() && reply.has_registry_body() => Ok(WriteResult::Rejected(reply.summary())),
         _ if reply.is_candidate_failure() => Ok(WriteResult::Failed(reply.summary())),
         _ => Err(reply.write_error()),
     }

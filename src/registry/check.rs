@@ -63,8 +63,14 @@ impl Client {
             // Apicurio lets a reader check only one version at a time.
             let needs_write_access = reply.status == 403 && self.dialect().has_native_api();
             if reply.is_missing_route() {
-                self.update(|known| known.check_all_versions = false);
-            } else if !needs_write_access {
+                let answer = self.check_each(subject, submission, level).await?;
+                // Only a verdict shows that the registry lacks this one route, and that no gateway rejects them all.
+                if answer != Check::Unavailable {
+                    self.update(|known| known.check_all_versions = false);
+                }
+                return Ok(answer);
+            }
+            if !needs_write_access {
                 return self.answer(subject, &reply).await;
             }
         }

@@ -106,7 +106,7 @@ impl Client {
             (422, Some(42205)) => Ok(SetLevel::ReadOnly { message: message() }),
             // Apicurio's read-only storage has no error code.
             (409, _) if reply.message().contains("read-only") => Ok(SetLevel::ReadOnly { message: message() }),
-            (400 | 422, _) => Ok(SetLevel::Refused { message: reply.summary() }),
+            _ if reply.rejects_content() => Ok(SetLevel::Refused { message: reply.summary() }),
             // Apicurio before 3.3 fails on a level that it does not know.
             (500, _) if reply.is_candidate_failure() && self.capabilities().unknown_level_is_500 => {
                 Ok(SetLevel::Refused { message: reply.summary() })
@@ -129,8 +129,11 @@ impl Client {
         }
         let reply =
             self.get_of(subject, Route::GetMode, &format!("/mode/{}", segment(subject.as_str())), EFFECTIVE).await?;
-        if has_no_modes(&reply) {
-            self.update(|known| known.enforces_mode = false);
+        if reply.status == 204 || self.confirms_missing_route(&reply).await? {
+            // A gateway's page says nothing about later requests.
+            if reply.is_from_registry() || reply.has_registry_body() {
+                self.update(|known| known.enforces_mode = false);
+            }
             return Ok(Mode::Readwrite);
         }
         // If the account may not read the mode, the write itself reports a read-only subject.

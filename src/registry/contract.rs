@@ -38,6 +38,9 @@ impl Client {
         }
         let query = format!("ruleType={}&limit=1", segment(rule_type));
         let reply = self.request(Endpoint("GET", "/schemas"), "/schemas", &query, None).await?;
+        if reply.status != 200 && reply.error().is_unknown_answer() && !self.confirms_missing_route(&reply).await? {
+            return Err(reply.error());
+        }
         Ok(reply.list::<Value>().is_ok_and(|all| all.iter().any(|version| version["ruleSet"].is_object())))
     }
 }

@@ -6,6 +6,9 @@ use std::time::Duration;
 use super::calls::Route;
 use crate::api::Reason;
 
+/// Redpanda's code for several errors of its storage topic, and for a bad parameter.
+pub(super) const KAFKA_BAD_REQUEST: i64 = 40002;
+
 /// A failed request. The message names the host; the caller adds the resource.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RegistryError {
@@ -18,7 +21,7 @@ pub enum RegistryError {
         cause: Cause,
     },
     /// 401: credentials are missing or wrong.
-    #[error("{host} requires authentication (401); set spec.auth on the SchemaRegistry")]
+    #[error("{host} requires authentication (401); set spec.auth on the registry resource")]
     Unauthorized {
         /// The host and port.
         host: String,
@@ -34,7 +37,7 @@ pub enum RegistryError {
         message: String,
     },
     /// 429 or 503. A write was not applied.
-    #[error("{host} is overloaded ({status})")]
+    #[error("{host} {}", unavailable(*status))]
     Overloaded {
         /// The host and port.
         host: String,
@@ -43,8 +46,8 @@ pub enum RegistryError {
         /// The requested delay.
         retry_after: Option<Duration>,
     },
-    /// Any other 5xx, such as a missing leader (50003, 50004) or storage.
-    #[error("{host} returned a server error ({status}{}){}", slash(code), with_colon(message))]
+    /// Any other 5xx, such as a missing leader (50003, 50004) or storage. Redpanda reports a missing leader as 400.
+    #[error("{host} {} ({status}{}){}", failure(*code), slash(code), with_colon(message))]
     Failing {
         /// The host and port.
         host: String,
@@ -207,6 +210,7 @@ impl RegistryError {
     /// Whether a retry may succeed.
     pub fn is_transient(&self) -> bool {
         match self {
+            _ if self.is_unknown_answer() => true,
             RegistryError::Unreachable { cause, .. } => *cause != Cause::Tls,
             RegistryError::Overloaded { .. }
             | RegistryError::Failing { .. }
@@ -220,6 +224,26 @@ impl RegistryError {
             | RegistryError::SubjectRefused { .. }
             | RegistryError::ReplyTooLarge { .. }
             | RegistryError::NoClient { .. } => false,
+        }
+    }
+
+    /// Whether this is a 4xx without a known meaning. A gateway may have sent it, so it decides nothing.
+    pub(crate) fn is_unknown_answer(&self) -> bool {
+        self.unknown_status().is_some()
+    }
+
+    /// Whether the server has no such route, or a gateway does not pass it on.
+    pub(crate) fn is_missing_route(&self) -> bool {
+        matches!(self.unknown_status(), Some(404 | 405))
+    }
+
+    fn unknown_status(&self) -> Option<u16> {
+        let RegistryError::UnexpectedReply { problem, .. } = self else { return None };
+        match problem {
+            // A shadow cluster, and a quota.
+            Problem::Status(412, Some(412), _) | Problem::Status(422, Some(403), _) => None,
+            Problem::Html(status @ 400..500) | Problem::Status(status @ 400..500, ..) => Some(*status),
+            _ => None,
         }
     }
 
@@ -281,6 +305,18 @@ fn with_colon(message: &str) -> String {
         "" => String::new(),
         message => format!(": {message}"),
     }
+}
+
+/// A 503 may come from a proxy, and says nothing about the load.
+fn unavailable(status: u16) -> String {
+    match status {
+        429 => format!("is overloaded ({status})"),
+        _ => format!("is unavailable ({status}); check that the registry is running, and that any proxy can reach it"),
+    }
+}
+
+fn failure(code: Option<i64>) -> &'static str {
+    if code == Some(KAFKA_BAD_REQUEST) { "has no leader for its storage topic" } else { "returned a server error" }
 }
 
 /// Describes an unexpected response, with its cause and the fix where those are known.
@@ -411,6 +447,8 @@ mod tests {
     #[case::lost_by_a_proxy(lost(504, None), Reason::AwaitingReadback, true, true)]
     #[case::garbled_write(unknown(Unknown::Unreadable), Reason::AwaitingReadback, true, false)]
     #[case::web_page(unexpected(Problem::Html(200)), Reason::RegistryError, false, false)]
+    #[case::page_of_a_gateway(unexpected(Problem::Html(400)), Reason::RegistryError, true, false)]
+    #[case::quota(unexpected(Problem::Status(422, Some(403), String::new())), Reason::RegistryError, false, false)]
     #[case::alias(
         RegistryError::AnotherSubject { host: host(), asked: "a".into(), answered: "b".into() },
         Reason::InvalidSubject,

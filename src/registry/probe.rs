@@ -114,18 +114,33 @@ impl Client {
         Ok(())
     }
 
-    /// A cheap health check. Fails for rejected credentials, or if two different routes return server errors.
+    /// A cheap health check. Fails for rejected credentials, or if two different routes return errors.
     pub async fn ping(&self) -> Result<(), RegistryError> {
         let reply = self.get(Route::Types, "/schemas/types", "").await?;
         match reply.status {
-            200..300 | 400 | 404..=407 => Ok(()),
+            200..300 => Ok(()),
             // Confluent gives this code only to an account that has logged in.
             403 if reply.code() == Some(40301) => Ok(()),
-            500.. => self.get(Route::GetGlobalLevel, "/config", "").await.and_then(|second| match second.status {
-                200..300 | 400 | 403..=407 => Ok(()),
-                _ => Err(reply.error()),
-            }),
+            // Not every registry has this route, and a gateway may hide it.
+            _ if reply.is_missing_route() && reply.is_from_registry() => Ok(()),
+            _ if reply.status >= 500 || reply.error().is_unknown_answer() => self.expect_registry(&reply).await,
             _ => Err(reply.error()),
+        }
+    }
+
+    /// Whether the registry lacks the route of a request, or a gateway hides it. Fails if a gateway rejects every route.
+    pub(super) async fn confirms_missing_route(&self, reply: &Reply) -> Result<bool, RegistryError> {
+        if reply.is_missing_route() && !reply.has_registry_body() {
+            Box::pin(self.expect_registry(reply)).await?;
+        }
+        Ok(reply.is_missing_route())
+    }
+
+    /// Fails with the error of `first` unless the route that every registry has is answered.
+    async fn expect_registry(&self, first: &Reply) -> Result<(), RegistryError> {
+        match self.get(Route::GetGlobalLevel, "/config", "").await?.status {
+            200..300 | 403 => Ok(()),
+            _ => Err(first.error()),
         }
     }
 
@@ -183,7 +198,10 @@ impl Client {
             return Ok(false);
         }
         let reply = self.get(Route::Versions, "/subjects/probe/versions", "").await;
-        Ok(answered(reply, Detection::Required)?.is_some_and(|reply| reply.status == 400))
+        match answered(reply, Detection::Required)? {
+            Some(reply) if reply.status == 400 && !reply.has_registry_body() => Err(reply.error()),
+            reply => Ok(reply.is_some_and(|reply| reply.status == 400)),
+        }
     }
 
     /// Reads from Apicurio's native API.
@@ -254,7 +272,10 @@ pub(super) fn answered(
 ) -> Result<Option<Reply>, RegistryError> {
     match reply {
         // 501 is a server's way to say that it has no such route.
-        Ok(reply) if matches!(reply.status, 408 | 429 | 500 | 502..) && detection == Detection::Required => {
+        Ok(reply)
+            if (matches!(reply.status, 408 | 429 | 500 | 502..) || reply.lacks_leader())
+                && detection == Detection::Required =>
+        {
             Err(reply.error())
         }
         Err(error @ RegistryError::Unreachable { .. }) => Err(error),

@@ -42,6 +42,7 @@ impl Client {
         if versions.last() != Some(&latest) {
             return Ok(None);
         }
+        let is_checked_by_registry = !self.dialect().quirks.deletes_referenced_subjects;
         for version in versions {
             let path = versions_path(subject, Some(&format!("{version}/referencedby")));
             let reply = self
@@ -49,10 +50,10 @@ impl Client {
                 .await?;
             let ids: Vec<i64> = match reply.status {
                 200 => reply.list()?,
-                _ if reply.is_missing_route() => break,
-                404 => return Ok(None),
+                _ if reply.is_not_found() => return Ok(None),
+                _ if reply.is_missing_route() && (reply.has_registry_body() || is_checked_by_registry) => break,
                 // This may need a registry-wide permission. Skipping is safe if the registry refuses the delete itself.
-                403 if !self.dialect().quirks.deletes_referenced_subjects => break,
+                403 if is_checked_by_registry => break,
                 _ => return Err(reply.error()),
             };
             for id in ids {

@@ -79,9 +79,7 @@ impl Client {
             (422, Some(42205)) => Ok(Register::ReadOnly { message: message() }),
             // Redpanda uses 422/422 for an invalid schema.
             (422, Some(42201 | 422)) => Ok(Register::Invalid { message: reply.about_schema() }),
-            // Confluent Cloud's quota says nothing about this schema, and a later attempt may succeed.
-            (422, Some(403)) => Err(reply.error()),
-            (400 | 413 | 422, _) => Ok(Register::Refused { message: reply.summary() }),
+            _ if reply.rejects_content() => Ok(Register::Refused { message: reply.summary() }),
             // Confluent Cloud's Essentials package has no rules, whatever the account's rights.
             (403, _) if reply.message().contains("Stream Governance") => Ok(Register::Refused { message: message() }),
             // Karapace returns 404 to a read-only account.

@@ -1,4 +1,6 @@
 //! One response of a registry, classified by HTTP status and `error_code`.
+//!
+//! A gateway can send any status, so a 4xx is a verdict only together with a code that a registry is known to send.
 
 use std::time::Duration;
 
@@ -7,7 +9,7 @@ use serde::de::DeserializeOwned;
 use serde_json::Value;
 
 use super::calls::Route;
-use super::error::{Problem, RegistryError, Unknown};
+use super::error::{KAFKA_BAD_REQUEST, Problem, RegistryError, Unknown};
 use super::text::{about_schema, looks_like_html, one_line};
 use crate::schema::Subject;
 
@@ -37,6 +39,8 @@ pub(super) struct Reply {
 struct ErrorBody {
     error_code: Option<Value>,
     message: Option<Value>,
+    /// The exception, in Apicurio's native API.
+    name: Option<Value>,
 }
 
 impl Reply {
@@ -81,7 +85,7 @@ impl Reply {
     /// The registry's full error message. Other bodies are never quoted, because the URL could point to any service.
     pub fn message(&self) -> String {
         match self.error_body() {
-            ErrorBody { error_code: Some(_), message: Some(message) } => flatten_text(&message),
+            ErrorBody { error_code: Some(_), message: Some(message), .. } => flatten_text(&message),
             _ => String::new(),
         }
     }
@@ -108,7 +112,7 @@ impl Reply {
     }
 
     /// Whether the body is empty or has an `error_code`.
-    fn is_from_registry(&self) -> bool {
+    pub fn is_from_registry(&self) -> bool {
         self.first_byte().is_none() || self.error_body().error_code.is_some()
     }
 
@@ -129,6 +133,41 @@ impl Reply {
         self.status == 405 || (self.status == 404 && self.code().is_none_or(|code| code == 404))
     }
 
+    /// Whether the body has the form of a registry's own error. Karapace sends a JSON string for a missing route.
+    pub fn has_registry_body(&self) -> bool {
+        let ErrorBody { error_code, name, .. } = self.error_body();
+        error_code.is_some()
+            || name.as_ref().and_then(Value::as_str).is_some_and(|name| name.ends_with("Exception"))
+            || self.first_byte() == Some(b'"')
+    }
+
+    /// Whether a registry has read the submitted schema or setting, and will never accept it.
+    pub fn rejects_content(&self) -> bool {
+        matches!(
+            (self.status, self.code()),
+            // Redpanda and Karapace use 422/422 for a body that they cannot parse. 44302 is Karapace's.
+            (422, Some(422 | 42201..=42212 | 44302))
+                // Apicurio uses 0 for its own limits, and Karapace 42201 for a bad reference.
+                | (400, Some(0 | 42201 | 42203))
+                // Confluent's size limit.
+                | (413, Some(413))
+        )
+    }
+
+    /// Whether a registry rejects a write because of what it has stored.
+    pub fn is_known_conflict(&self) -> bool {
+        self.status == 409 && matches!(self.code(), Some(0 | 409 | 40405..=40407 | 40901..=40908))
+    }
+
+    /// Whether Redpanda has no leader for its storage topic. It has the same code for a bad parameter, which it quotes.
+    pub fn lacks_leader(&self) -> bool {
+        if self.status != 400 || self.code() != Some(KAFKA_BAD_REQUEST) {
+            return false;
+        }
+        let message = self.message().to_lowercase();
+        message.contains("leader") && !["invalid ", "missing mandatory "].iter().any(|start| message.starts_with(start))
+    }
+
     /// Fails if the response rejects the subject name.
     pub fn about(self, subject: &Subject) -> Result<Reply, RegistryError> {
         if !self.rejects_subject() {
@@ -138,19 +177,18 @@ impl Reply {
         Err(RegistryError::SubjectRefused { host: self.host, subject, why })
     }
 
-    /// A 400 for a GET can only be about the subject in its path. Confluent uses 42208, and 414 means it is too long.
+    /// Confluent and Karapace use 42208. Apicurio has no code for it, but a GET has nothing else that it could reject.
     fn rejects_subject(&self) -> bool {
-        match self.status {
-            400 => self.route.method() == "GET",
-            414 => true,
-            422 => self.code() == Some(42208),
+        match (self.status, self.code()) {
+            (400, Some(0)) => self.route.method() == "GET",
+            (422, Some(42208)) => true,
             _ => false,
         }
     }
 
     /// Whether this is a 404 with a registry error code.
     pub fn is_not_found(&self) -> bool {
-        self.status == 404 && self.code().is_some_and(|code| (40401..=40499).contains(&code))
+        self.status == 404 && self.code().is_some_and(|code| (40401..=40409).contains(&code))
     }
 
     /// The generic error for this status. Writes use [`Reply::write_error`].
@@ -160,7 +198,8 @@ impl Reply {
             401 => RegistryError::Unauthorized { host },
             // Karapace's 403 has no error code.
             403 => self.denied(),
-            409 => RegistryError::Conflict { host, message: self.short_message() },
+            400 if self.lacks_leader() => RegistryError::Failing { host, status, code, message: self.short_message() },
+            409 if self.is_known_conflict() => RegistryError::Conflict { host, message: self.short_message() },
             429 | 503 => RegistryError::Overloaded { host, status, retry_after: self.retry_after },
             408 | 500.. => RegistryError::Failing { host, status, code, message: self.short_message() },
             300..=399 => {
@@ -347,8 +386,9 @@ mod tests {
 
     #[rstest]
     #[case::apicurio(Route::Latest, 400, r#"{"error_code":0,"message":"Artifact ID 'a' is invalid."}"#, true)]
-    #[case::reverse_proxy(Route::GetLevel, 400, "<h1>Ambiguous URI path separator</h1>", true)]
-    #[case::too_long(Route::Register, 414, "", true)]
+    #[case::reverse_proxy(Route::GetLevel, 400, "<h1>Ambiguous URI path separator</h1>", false)]
+    #[case::too_long(Route::Register, 414, "", false)]
+    #[case::bare_bad_request(Route::Latest, 400, r#"{"error_code":400,"message":"m"}"#, false)]
     #[case::confluent(Route::Register, 422, r#"{"error_code":42208,"message":"Invalid subject"}"#, true)]
     #[case::bad_request_with_a_body(Route::Register, 400, r#"{"error_code":400,"message":"m"}"#, false)]
     #[case::invalid_version(Route::Version, 422, r#"{"error_code":42202,"message":"m"}"#, false)]
@@ -376,6 +416,16 @@ mod tests {
         #[case] missing: bool,
     ) {
         assert_eq!(reply(status, body).is_missing_route(), missing);
+    }
+
+    #[rstest]
+    #[case::rpc("RPC produce failed: cluster::errc::not_leader", true)]
+    #[case::kafka_client("{_schemas/0}, { error_code: not_leader_for_partition [6] }", true)]
+    #[case::bad_parameter("Invalid parameter 'subject' got 'leader%zz'", false)]
+    #[case::other_kafka_error("{_schemas/0}, { error_code: message_too_large [10] }", false)]
+    fn code_40002_is_an_outage_only_for_a_missing_leader(#[case] message: &str, #[case] is_outage: bool) {
+        let error = reply(400, &serde_json::json!({"error_code": 40002, "message": message}).to_string()).error();
+        assert_eq!((error.hits_breaker(), error.is_transient()), (is_outage, true), "{error:?}");
     }
 
     #[rstest]

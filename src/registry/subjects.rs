@@ -115,7 +115,7 @@ impl Client {
     pub(crate) async fn expect_read_access(&self, subject: &Subject) -> Result<(), RegistryError> {
         let reply = self.get_of(subject, Route::Version, &versions_path(subject, Some("0")), "").await?;
         match reply.status {
-            422 => Ok(()),
+            422 if reply.rejects_content() => Ok(()),
             404 if reply.is_not_found() => Err(reply.denied()),
             _ => Err(reply.error()),
         }

@@ -145,6 +145,8 @@ async fn ping(connection: &Connection, context: &Context) {
     while !(context.is_registry_paused(connection) || connection.is_breaker_open()) {
         match connection.ping().await {
             Err(error) if error.hits_breaker() => sleep(Duration::from_secs(1)).await,
+            // The read of the global settings puts the error into the status.
+            Err(error) if error.is_unknown_answer() => return connection.global_stale.notify_one(),
             _ => return,
         }
     }

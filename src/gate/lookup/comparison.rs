@@ -187,7 +187,9 @@ impl<'a> VersionMatcher<'a> {
                 Ok(Lookup::Found(version)) => return self.connection.version(subject, version).await,
                 Ok(Lookup::Absent) => {}
                 Ok(Lookup::Invalid(_)) | Err(RegistryError::CandidateFailed { .. }) => break,
-                Err(error) if error.is_transient() => return Err(self.connection.describe(&error)),
+                Err(error) if error.is_transient() && !error.is_missing_route() => {
+                    return Err(self.connection.describe(&error));
+                }
                 // A gateway may let a reader send only GET requests.
                 Err(_) => break,
             }
@@ -207,7 +209,7 @@ impl<'a> VersionMatcher<'a> {
         let mut difference = Difference::of(declared, &registered, &Settings::new());
         if !difference.is_empty() {
             // The subject's settings may explain the difference, but the account need not be able to read them.
-            let settings = match self.connection.effective_settings(subject).await {
+            let settings = match self.connection.settings_if_exposed(subject).await {
                 Err(failure) if !failure.is_transient() => Settings::new(),
                 result => result?,
             };

@@ -92,6 +92,10 @@ fn conclude_outage(error: CommandError, limits: Limits, is_silent: bool) -> Resu
     if is_silent && limits.allowed_outage.is_some() {
         return Ok(Conclusion::AllowedOutage(error));
     }
+    // The message of an unknown answer has its own advice.
+    if matches!(&error, CommandError::Registry(failure) if failure.reason == Reason::RegistryError) {
+        return Err(error);
+    }
     let remedy = if limits.wait.is_zero() {
         "check --registry, or add --wait"
     } else {

@@ -332,9 +332,8 @@ impl Connection {
             }
             Ok(_) => {
                 state.breaker.on_success();
-                // Any success clears a transient error (`passes`). A permanent one stays until the global settings are
-                // read.
-                if state.global_error.take_if(|failure| failure.is_transient()).is_some() {
+                // Any success ends an outage. Another error may be of that one route, and stays until it is read.
+                if state.global_error.take_if(|failure| failure.is_transient() && !failure.is_of_subject).is_some() {
                     self.status_changed.notify_one();
                 }
             }

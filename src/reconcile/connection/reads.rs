@@ -120,6 +120,14 @@ impl Connection {
         }
     }
 
+    /// Like [`effective_settings`](Self::effective_settings), for a reader from whom a gateway may hide that route.
+    pub(crate) async fn settings_if_exposed(&self, subject: &Subject) -> Result<Settings> {
+        match self.client.effective_settings(subject).await {
+            Err(error) if error.is_missing_route() => Ok(Settings::new()),
+            result => self.track(result),
+        }
+    }
+
     pub async fn ping(&self) -> Result<(), RegistryError> {
         self.track_raw(self.client.ping().await)
     }

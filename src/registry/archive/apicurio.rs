@@ -134,6 +134,9 @@ impl Reader {
     }
 
     async fn native(&self, template: &'static str, path: &str, query: &str) -> Result<Reply, RegistryError> {
-        self.0.request(Endpoint("GET", template), &format!("{NATIVE}{path}"), query, None).await
+        let reply = self.0.request(Endpoint("GET", template), &format!("{NATIVE}{path}"), query, None).await?;
+        // Callers take a 404 for an absence, so it must not come from a gateway that rejects every route.
+        self.0.confirms_missing_route(&reply).await?;
+        Ok(reply)
     }
 }

@@ -9,7 +9,7 @@ use super::model::{
     Addressed, ArchivedReference, ArchivedVersion, GLOBAL, OwnSettings, READONLY_OVERRIDE, context_scope, is_subject,
 };
 use crate::api::SchemaType;
-use crate::registry::admin::{MODE, Section, SettingsScope};
+use crate::registry::admin::{MODE, Section, SettingsScope, VERSIONS};
 use crate::registry::base_url::segment;
 use crate::registry::calls::Endpoint;
 use crate::registry::client::Client;
@@ -83,7 +83,7 @@ impl Reader {
     ) -> Result<Option<Vec<ListedVersion>>, RegistryError> {
         let query = format!("deleted={deleted}&subjectPrefix={}&offset={offset}&limit={limit}", segment(":*:"));
         let reply = self.0.request(Endpoint("GET", "/schemas"), "/schemas", &query, None).await?;
-        if reply.is_missing_route() {
+        if self.0.confirms_missing_route(&reply).await? {
             return Ok(None);
         }
         if reply.status != 200 {
@@ -124,7 +124,7 @@ impl Reader {
     /// The version numbers of a subject, with or without the soft-deleted ones.
     pub async fn version_numbers(&self, subject: &Subject, deleted: bool) -> Result<BTreeSet<i64>, RegistryError> {
         let (path, query) = (versions_path(subject, None), format!("deleted={deleted}"));
-        Ok(self.0.list("/subjects/{subject}/versions", &path, &query).await?.into_iter().collect())
+        Ok(self.0.list(VERSIONS, &path, &query).await?.into_iter().collect())
     }
 
     /// One version, live or soft-deleted. Only Confluent since 8.0 says which of the two it is.
@@ -170,7 +170,13 @@ impl Reader {
     pub async fn settings(&self, name: &str) -> Result<OwnSettings, RegistryError> {
         let Some(addressed) = Addressed::parse(name) else { return Ok(OwnSettings::default()) };
         let own = async |section| {
-            let read = async |inherits| self.0.read_settings(section, addressed.scope(), inherits).await;
+            let read = async |inherits| match self.0.read_settings(section, addressed.scope(), inherits).await {
+                // A backup names a route that a gateway hides among its gaps.
+                Err(error) if error.is_missing_route() && self.0.lacks_route(section, addressed.scope()).await? => {
+                    Ok(Default::default())
+                }
+                result => result,
+            };
             let own = read(false).await?;
             if name != GLOBAL || own == read(true).await? {
                 return Ok::<_, RegistryError>(own);

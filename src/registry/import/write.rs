@@ -147,7 +147,9 @@ impl Client {
                 let id = reply.object::<RegisteredBody>().map_err(|_| reply.unreadable_write())?.id;
                 Ok(if id == version.id { Answer::Accepted } else { Answer::OtherId(id) })
             }
-            400 | 409 | 413 | 422 => Ok(Answer::Rejected(reply.about_schema())),
+            // Confluent Cloud's quota.
+            422 if reply.code() == Some(403) => Ok(Answer::Rejected(reply.about_schema())),
+            _ if reply.rejects_content() || reply.is_known_conflict() => Ok(Answer::Rejected(reply.about_schema())),
             _ => Err(reply.write_error()),
         }
     }

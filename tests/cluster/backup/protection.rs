@@ -167,7 +167,7 @@ async fn context_is_unlocked_by_an_account_that_may_not_delete() {
 
 #[rstest::rstest]
 #[case::expired_token("POST /subjects/{}/versions", Answer::empty(401), "--username and --password-file")]
-#[case::gateway_rejects_the_path("GET /config/{}", Answer::empty(400), "use a URL without a gateway")]
+#[case::gateway_rejects_the_path("GET /config/{}", Answer::empty(400), "any proxy in front of it")]
 #[tokio::test]
 async fn advice_is_for_the_command_line(#[case] route: &str, #[case] answer: Answer, #[case] advice: &str) {
     let (workspace, fake, target) = wiped().await;

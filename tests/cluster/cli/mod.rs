@@ -15,6 +15,7 @@ mod other_tools;
 mod output_formats;
 mod project_subjects;
 pub mod registry;
+mod unknown_answers;
 
 /// The Python packages that read the output formats.
 pub const REQUIREMENTS: &str = "tests/cluster/cli/requirements.txt";

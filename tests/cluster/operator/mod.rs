@@ -48,6 +48,7 @@ mod teams;
 mod tenants;
 mod terminating_namespaces;
 mod unfinished_writes;
+mod unknown_answers;
 mod unusable_registries;
 mod upgrade;
 mod version_lookup;

@@ -11,3 +11,4 @@ mod redpanda;
 mod refusals;
 mod sessions;
 mod support;
+mod unknown_answers;

@@ -55,6 +55,7 @@ fn route(store: &mut Store, judge: &Judge, request: &Request) -> Answered {
     match (method, path.as_slice()) {
         ("GET", ["status", "ready"]) => Ok(Answer::empty(200)),
         ("GET", ["schemas", "types"]) => Ok(Answer::ok(json!(["JSON", "PROTOBUF", "AVRO"]))),
+        _ if store.deployment.lacks_leader => Err(no_leader()),
         ("GET", ["schemas", "ids", id, what @ ..]) => by_id(store, request, id, what).map(without_extras),
         ("GET", ["contexts"]) if !store.deployment.is_before(METADATA) => Ok(contexts(store)),
         ("GET", ["subjects"]) => {
@@ -98,6 +99,11 @@ fn without_extras(answer: Answer) -> Answer {
 /// The answer to a body with an unknown key or a value of the wrong type.
 fn parse_error() -> Answer {
     Answer::error(422, 422, "parse error at offset 1")
+}
+
+/// Reads fail too, because they first ask the leader for the end of the topic.
+fn no_leader() -> Answer {
+    Answer::error(400, 40002, "RPC get_partition_offsets failed: cluster::errc::not_leader")
 }
 
 fn subject_not_found(subject: &str) -> Answer {

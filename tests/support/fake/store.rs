@@ -43,6 +43,8 @@ pub struct Deployment {
     pub release: Option<[u32; 3]>,
     /// Whether Redpanda is a shadow cluster, which rejects all writes.
     pub is_shadow: bool,
+    /// Whether Redpanda's storage topic has no leader.
+    pub lacks_leader: bool,
     /// The `Server` header of a proxy in front of Redpanda.
     pub proxy: Option<&'static str>,
     /// Confluent removes the subjects with this prefix from a page that it has already cut, as its access control may.

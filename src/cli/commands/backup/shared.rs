@@ -99,7 +99,7 @@ impl ProgressCounter {
 pub fn read_error(connection: &Connection, error: ReadError) -> CommandError {
     match error {
         ReadError::Registry(RegistryError::SubjectRefused { host, subject, why }) => CommandError::Usage(format!(
-            "{host} rejects the subject name {subject} ({why}); use a URL without a gateway that rejects such paths"
+            "{host} rejects the subject name {subject} ({why}); --subject selects the other subjects"
         )),
         ReadError::Registry(RegistryError::Forbidden { host, status, message }) => CommandError::Usage(format!(
             "{host} denied access ({status}): {message}; the account must be able to list subjects and contexts, and to \

@@ -13,10 +13,10 @@ use crate::schema::{Subject, Version};
 
 /// Reads a known id, and compares the registry's schema with the recorded one.
 ///
-/// An error that concerns only the id's subject becomes [`IdAnswer::Unreadable`].
+/// A permanent error that concerns only the id's subject becomes [`IdAnswer::Unreadable`].
 pub async fn served(connection: &Connection, known: &IdRecord<'_>) -> Result<IdAnswer> {
     match served_or_error(connection, known).await {
-        Err(failure) if failure.is_of_subject => Ok(IdAnswer::Unreadable),
+        Err(failure) if failure.is_of_subject && !failure.is_transient() => Ok(IdAnswer::Unreadable),
         result => result,
     }
 }
@@ -25,7 +25,7 @@ pub async fn served(connection: &Connection, known: &IdRecord<'_>) -> Result<IdA
 pub async fn served_via(via: &Connection, own: &Connection, known: &IdRecord<'_>) -> Result<IdAnswer> {
     match served_or_error(via, known).await {
         Err(failure) if failure.is_transient() && via.registry != own.registry => served(own, known).await,
-        Err(failure) if failure.is_of_subject => Ok(IdAnswer::Unreadable),
+        Err(failure) if failure.is_of_subject && !failure.is_transient() => Ok(IdAnswer::Unreadable),
         result => result,
     }
 }

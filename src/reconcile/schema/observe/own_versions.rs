@@ -54,7 +54,7 @@ async fn sent_in_another_spelling(
         let submission = Submission { candidate, references, contract: Some(contract) };
         match connection.lookup(&target.subject, submission, candidate.normalize == Some(true)).await {
             Ok(Lookup::Found(version)) if version == latest.version => return Ok(Some(fingerprint.clone())),
-            Err(error) if error.hits_breaker() => return Err(connection.describe(&error)),
+            Err(error) if error.hits_breaker() || error.is_unknown_answer() => return Err(connection.describe(&error)),
             _ => {}
         }
     }
