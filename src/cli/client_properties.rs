@@ -10,6 +10,7 @@ use percent_encoding::percent_decode_str;
 use url::Url;
 
 use super::pem::{PemPart, read_pem};
+use super::secret_path::existing;
 use crate::registry::credentials::RESERVED_HEADERS;
 use crate::repository::error::CommandError;
 use crate::repository::formats::source::read_bytes;
@@ -183,7 +184,7 @@ impl ClientProperties {
         if let Some(text) = self.prefixed(inline) {
             return Ok(Some(with_line_breaks(text)));
         }
-        self.prefixed(location).map(|file| read_pem(Path::new(file), part)).transpose()
+        self.prefixed(location).map(|file| read_pem(existing(location, Path::new(file))?, part)).transpose()
     }
 }
 

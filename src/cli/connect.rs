@@ -10,6 +10,7 @@ use serde_json::{Value, json};
 
 use super::client_properties::{ClientProperties, Login};
 use super::pem::{PemPart, read_pem};
+use super::secret_path::{PropertiesFile, existing};
 use super::{token_file, values};
 use crate::api::{DataKind, ImplementationChoice, Management, Reason, SchemaRegistry, SchemaRegistrySpec};
 use crate::gate::remote::RegistryConnection;
@@ -27,6 +28,7 @@ use crate::repository::formats::source::read_text;
 const REGISTRY_VARIABLE: &str = "SCHEMA_REGISTRAR_REGISTRY";
 const CONNECT_PAUSE: Duration = Duration::from_millis(500);
 
+// A file's flag allows a leading hyphen, or clap would quote a PEM text as an unknown argument.
 #[derive(Args, Debug)]
 #[command(next_help_heading = "Registry")]
 #[command(group(clap::ArgGroup::new("oauth2_client").args(["username", "oauth2_assertion_file"]).multiple(true)))]
@@ -35,7 +37,7 @@ pub struct RegistryFlags {
     #[arg(long, value_name = "URL", env = REGISTRY_VARIABLE, hide_env_values = true)]
     registry: Option<String>,
     /// A Kafka client's properties file, for the registry's URL and credentials. Flags and variables take precedence.
-    #[arg(long, hide_short_help = true, value_name = "FILE", value_parser = ClientProperties::read)]
+    #[arg(long, hide_short_help = true, value_name = "FILE", allow_hyphen_values = true, value_parser = PropertiesFile)]
     command_config: Option<ClientProperties>,
     /// The registry's product, if a gateway hides it. Default: it is detected.
     #[arg(long, hide_short_help = true, value_name = "PRODUCT", env = "SCHEMA_REGISTRAR_IMPLEMENTATION", value_parser = parse_implementation)]
@@ -44,10 +46,10 @@ pub struct RegistryFlags {
     #[arg(long, hide_short_help = true, env = "SCHEMA_REGISTRAR_USERNAME", hide_env_values = true)]
     username: Option<String>,
     /// A file with the password or client secret. Default: $SCHEMA_REGISTRAR_PASSWORD.
-    #[arg(long, hide_short_help = true, value_name = "FILE", requires = "username")]
+    #[arg(long, hide_short_help = true, value_name = "FILE", allow_hyphen_values = true, requires = "username")]
     password_file: Option<PathBuf>,
     /// A file with a bearer token, which may be renewed meanwhile. Default: $SCHEMA_REGISTRAR_TOKEN.
-    #[arg(long, hide_short_help = true, value_name = "FILE", conflicts_with = "username")]
+    #[arg(long, hide_short_help = true, value_name = "FILE", allow_hyphen_values = true, conflicts_with = "username")]
     token_file: Option<PathBuf>,
     /// Exchanges the user name and password, or the assertion, for a token at this endpoint.
     #[arg(
@@ -63,6 +65,7 @@ pub struct RegistryFlags {
         long,
         hide_short_help = true,
         value_name = "FILE",
+        allow_hyphen_values = true,
         requires = "oauth2_token_url",
         conflicts_with_all = ["password_file", "token_file"]
     )]
@@ -89,14 +92,23 @@ pub struct RegistryFlags {
     #[arg(long, hide_short_help = true, value_name = "NAME=VALUE")]
     header: Vec<String>,
     /// PEM certificates to trust instead of the system's.
-    #[arg(long, hide_short_help = true, value_name = "FILE", env = "SCHEMA_REGISTRAR_CA_FILE")]
+    #[arg(
+        long,
+        hide_short_help = true,
+        value_name = "FILE",
+        allow_hyphen_values = true,
+        env = "SCHEMA_REGISTRAR_CA_FILE",
+        hide_env_values = true
+    )]
     ca_file: Option<PathBuf>,
     /// A PEM client certificate.
     #[arg(
         long,
         hide_short_help = true,
         value_name = "FILE",
+        allow_hyphen_values = true,
         env = "SCHEMA_REGISTRAR_CERT_FILE",
+        hide_env_values = true,
         requires = "key_file"
     )]
     cert_file: Option<PathBuf>,
@@ -105,7 +117,9 @@ pub struct RegistryFlags {
         long,
         hide_short_help = true,
         value_name = "FILE",
+        allow_hyphen_values = true,
         env = "SCHEMA_REGISTRAR_KEY_FILE",
+        hide_env_values = true,
         requires = "cert_file"
     )]
     key_file: Option<PathBuf>,
@@ -269,8 +283,8 @@ impl RegistryFlags {
         } else if let Some(login) = self.login(&properties)? {
             spec["auth"] = self.auth_spec(login, &mut secrets)?;
         }
-        let pem = |flag: &Option<PathBuf>, part| match flag {
-            Some(file) => read_pem(file, part).map(Some),
+        let pem = |flag: &Option<PathBuf>, part: PemPart| match flag {
+            Some(file) => read_pem(existing(part.flag(), file)?, part).map(Some),
             None => properties.pem(part),
         };
         if let Some(ca) = pem(&self.ca_file, PemPart::Trusted)? {
@@ -288,9 +302,11 @@ impl RegistryFlags {
         if let (Some(file), Some(token_url)) = (&self.oauth2_assertion_file, &self.oauth2_token_url) {
             let client_id = self.username.as_ref().filter(|name| !name.is_empty());
             let login = json!({"clientId": client_id, "serviceAccountToken": "--oauth2-assertion-file"});
+            let file = existing("--oauth2-assertion-file", file)?;
             return Ok(Some((self.oauth2_spec(token_url, &self.oauth2_scope, login)?, file)));
         }
-        Ok(self.token_file.as_deref().map(|file| (json!({"bearer": {"serviceAccountToken": "--token-file"}}), file)))
+        let file = self.token_file.as_deref().map(|file| existing("--token-file", file)).transpose()?;
+        Ok(file.map(|file| (json!({"bearer": {"serviceAccountToken": "--token-file"}}), file)))
     }
 
     /// The other credentials from flags and variables, or else from `--command-config`.
@@ -301,7 +317,8 @@ impl RegistryFlags {
                 None => properties.login(),
             };
         };
-        let in_file = self.password_file.as_ref().map(|path| read_text(path, 8)).transpose()?;
+        let file = self.password_file.as_deref().map(|file| existing("--password-file", file)).transpose()?;
+        let in_file = file.map(|path| read_text(path, 8)).transpose()?;
         let Some(password) = in_file.or(variable("SCHEMA_REGISTRAR_PASSWORD")) else {
             return Err(CommandError::Usage("--username needs --password-file or SCHEMA_REGISTRAR_PASSWORD".into()));
         };

@@ -6,6 +6,7 @@ mod connect;
 mod help;
 mod output;
 mod pem;
+mod secret_path;
 mod token_file;
 mod values;
 

@@ -19,6 +19,16 @@ pub enum PemPart {
     Key,
 }
 
+impl PemPart {
+    pub fn flag(self) -> &'static str {
+        match self {
+            PemPart::Trusted => "--ca-file or SCHEMA_REGISTRAR_CA_FILE",
+            PemPart::Chain => "--cert-file or SCHEMA_REGISTRAR_CERT_FILE",
+            PemPart::Key => "--key-file or SCHEMA_REGISTRAR_KEY_FILE",
+        }
+    }
+}
+
 pub fn read_pem(file: &Path, part: PemPart) -> Result<String, CommandError> {
     match read_text(file, 8) {
         Err(InputError::NotUtf8 { .. }) => {

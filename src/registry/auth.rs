@@ -1,5 +1,6 @@
 //! Resolved credentials, and the state that lasts until they are rotated. Knows nothing of Kubernetes Secrets.
 
+use std::collections::BTreeSet;
 use std::fmt;
 use std::sync::{Mutex, MutexGuard};
 use std::time::Duration;
@@ -32,6 +33,8 @@ pub struct Credentials {
     pub tls: TlsSettings,
     /// Values to redact if the registry echoes them.
     pub secrets: Vec<String>,
+    /// The Secrets that those values come from.
+    pub secret_names: BTreeSet<String>,
 }
 
 /// A connection pool that uses one set of credentials.
@@ -41,6 +44,7 @@ pub(super) struct Channel {
     pub bearer: Option<RenewedToken>,
     pub tokens: Option<TokenSource>,
     secrets: Vec<String>,
+    secret_names: BTreeSet<String>,
     suspension: Mutex<Suspension>,
 }
 
@@ -54,7 +58,7 @@ pub(super) enum ChannelError {
 
 impl Channel {
     pub fn new(credentials: Credentials, timeout: Duration, allow_link_local: bool) -> Result<Channel, ChannelError> {
-        let Credentials { headers, bearer, oauth, tls, secrets } = credentials;
+        let Credentials { headers, bearer, oauth, tls, secrets, secret_names } = credentials;
         let client = |tls| http_client(tls, timeout, allow_link_local);
         let tokens = match oauth {
             Some(grant) => Some(TokenSource::new(grant, client(tls.for_other_host()?)?)),
@@ -66,12 +70,19 @@ impl Channel {
             bearer,
             tokens,
             secrets,
+            secret_names,
             suspension: Mutex::default(),
         })
     }
 
     pub fn sends_secrets(&self) -> bool {
         !self.secrets.is_empty() || self.bearer.is_some() || self.tokens.is_some()
+    }
+
+    /// The Secrets of the login for a message, such as `Secret "registry"`. None if it has none.
+    pub fn named_secrets(&self) -> Option<String> {
+        let names: Vec<_> = self.secret_names.iter().map(|name| format!("Secret {name:?}")).collect();
+        (!names.is_empty()).then(|| names.join(" or "))
     }
 
     pub fn suspension(&self) -> MutexGuard<'_, Suspension> {

@@ -178,7 +178,21 @@ impl Client {
     pub(crate) fn describe(&self, error: &RegistryError) -> String {
         let explanations = self.inner.explanations.read().unwrap_or_else(PoisonError::into_inner);
         let explained = explanations.values().find(|(known, _)| known == error);
-        explained.map_or_else(|| error.to_string(), |(_, message)| message.clone())
+        explained.map_or_else(|| format!("{error}{}", self.url_advice(error)), |(_, message)| message.clone())
+    }
+
+    /// Apicurio serves Confluent's API below a prefix, and answers "not found" or with its console elsewhere.
+    fn url_advice(&self, error: &RegistryError) -> &'static str {
+        let path = self.base().path();
+        if self.is_probed() || !matches!(error, RegistryError::UnexpectedReply { .. }) {
+            ""
+        } else if path.contains("/apis/registry") {
+            "; /apis/registry is Apicurio's native API, so end the URL in /apis/ccompat/v7 instead"
+        } else if error.is_missing_route() && ["", "/apis", "/ui"].contains(&path) {
+            "; for Apicurio, the URL ends in /apis/ccompat/v7"
+        } else {
+            ""
+        }
     }
 
     /// Records the message that [`Client::describe`] returns for `error`. The public error type has no field for it.
@@ -197,6 +211,11 @@ impl Client {
     /// Records the result of [`Client::detect_features`].
     pub(crate) fn learn_features(&self, features: Features) {
         *self.inner.features.write().unwrap_or_else(PoisonError::into_inner) = Some(features);
+    }
+
+    /// Whether a probe has succeeded, which shows that the URL is right.
+    pub(super) fn is_probed(&self) -> bool {
+        self.inner.features.read().unwrap_or_else(PoisonError::into_inner).is_some()
     }
 
     pub(crate) fn features(&self) -> Features {

@@ -261,6 +261,9 @@ impl<'a> Builder<'a> {
             return Err(CredentialsError::ControlCharacter(at));
         }
         self.credentials.secrets.push(value.to_owned());
+        if !at.is_flag() {
+            self.credentials.secret_names.insert(at.name);
+        }
         Ok(value.to_owned())
     }
 

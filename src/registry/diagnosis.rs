@@ -2,12 +2,16 @@
 
 use std::error::Error;
 use std::io;
+use std::time::Duration;
 
 use rustls::{AlertDescription, CertificateError};
 use url::Url;
 
 use super::error::Cause;
-use super::network::{LinkLocalError, PROXY};
+use super::network::{LinkLocalError, PROXY, host_and_port, is_in_pod};
+
+/// The handshake only improves a message, so it must not delay that for long.
+const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// A more specific explanation than [`Cause`], which is public and cannot gain variants.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -28,12 +32,14 @@ pub(super) enum Diagnosis {
     HandshakeRejected,
     #[error("this port does not use TLS; check the port, or change the URL to http://")]
     NotTls,
-    #[error("it did not answer plain HTTP; if this port uses TLS, change the URL to https://")]
+    #[error("this port uses TLS; change the URL to https://")]
     NotHttp,
+    #[error("it closed the connection without an answer; check that the registry is running on this port")]
+    Closed,
     #[error(
-        "it did not answer plain HTTP; if this port uses TLS, change the URL to https://; in a service mesh, an init container needs native sidecars"
+        "it closed the connection without an answer; check that the registry is running on this port; in a service mesh, an init container needs native sidecars"
     )]
-    NotHttpInPod,
+    ClosedInPod,
     #[error("the DNS lookup failed; check the host name in the URL")]
     Dns,
     #[error(
@@ -59,15 +65,24 @@ pub(super) fn diagnose(error: &reqwest::Error, url: &Url) -> (Cause, Option<Diag
         _ if error.is_connect() && PROXY.for_url(url.as_str()).is_some() => Some(Diagnosis::Proxy),
         Cause::Dns if is_in_pod() && url.domain().is_some_and(|host| !host.contains('.')) => Some(Diagnosis::ShortName),
         Cause::Dns => Some(Diagnosis::Dns),
-        Cause::Reset if url.scheme() == "http" && is_in_pod() => Some(Diagnosis::NotHttpInPod),
-        Cause::Reset if url.scheme() == "http" => Some(Diagnosis::NotHttp),
+        Cause::Reset if is_in_pod() => Some(Diagnosis::ClosedInPod),
+        Cause::Reset => Some(Diagnosis::Closed),
         _ => None,
     };
     (cause, diagnosis)
 }
 
-fn is_in_pod() -> bool {
-    std::env::var_os("KUBERNETES_SERVICE_HOST").is_some()
+/// Whether the port of an `http://` URL answers a TLS handshake. Some TLS servers only close a plain connection, like a
+/// proxy without a backend. The request has no credentials.
+pub(super) async fn speaks_tls(http: &reqwest::Client, url: &Url) -> bool {
+    let secure = format!("https://{}/", host_and_port(url));
+    if url.scheme() != "http" || PROXY.for_url(&secure).is_some() {
+        return false;
+    }
+    match http.head(secure).timeout(HANDSHAKE_TIMEOUT).send().await {
+        Ok(_) => true,
+        Err(error) => find::<rustls::Error>(&error).is_some_and(|tls| of_tls(tls) != Some(Diagnosis::NotTls)),
+    }
 }
 
 fn cause(error: &reqwest::Error) -> Cause {

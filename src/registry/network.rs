@@ -107,6 +107,10 @@ pub(crate) fn http_client(
     if allow_link_local { builder } else { builder.dns_resolver(FilteringResolver) }.build()
 }
 
+pub(crate) fn is_in_pod() -> bool {
+    std::env::var_os("KUBERNETES_SERVICE_HOST").is_some()
+}
+
 #[cfg(test)]
 mod tests {
     use rstest::rstest;

@@ -13,6 +13,8 @@ use crate::schema::{Subject, Version};
 
 /// The search stops after this many subjects.
 const MAX_LISTED: usize = 5;
+/// The search for one id costs a request for each context.
+const MAX_CONTEXTS: usize = 200;
 
 /// The references to a subject that are not known to be deleted.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -27,6 +29,14 @@ pub struct Referrers {
 struct Use {
     subject: String,
     version: i64,
+}
+
+/// A live version that has references.
+struct LiveUse {
+    subject: String,
+    version: Version,
+    /// Whether one of them is spelled as the subject in question.
+    names_subject: bool,
 }
 
 impl Client {
@@ -61,7 +71,7 @@ impl Client {
                     Ok(None) | Err(RegistryError::Forbidden { .. }) => _ = found.hidden.insert(id),
                     Ok(Some(uses)) => uses
                         .into_iter()
-                        .for_each(|(user, version)| _ = found.live.entry(user).or_default().insert(version)),
+                        .for_each(|usage| _ = found.live.entry(usage.subject).or_default().insert(usage.version)),
                     Err(error) => return Err(error),
                 }
                 if found.live.len() + found.hidden.len() >= MAX_LISTED {
@@ -73,20 +83,52 @@ impl Client {
     }
 
     /// The live versions with this id, outside `subject`. None if no version has it, not even a soft-deleted one.
-    async fn live_uses(&self, subject: &Subject, id: i64) -> Result<Option<Vec<(String, Version)>>, RegistryError> {
-        let context = subject
-            .context()
-            .map(|context| format!("&subject={}", segment(&format!(":.{context}:"))))
-            .unwrap_or_default();
-        let (path, query) = (format!("/schemas/ids/{id}/versions"), format!("deleted=true{context}"));
+    ///
+    /// `referencedby` returns ids without their context, and each context numbers its own.
+    async fn live_uses(&self, subject: &Subject, id: i64) -> Result<Option<Vec<LiveUse>>, RegistryError> {
+        let own = self.uses_in(subject.context(), subject, id).await?;
+        if self.lacks_contexts() || own.iter().flatten().any(|usage| usage.names_subject) {
+            return Ok(own);
+        }
+        let names: Vec<String> = match self.list("/contexts", "/contexts", "").await {
+            Err(RegistryError::Forbidden { .. }) => return Ok(own),
+            names => names?,
+        };
+        let contexts = names.iter().map(|name| Some(name.trim_matches([':', '.'])).filter(|name| !name.is_empty()));
+        for context in contexts.filter(|context| *context != subject.context()).take(MAX_CONTEXTS) {
+            let mut uses = match self.uses_in(context, subject, id).await {
+                Err(RegistryError::Forbidden { .. }) => continue,
+                uses => uses?.unwrap_or_default(),
+            };
+            uses.retain(|usage| usage.names_subject);
+            if !uses.is_empty() {
+                return Ok(Some(uses));
+            }
+        }
+        Ok(own)
+    }
+
+    /// Like [`live_uses`](Self::live_uses), in one context. Leaves out a version without references.
+    async fn uses_in(
+        &self,
+        context: Option<&str>,
+        subject: &Subject,
+        id: i64,
+    ) -> Result<Option<Vec<LiveUse>>, RegistryError> {
+        let scope =
+            context.map(|context| format!("&subject={}", segment(&format!(":.{context}:")))).unwrap_or_default();
+        let (path, query) = (format!("/schemas/ids/{id}/versions"), format!("deleted=true{scope}"));
         let uses = self.list::<Use>("/schemas/ids/{id}/versions", &path, &query).await?;
+        let referenced = subject.without_default_context();
         let mut live = Vec::new();
-        for usage in uses.iter().filter(|usage| usage.subject != subject.without_default_context()) {
+        for usage in uses.iter().filter(|usage| usage.subject != referenced) {
             let (Ok(user), Some(version)) = (Subject::parse(&usage.subject), Version::new(usage.version)) else {
                 return Ok(None);
             };
-            if self.version(&user, version).await?.is_some_and(|stored| !stored.references.is_empty()) {
-                live.push((usage.subject.clone(), version));
+            let references = self.version(&user, version).await?.map(|stored| stored.references).unwrap_or_default();
+            if !references.is_empty() {
+                let names_subject = references.iter().any(|reference| user.qualify(&reference.subject) == referenced);
+                live.push(LiveUse { subject: usage.subject.clone(), version, names_subject });
             }
         }
         Ok((!uses.is_empty() || self.dialect().quirks.lists_purged_referrers).then_some(live))

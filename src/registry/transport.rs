@@ -15,7 +15,7 @@ use super::base_url::{BaseUrl, segment};
 use super::calls::{Endpoint, Outcome, Route};
 use super::client::Client;
 use super::denial::missing_right;
-use super::diagnosis::{Diagnosis, demands_tls, diagnose};
+use super::diagnosis::{Diagnosis, demands_tls, diagnose, speaks_tls};
 use super::error::{Cause, RegistryError, Unknown};
 use super::failover::{self, Failover};
 use super::limits::MAX_RETRY_AFTER;
@@ -196,7 +196,7 @@ impl Client {
                     Some(advice) => advice,
                     None => "check that it trusts the token's issuer, audience and scopes".to_owned(),
                 },
-                None => "correct the Secret that the registry resource names".to_owned(),
+                None => format!("correct {}", channel.named_secrets().as_deref().unwrap_or("them")),
             };
             let message = format!("{} rejected the credentials (401); {fix}", reply.host);
             channel.suspension().on_rejected(self.explained(&reply.host, reply.error(), message), Instant::now());
@@ -213,7 +213,9 @@ impl Client {
         let Some(tokens) = &channel.tokens else { return Ok(channel.bearer.as_ref().map(RenewedToken::current)) };
         tokens.token().await.map(Some).map_err(|failure| {
             let host = tokens.host();
-            let message = format!("token endpoint {host} {failure}");
+            let secrets = channel.named_secrets().filter(|_| matches!(failure, TokenError::Rejected(_)));
+            let source = secrets.map(|secrets| format!("; the credentials come from {secrets}")).unwrap_or_default();
+            let message = format!("token endpoint {host} {failure}{source}");
             let error = match failure {
                 TokenError::Unreachable(cause, _) => RegistryError::Unreachable { host, cause },
                 TokenError::Unavailable(_) => RegistryError::Unreachable { host, cause: Cause::Other },
@@ -343,7 +345,14 @@ impl Client {
                 .timeout(UPLOAD_TIMEOUT)
                 .body(bytes.clone()),
         };
-        let response = request.send().await.map_err(|error| self.no_answer(call.route, url, &error))?;
+        let response = match request.send().await.map_err(|error| self.no_answer(call.route, url, &error)) {
+            Err(RegistryError::Unreachable { cause: cause @ Cause::Reset, .. })
+                if !self.is_probed() && Box::pin(speaks_tls(&channel.http, url)).await =>
+            {
+                return Err(self.unreachable(url, cause, Some(Diagnosis::NotHttp)));
+            }
+            response => response?,
+        };
         let mut reply = self.read(call.route, url, response).await?;
         if url.scheme() == "http" && demands_tls(reply.status, &reply.body) {
             return Err(self.unreachable(url, Cause::Tls, Some(Diagnosis::NotHttp)));

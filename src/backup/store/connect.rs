@@ -76,7 +76,10 @@ pub fn connect(
         "az" => keys::AZURE,
         _ => return Err(ConnectError::Url),
     };
-    let invalid = |why: String| ConnectError::Settings(identity.is_own().then_some(why));
+    let invalid = |why: String| match identity.misplaced_key(&why) {
+        Some(error) => error.into(),
+        None => ConnectError::Settings(identity.is_own().then_some(why)),
+    };
     let tls = TlsSettings { ca: identity.certificates(url.scheme())?, ..TlsSettings::default() };
     // The metadata service of a cloud is at a link-local address.
     let http =

@@ -11,6 +11,9 @@ use crate::registry::tls::{self, PemError};
 const CA_KEY: &str = "ca.crt";
 /// The variable with which AWS's own tools name a file of such certificates.
 const CA_FILE_VARIABLE: &str = "AWS_CA_BUNDLE";
+/// The variables that name a file with Google's credentials.
+const KEY_FILE_VARIABLES: [&str; 4] =
+    ["GOOGLE_APPLICATION_CREDENTIALS", "GOOGLE_SERVICE_ACCOUNT", "GOOGLE_SERVICE_ACCOUNT_PATH", "SERVICE_ACCOUNT"];
 
 #[derive(Debug, thiserror::Error)]
 pub enum KeyError {
@@ -22,6 +25,8 @@ pub enum KeyError {
     Ca(#[from] PemError),
     #[error("the file {path:?} of {CA_FILE_VARIABLE} {why}")]
     CaFile { path: String, why: String },
+    #[error("{0} must be a path, but its value names no file; correct the path, or write the content to a file")]
+    NotAPath(&'static str),
 }
 
 /// Whose credentials are used. Not `Debug`: it holds secrets.
@@ -104,10 +109,19 @@ impl Identity {
         names.required.iter().any(|name| self.get(name).is_none()).then_some(names.advice)
     }
 
+    /// Replaces an error of the library that quotes a key, which was given in place of its file's path.
+    pub(super) fn misplaced_key(&self, error: &str) -> Option<KeyError> {
+        let is_quoted = |name: &&str| self.get(name).is_some_and(|value| error.contains(&value) && is_no_file(&value));
+        KEY_FILE_VARIABLES.into_iter().find(is_quoted).map(KeyError::NotAPath)
+    }
+
     /// The certificates to trust besides the system's.
     pub(super) fn certificates(&self, scheme: &str) -> Result<Vec<CertificateDer<'static>>, KeyError> {
         let mut all = self.get(CA_KEY).as_deref().map(tls::certificates).transpose()?.unwrap_or_default();
         if let Some(path) = self.get(CA_FILE_VARIABLE).filter(|_| self.is_own() && scheme == "s3") {
+            if is_no_file(&path) {
+                return Err(KeyError::NotAPath(CA_FILE_VARIABLE));
+            }
             let text = std::fs::read_to_string(&path).map_err(|error| format!("cannot be read: {error}"));
             let parse = |text: String| {
                 tls::certificates(text.trim_start_matches('\u{feff}')).map_err(|error| error.to_string())
@@ -115,5 +129,28 @@ impl Identity {
             all.extend(text.and_then(parse).map_err(|why| KeyError::CaFile { path, why })?);
         }
         Ok(all)
+    }
+}
+
+fn is_no_file(path: &str) -> bool {
+    std::fs::metadata(path).is_err_and(|error| error.kind() != std::io::ErrorKind::PermissionDenied)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const KEY: &str = r#"{"private_key": "canary"}"#;
+
+    #[rstest::rstest]
+    #[case::key_is_quoted(KEY, KEY, true)]
+    #[case::file_exists("Cargo.toml", "Cargo.toml", false)]
+    #[case::other_error(KEY, "no bucket", false)]
+    fn key_in_place_of_its_path_is_not_quoted(#[case] value: &str, #[case] quoted: &str, #[case] is_replaced: bool) {
+        let identity = Identity::Keys([("GOOGLE_APPLICATION_CREDENTIALS".to_owned(), value.to_owned())].into());
+
+        let error = identity.misplaced_key(&format!("Unable to open service account file from {quoted}: not found"));
+
+        assert_eq!(matches!(error, Some(KeyError::NotAPath("GOOGLE_APPLICATION_CREDENTIALS"))), is_replaced);
     }
 }

@@ -17,6 +17,7 @@ use crate::reconcile::schema::contract;
 use crate::reconcile::schema::references::pinned_version;
 use crate::registry::Stored;
 use crate::registry::contract::Contract;
+use crate::registry::network::is_in_pod;
 use crate::repository::error::CommandError;
 use crate::repository::formats::file_names::is_schema_name;
 use crate::repository::inventory::classify::NOT_A_SCHEMA;
@@ -27,11 +28,31 @@ use crate::repository::paths;
 use crate::repository::project::names_a_subject;
 use crate::repository::references::inline::inline_texts;
 use crate::repository::resources::catalog::Snapshot;
-use crate::repository::resources::resource::{Role, TypedResource, Usage};
+use crate::repository::resources::resource::{ResourceSource, Role, TypedResource, Usage};
 use crate::repository::scope::InputScope;
 use crate::repository::tree::Omission;
 use crate::repository::tree::disk::Disk;
 use crate::schema::{Reading, Subject};
+
+/// How a schema probably reaches the registry, which decides what its user can do if it is missing.
+#[derive(Clone, Copy)]
+pub(super) enum Delivery {
+    /// Nothing shows that there is a cluster.
+    Unknown,
+    Manifest,
+    GeneratedManifest,
+}
+
+impl Delivery {
+    fn of(source: &ResourceSource) -> Delivery {
+        let is_generated = source.project.as_ref().is_some_and(|project| project.output.is_some());
+        match (is_generated || is_in_pod(), &source.plain) {
+            (false, _) => Delivery::Unknown,
+            (true, None) => Delivery::Manifest,
+            (true, Some(_)) => Delivery::GeneratedManifest,
+        }
+    }
+}
 
 /// A schema to look up.
 #[derive(Clone)]
@@ -43,6 +64,7 @@ pub struct LocalSchema {
     pub has_default_subject: bool,
     /// Whether a project includes the file, so that its Schema follows each new version of a shared type.
     pub(super) is_in_project: bool,
+    pub(super) delivery: Delivery,
     /// The text and its format. The version number and the id are placeholders.
     pub(super) own: Stored,
     /// The direct and indirect references whose text is among the files.
@@ -309,6 +331,7 @@ pub fn local_schema(
         subject: subject.cloned().map_or_else(own_subject, Ok)?,
         has_default_subject: subject.is_none() && resource.source.is_unnamed(),
         is_in_project: resource.source.role == Role::Included,
+        delivery: Delivery::of(&resource.source),
         own: snapshot.stored,
         shared_types,
         external_references,

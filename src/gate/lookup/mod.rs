@@ -3,7 +3,6 @@
 //! `input` reads the files, `wait` polls the registry, and `search` goes through the versions of one subject.
 
 pub mod comparison;
-mod contexts;
 pub mod input;
 pub mod outcome;
 pub mod search;

@@ -1,11 +1,8 @@
 //! The result of looking one schema up, and its message.
 
-use super::input::LocalSchema;
+use super::input::{Delivery, LocalSchema};
 use crate::compat::diff::{Changes, listed};
 use crate::schema::{SchemaId, Version};
-
-const NEXT_STEP: &str =
-    "to see why it is not registered, run \"kubectl get rschema -o wide\", or read the log of apply";
 
 pub type LookupOutcome = Result<FoundVersion, Missing>;
 
@@ -33,8 +30,6 @@ pub enum Missing {
     Subject { may_be_hidden: bool },
     /// No version matches. `version` is the closest one.
     Version { version: Version, mismatch: Mismatch },
-    /// A version in another context matches. None is the default context.
-    InOtherContext { context: Option<String>, here: Box<Missing> },
 }
 
 /// Why a version is not the local schema. The changes lead from the version to the file.
@@ -71,20 +66,13 @@ impl Missing {
             ),
             Missing::Subject { may_be_hidden } => {
                 let hidden = if *may_be_hidden { ", or the account may not read it" } else { "" };
-                format!("subject {subject:?} has no versions{hidden}; check that name; {NEXT_STEP}")
+                format!("subject {subject:?} has no versions{hidden}; check that name; {}", next_step(schema.delivery))
             }
             Missing::Version { version, mismatch } => {
                 format!(
                     "subject {subject:?} has no version with this schema ({}); {}",
                     detail(*version, mismatch),
                     remedy(mismatch, schema)
-                )
-            }
-            Missing::InOtherContext { context, here } => {
-                let place = context.as_ref().map_or("the default context".into(), |name| format!("context {name:?}"));
-                format!(
-                    "{}; {place} has this text, so check that --context is that of your Schema",
-                    here.message(schema)
                 )
             }
         }
@@ -106,16 +94,30 @@ fn detail(version: Version, mismatch: &Mismatch) -> String {
     }
 }
 
-fn remedy(mismatch: &Mismatch, schema: &LocalSchema) -> &'static str {
+fn remedy(mismatch: &Mismatch, schema: &LocalSchema) -> String {
     match mismatch {
         Mismatch::Contract { lacks_only_rules: true, .. } => {
             "register it, or remove spec.ruleSet if the registry drops rules, as Confluent's community edition does"
+                .to_owned()
         }
-        Mismatch::SharedType { .. } if !schema.is_in_project => {
-            "to see why it is not registered, run \"kubectl get rschema -o wide\"; if all are Ready, set follow: Always on \
-             the references that lead to that type"
+        Mismatch::SharedType { .. } if !schema.is_in_project => format!(
+            "{}; if a Schema references that type, set follow: Always on the references that lead to it",
+            next_step(schema.delivery)
+        ),
+        _ => next_step(schema.delivery).to_owned(),
+    }
+}
+
+fn next_step(delivery: Delivery) -> &'static str {
+    match delivery {
+        Delivery::Unknown => "to see whether the registry would accept it, run \"schema-registrar plan\"",
+        Delivery::Manifest => {
+            "to see why it is not registered, run \"kubectl get rschema -o wide\", or read the log of apply"
         }
-        _ => NEXT_STEP,
+        Delivery::GeneratedManifest => {
+            "to see why it is not registered, run \"kubectl get rschema -o wide\", or read the log of apply; if its \
+             Schema is Ready or missing, run \"schema-registrar generate\", and commit the manifests"
+        }
     }
 }
 

@@ -4,7 +4,6 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-use super::contexts;
 use super::input::LocalSchema;
 use super::outcome::LookupOutcome;
 use super::search::VersionSearch;
@@ -12,13 +11,9 @@ use crate::api::Reason;
 use crate::backoff::Backoff;
 use crate::reconcile::{Connection, RegistryFailure};
 use crate::repository::error::CommandError;
-use crate::schema::Subject;
 
 /// The longest pause delays the start of a pod, so it is short.
 const PAUSE: Backoff = Backoff { first: Duration::from_millis(250), longest: Duration::from_secs(3), jitter: 0.3 };
-
-/// Searching the other contexts lists all subjects, so most polls leave it out.
-const POLLS_PER_CONTEXT_SEARCH: u32 = 10;
 
 #[derive(Clone, Copy)]
 pub struct Limits {
@@ -65,11 +60,8 @@ pub async fn look_up_all(
 
         match result {
             Ok(()) => {
-                if remaining.is_zero() || retries % POLLS_PER_CONTEXT_SEARCH == 0 {
-                    search_other_contexts(connection, &mut lookups).await;
-                }
                 if remaining.is_zero() || lookups.iter().all(Lookup::is_found) {
-                    return Ok(Conclusion::Answered(lookups.iter().filter_map(Lookup::explained_outcome).collect()));
+                    return Ok(Conclusion::Answered(lookups.into_iter().filter_map(|lookup| lookup.outcome).collect()));
                 }
                 lookups.iter_mut().filter_map(Lookup::announcement).for_each(|line| announce(limit, &line));
             }
@@ -108,14 +100,12 @@ struct Lookup<'a> {
     schema: &'a LocalSchema,
     search: VersionSearch,
     outcome: Option<LookupOutcome>,
-    /// The subject in another context that has the missing schema.
-    elsewhere: Option<Subject>,
     is_announced: bool,
 }
 
 impl<'a> Lookup<'a> {
     fn new(schema: &'a LocalSchema) -> Lookup<'a> {
-        Lookup { schema, search: VersionSearch::default(), outcome: None, elsewhere: None, is_announced: false }
+        Lookup { schema, search: VersionSearch::default(), outcome: None, is_announced: false }
     }
 
     fn is_found(&self) -> bool {
@@ -126,30 +116,11 @@ impl<'a> Lookup<'a> {
         matches!(self.outcome, Some(Err(_)))
     }
 
-    fn explained_outcome(&self) -> Option<LookupOutcome> {
-        Some(self.outcome.clone()?.map_err(|missing| contexts::explain(missing, self.elsewhere.as_ref())))
-    }
-
     /// The message for a missing schema, the first time that it is asked for.
     fn announcement(&mut self) -> Option<String> {
-        let missing = self.explained_outcome()?.err()?;
+        let missing = self.outcome.as_ref()?.as_ref().err()?;
         let is_new = !std::mem::replace(&mut self.is_announced, true);
         is_new.then(|| format!("{}: {}", self.schema.file, missing.message(self.schema)))
-    }
-}
-
-async fn search_other_contexts(connection: &Connection, lookups: &mut [Lookup<'_>]) {
-    let unexplained: Vec<_> =
-        lookups.iter_mut().filter(|lookup| lookup.is_missing() && lookup.elsewhere.is_none()).collect();
-    if unexplained.is_empty() {
-        return;
-    }
-    let subjects = contexts::all_subjects(connection).await;
-    for lookup in unexplained {
-        if let Some(subject) = contexts::find_elsewhere(connection, lookup.schema, &subjects).await {
-            lookup.elsewhere = Some(subject.clone());
-            lookup.is_announced = false;
-        }
     }
 }
 

@@ -11,6 +11,7 @@ use super::rollout::Assessment;
 use crate::api::{AdviceStatus, Enforcement, Level, ReferenceStatus};
 use crate::compat::consumer::FieldKeys;
 use crate::reconcile::Timings;
+use crate::reconcile::common::missing_registry::Alternatives;
 use crate::reconcile::schema::references::DeclaredReference;
 use crate::schema::{Fingerprint, SchemaId, Version};
 
@@ -57,7 +58,7 @@ pub enum ConsumerCheck {
     RegistryNotFound {
         missed_for: Duration,
         /// The values of `registryRef` that its namespace may use instead.
-        alternatives: Vec<String>,
+        alternatives: Alternatives,
     },
     /// The fault, and how long it has lasted.
     Failed(Fault, Duration),

@@ -17,6 +17,7 @@ use crate::compat::model::direction::UpgradeOrder;
 use crate::policy::{PolicyReview, Violation};
 use crate::reconcile::bindings::levels::Declarer;
 use crate::reconcile::common::deadline::Deadline;
+use crate::reconcile::common::missing_registry::Alternatives;
 use crate::reconcile::consumer::impact::{AffectedConsumer, Pods};
 use crate::reconcile::consumer::rollout::RolloutDelay;
 use crate::reconcile::producer::obstacle::LookupProblem;
@@ -365,7 +366,7 @@ pub struct Inputs {
     /// How much longer to wait for referenced Schemas from the same apply.
     pub(crate) settling: Option<Duration>,
     /// The registry resources that the namespace may use, if `spec.registryRef` does not resolve.
-    pub(crate) other_registries: Vec<String>,
+    pub(crate) other_registries: Alternatives,
     /// Whether the stored status keeps `spec.registryRef` from being corrected.
     pub(crate) has_used_registry: bool,
     pub(crate) config_map_version: Option<String>,

@@ -6,6 +6,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 
 use crate::api::{Level, ManagedKind, RECONCILE_ANNOTATION, Reason};
 use crate::reconcile::common::messages::subject_conflict_message;
+use crate::reconcile::common::missing_registry::Alternatives;
 use crate::reconcile::common::rules::named_rules;
 use crate::reconcile::settings::{Assessment, Decision, Step};
 use crate::reconcile::{Claim, NoSession, RegistryFailure, Timings};
@@ -29,7 +30,7 @@ pub struct Observed {
     pub subject: Result<Subject, String>,
     pub registry_name: String,
     /// The registry resources that the namespace may use, if `spec.registryRef` does not resolve.
-    pub other_registries: Vec<String>,
+    pub other_registries: Alternatives,
     /// The declared settings, under the registry's names.
     pub declared: Settings,
     /// Whether the status is Ready at this generation.

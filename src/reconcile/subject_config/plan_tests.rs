@@ -38,7 +38,7 @@ fn given(declared: Settings, own: Settings) -> Observed {
         claim: Claim::Owner,
         subject: Ok(Subject::parse("orders-value").unwrap()),
         registry_name: "default".into(),
-        other_registries: Vec::new(),
+        other_registries: Default::default(),
         declared,
         was_in_sync: true,
         was_held: false,

@@ -5,6 +5,7 @@ pub mod cases;
 mod ci_events;
 mod cluster;
 mod command_config;
+mod connection_messages;
 mod deployers;
 mod examples;
 mod init_registry;

@@ -261,7 +261,7 @@ async fn wrong_new_password_is_logged_and_makes_the_registry_count_as_down() {
 
     fake.fail("*", 1000, Fault::Reply(Answer::error(401, 401, "Unauthorized")));
     rotate("canary-wrong").await;
-    until_registry_says(&stage, "RegistryUnauthorized", "correct the Secret").await;
+    until_registry_says(&stage, "RegistryUnauthorized", "correct Secret").await;
     assert!(is_up(0).await);
 
     fake.heal();

@@ -24,6 +24,7 @@ mod loosened_levels;
 mod observe_and_pause;
 mod older_confluent;
 mod policies;
+mod possible_advice;
 mod predicted_access;
 mod quiet_outage;
 mod quota;

@@ -7,7 +7,7 @@ use crate::reconcile::common::conditions::{MAX_MESSAGE, one_line};
 use crate::reconcile::schema::adoption::{check_additive, rejected_by};
 use crate::reconcile::schema::contract::{ContractEntry, Difference};
 use crate::reconcile::schema::decision::RevertHindrance;
-use crate::reconcile::schema::{Blocked, Observed, Plan};
+use crate::reconcile::schema::{Blocked, InSync, Observed, Plan};
 use crate::schema::Version;
 
 /// Why a Schema may not write to a subject whose versions it did not register, without the remedy.
@@ -65,6 +65,26 @@ pub fn with_command(observed: &Observed, plan: &Plan, message: String) -> String
     match MAX_MESSAGE.checked_sub(command.len()) {
         Some(room) if room >= MAX_MESSAGE / 2 => one_line(&message, room) + &command,
         _ => message,
+    }
+}
+
+/// Follows advice to edit the spec. A resource does not show whether `generate` wrote it, which would undo such an edit.
+pub fn note_on_generated(observed: &Observed, plan: &Plan) -> &'static str {
+    let advises_edit = matches!(
+        plan,
+        Plan::InSync(InSync::Drifted(_))
+            | Plan::Blocked(
+                Blocked::Drifted { .. }
+                    | Blocked::NotAdopted { .. }
+                    | Blocked::NotLatest { .. }
+                    | Blocked::OverwritesForeign { .. }
+            )
+    );
+    // `generate` never writes spec.schemaFrom.
+    if advises_edit && observed.inputs.config_map_version.is_none() {
+        "; if this manifest is generated, edit its schema file or registrar.yaml instead, and run generate"
+    } else {
+        ""
     }
 }
 

@@ -20,7 +20,8 @@ const OBSERVE: &str = "management is Observe, nothing was written";
 
 /// The message of Ready.
 pub fn message(observed: &Observed, plan: &Plan) -> String {
-    let message = external::with_command(observed, plan, explanation(observed, plan));
+    let explanation = explanation(observed, plan) + external::note_on_generated(observed, plan);
+    let message = external::with_command(observed, plan, explanation);
     match observed.provenance.deleted_in_use {
         // This comes first, because an event shows only the start of a long message.
         Some(version) => {

@@ -72,10 +72,11 @@ async fn without_a_path_the_project_names_the_files() {
 async fn context_has_its_own_id_in_a_file_of_the_same_name() {
     let (setting, _fake) = Setting::with_orders(Flavour::Confluent, &[A], A).await;
     setting.register(":.preview:other-value", &record("Other", A), json!([])).await;
-    setting.expect("schemas --context preview", 1, "the default context has this text").await;
+    assert!(!setting.expect("schemas --context preview", 1, "has no versions").await.contains("default context"));
     let id = setting.register(":.preview:orders-value", &record("Order", B), json!([])).await;
     setting.workspace.write(ORDERS, record("Order", B));
-    setting.expect("schemas", 1, r#"context "preview" has this text, so check that --context"#).await;
+    let output = setting.expect("schemas", 1, "has no version with this schema").await;
+    assert!(!output.contains("context"), "an id of another context means another schema here: {output}");
 
     let mut lookup = setting.workspace.command(&setting.line("schemas --ids-to ids"));
     lookup.env("SCHEMA_REGISTRAR_CONTEXT", ".preview");
@@ -106,4 +107,22 @@ async fn only_files_without_a_project_are_told_to_follow_their_shared_types() {
     setting.workspace.write("registrar.yaml", "include: [schemas]");
 
     assert!(!setting.expect("schemas", 1, r#"with another "Money""#).await.contains("follow"));
+}
+
+#[rstest]
+#[case::without_a_cluster("", false, &["schema-registrar plan"])]
+#[case::generated_manifests("output: manifests", false, &["kubectl", "schema-registrar generate"])]
+#[case::in_a_pod("", true, &["kubectl", "schema-registrar generate"])]
+#[tokio::test]
+async fn next_step_is_one_that_this_user_can_take(#[case] key: &str, #[case] is_in_pod: bool, #[case] named: &[&str]) {
+    let (setting, _fake) = Setting::with_orders(Flavour::Confluent, &[A], B).await;
+    setting.workspace.write("registrar.yaml", format!("include: [schemas]\n{key}\n"));
+    let mut lookup = setting.workspace.command(&setting.line("schemas"));
+    lookup.envs(is_in_pod.then_some(("KUBERNETES_SERVICE_HOST", "127.0.0.1")));
+
+    let output = test_support::harness::tools::run("lookup", lookup, "").await.stderr;
+
+    for command in ["kubectl", "schema-registrar generate", "schema-registrar plan"] {
+        assert_eq!(output.contains(command), named.contains(&command), "{command}: {output}");
+    }
 }
