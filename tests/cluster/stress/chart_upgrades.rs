@@ -23,6 +23,7 @@ const VERSION_0_2: &str = "35b9275b";
 const VERSION_0_4: &str = "6ca64dc3";
 const VERSION_0_5: &str = "9d4dd571";
 const VERSION_0_6: &str = "0176c93d";
+const VERSION_0_7: &str = "2c68fc68";
 
 const NEW_IMAGE: &str = concat!("schema-registrar:", env!("CARGO_PKG_VERSION"));
 
@@ -130,6 +131,7 @@ async fn upgrade(server: &ApiServer, number: usize, release: &str, tool: Tool, s
         .await;
     let image = match release {
         VERSION_0_6 => "schema-registrar:0.6.0",
+        VERSION_0_7 => "schema-registrar:0.7.0",
         VERSION_0_5 => "schema-registrar:0.5.0",
         VERSION_0_4 => "schema-registrar:0.4.0",
         VERSION_0_2 => "schema-registrar:0.2.0",
@@ -156,7 +158,7 @@ async fn upgrades_from_every_release_never_have_two_writers() {
     let (helm, offline, online) = (Helm(&[]), Template(&[]), Template(&["--dry-run=server", "--take-ownership"]));
     let (rolling, recreate) = (Helm(&["--set=strategy=RollingUpdate"]), Helm(&["--set=strategy=Recreate"]));
     // The release, how it was installed, and its upgrades.
-    let safe: [(&str, Tool, &[Step]); 12] = [
+    let safe: [(&str, Tool, &[Step]); 13] = [
         (WITHOUT_LEASE, helm, &[(Helm(&["--reuse-values"]), 1), (helm, 2)]),
         (WITHOUT_LEASE, ArgoCd, &[(ArgoCd, 1), (ArgoCd, 2)]),
         (WITHOUT_LEASE, offline, &[(online, 1), (online, 2)]),
@@ -169,6 +171,7 @@ async fn upgrades_from_every_release_never_have_two_writers() {
         (VERSION_0_4, helm, &[(Helm(&["--reuse-values"]), 2)]),
         (VERSION_0_5, helm, &[(Helm(&["--reuse-values"]), 2)]),
         (VERSION_0_6, helm, &[(Helm(&["--reuse-values"]), 2)]),
+        (VERSION_0_7, helm, &[(Helm(&["--reuse-values"]), 2)]),
     ];
     for (number, (release, tool, steps)) in safe.into_iter().enumerate() {
         assert!(!upgrade(&server, number, release, tool, steps).await, "from {release} with {steps:?}");
