@@ -1498,15 +1498,15 @@ spec:
                 type: integer
               unansweredWrites:
                 description: >-
-                  The writes of the last hour that got no answer. If one arrives late, it is this
-                  resource's own.
+                  The writes of the last hour that have got no answer yet. If one arrives late,
+                  it is this resource's own.
                 items:
                   description: >-
-                    A write that got no answer. Without a fingerprint and a level, it removed the
-                    level.
+                    A write that has got no answer. Without a fingerprint, a level and settings, it
+                    removed the level.
                   properties:
                     failedAt:
-                      description: When its last request failed.
+                      description: When its last request failed, or was about to be sent.
                       format: date-time
                       maxLength: 64
                       type: string
@@ -1528,8 +1528,19 @@ spec:
                     seen:
                       description: Whether a read has shown it since. Another copy may still follow.
                       type: boolean
+                    settings:
+                      additionalProperties:
+                        maxLength: 128
+                        type: string
+                      description: >-
+                        The mode or the other settings that were sent without a level. A long value is
+                        replaced by its hash.
+                      maxProperties: 32
+                      type: object
                     textFingerprint:
-                      description: The fingerprint without metadata and rules, if that differs.
+                      description: >-
+                        The fingerprint of the text alone, if that differs. It has imported type names
+                        in full, and no metadata or rules.
                       maxLength: 128
                       type: string
                   required:

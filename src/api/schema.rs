@@ -223,7 +223,7 @@ pub struct SchemaStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub applied_settings: Option<AppliedSettings>,
 
-    /// The writes of the last hour that got no answer. If one arrives late, it is this resource's own.
+    /// The writes of the last hour that have got no answer yet. If one arrives late, it is this resource's own.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 8))]
     pub unanswered_writes: Vec<UnansweredWrite>,

@@ -18,6 +18,7 @@ pub mod installation;
 pub(crate) mod levels;
 pub(crate) mod other_levels;
 pub(crate) mod producer;
+pub(crate) mod recorder;
 pub mod resources;
 pub mod retries;
 pub mod run_settings;

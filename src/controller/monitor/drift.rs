@@ -342,7 +342,12 @@ fn is_level_check_sufficient(config: &SubjectConfig) -> bool {
         || status.is_some_and(|status| status.inherited_settings.is_some());
     // A user who follows advice should see the result at the next tick.
     let has_advice = status.is_some_and(|status| !status.advice.is_empty());
-    config_is_converged(config) && !has_other_settings && !has_advice && !has_history_findings(config)
+    let has_unanswered = status.is_some_and(|status| !status.unanswered_writes.is_empty());
+    config_is_converged(config)
+        && !has_other_settings
+        && !has_advice
+        && !has_unanswered
+        && !has_history_findings(config)
 }
 
 /// Whether the versions differ from the previous list or from status. Status matters if the last reconcile failed.

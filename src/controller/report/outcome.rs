@@ -4,14 +4,17 @@
 
 use std::time::Duration;
 
+use async_trait::async_trait;
+use k8s_openapi::NamespaceResourceScope;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
-use kube::Api;
 use kube::runtime::controller::Action;
+use kube::{Api, Resource, ResourceExt};
 
 use super::status_write::{self, Importance};
 use crate::api::UnansweredWrite;
 use crate::controller::api_failures::log_failure;
 use crate::controller::context::Context;
+use crate::reconcile::recorder::StatusStore;
 use crate::reconcile::{Timings, WrittenStatus, backoff};
 
 const UNANSWERED_EVERY: Duration = Duration::from_secs(5);
@@ -42,6 +45,27 @@ pub async fn write<K: status_write::Object, S: serde::Serialize + Clone>(
             log_failure!(error, "failed to write the status; retrying");
             Err(with_backoff(waits))
         }
+    }
+}
+
+/// Stores the status of a namespaced object before one of its writes is sent.
+pub struct StatusOf<'a, K> {
+    pub object: &'a K,
+    pub context: &'a Context,
+}
+
+#[async_trait]
+impl<K, S> StatusStore<S> for StatusOf<'_, K>
+where
+    K: status_write::Object + Resource<Scope = NamespaceResourceScope> + Send + Sync,
+    S: serde::Serialize + Clone + Send + Sync + 'static,
+{
+    async fn store(&self, status: S, written: &mut Option<WrittenStatus<S>>) -> bool {
+        let StatusOf { object, context } = *self;
+        let api = Api::<K>::namespaced(context.cluster.client.clone(), &object.namespace().unwrap_or_default());
+        // The report at the end of the reconcile schedules the retry.
+        let mut waits = 0;
+        write(&api, object.meta(), status, Importance::Current, written, &mut waits, context).await == Ok(true)
     }
 }
 

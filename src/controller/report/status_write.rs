@@ -211,10 +211,19 @@ fn remove_undeclared(object: &mut Value, error: &str) -> bool {
     has_removed
 }
 
-/// Removes the field at a path such as `.status.override.consumers`, and returns its value.
-fn remove_field(object: &mut Value, path: &str) -> Option<Value> {
+/// Removes the field at a path such as `.status.override.consumers`. None if there is no such field.
+///
+/// For a path such as `.status.unansweredWrites[0].settings`, it removes the entries of the list that have the field,
+/// because they would mean something else without it.
+fn remove_field(object: &mut Value, path: &str) -> Option<()> {
     let (parent, field) = path.rsplit_once('.')?;
-    object.pointer_mut(&parent.replace('.', "/"))?.as_object_mut()?.remove(field)
+    let Some((list, _index)) = parent.split_once('[') else {
+        return object.pointer_mut(&parent.replace('.', "/"))?.as_object_mut()?.remove(field).map(drop);
+    };
+    let entries = object.pointer_mut(&list.replace('.', "/"))?.as_array_mut()?;
+    let count = entries.len();
+    entries.retain(|entry| entry.get(field).is_none());
+    (entries.len() < count).then_some(())
 }
 
 /// Patches the status. Requests only metadata in the response, to avoid transferring the schema text.
@@ -253,6 +262,14 @@ mod tests {
         assert!(remove_undeclared(&mut object, error));
         assert_eq!(object, json!({"status": {"id": 1, "override": {"version": 2}}}));
         assert!(!remove_undeclared(&mut object, error) && !remove_undeclared(&mut object, "invalid value: .status.id"));
+    }
+
+    #[test]
+    fn list_entry_with_a_field_that_an_older_crd_lacks_is_removed_as_a_whole() {
+        let mut object =
+            json!({"status": {"unansweredWrites": [{"settings": {"mode": "READONLY"}}, {"level": "NONE"}]}});
+        assert!(remove_undeclared(&mut object, "errors: .status.unansweredWrites[0].settings: field not declared"));
+        assert_eq!(object, json!({"status": {"unansweredWrites": [{"level": "NONE"}]}}));
     }
 
     #[test]

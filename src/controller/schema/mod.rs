@@ -14,6 +14,7 @@ use kube::runtime::controller::Action;
 use super::context::Context;
 use super::queue::consumer_triggers;
 use super::report::finalizer::{self, Finalized};
+use super::report::outcome::StatusOf;
 use super::report::{outcome, termination};
 use crate::api::{DeletionPolicy, Reason, Schema, UnansweredWrite};
 use crate::reconcile::common::deletion::DeletionError;
@@ -61,7 +62,7 @@ async fn reconcile_live(schema: &Schema, context: &Arc<Context>, state: &mut Obj
 
 /// Brings the registry in line with the spec, enqueues the affected resources, and reports the outcome.
 async fn converge(schema: &Schema, context: &Arc<Context>, state: &mut ObjectState<SchemaState>) -> Action {
-    let mut outcome = drive(schema, &context.env, state).await;
+    let mut outcome = drive(schema, &context.env, state, Some(&StatusOf { object: schema, context })).await;
 
     // The SubjectConfig has to restore a level that was changed externally, and to audit a new version.
     let is_overruled = outcome.observed.config == ConfigView::Overruled && outcome.plan == Plan::Wait(Wait::Config);

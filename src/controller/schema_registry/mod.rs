@@ -20,8 +20,13 @@ use crate::api::{Reason, SchemaRegistry, SchemaRegistryStatus};
 use crate::controller::context::RegistryState;
 use crate::controller::monitor::ids::can_check;
 use crate::reconcile::connection::id_check::guard;
-use crate::reconcile::settings::{Assessment, global};
-use crate::reconcile::{Connection, ObjectState, RegistryFailure, Result, WrittenStatus, is_paused, key_of, newest};
+use crate::reconcile::recorder::not_recorded;
+use crate::reconcile::settings::unanswered::is_known_to_status;
+use crate::reconcile::settings::{Assessment, Decision, Tracker, global};
+use crate::reconcile::unanswered::restore_dropped;
+use crate::reconcile::{
+    Connection, Env, ObjectState, RegistryFailure, Result, WrittenStatus, is_paused, key_of, newest,
+};
 
 pub async fn reconcile(registry: &SchemaRegistry, context: &Arc<Context>) -> Action {
     if registry.metadata.deletion_timestamp.is_some() {
@@ -39,9 +44,9 @@ pub async fn reconcile(registry: &SchemaRegistry, context: &Arc<Context>) -> Act
             before.advice.clone_from(&written.advice);
         }
         if before.unanswered_writes.is_empty() && before.loosened_subjects.is_empty() {
-            before.unanswered_writes.clone_from(&written.unanswered_writes);
             before.loosened_subjects.clone_from(&written.loosened_subjects);
         }
+        restore_dropped(&mut before.unanswered_writes, &written.unanswered_writes);
     }
     state.own.settings.resume(before.applied_settings, &before.unanswered_writes, &context.env.now());
 
@@ -62,7 +67,7 @@ async fn apply_global(
     state: &mut ObjectState<RegistryState>,
 ) -> (Option<GlobalRecord>, Option<RegistryFailure>) {
     let is_declared = connection.resource.spec.global.is_some();
-    if !is_declared && status.applied_settings.is_none() {
+    if !is_declared && status.applied_settings.is_none() && state.own.settings.unanswered.all().is_empty() {
         return (Some(GlobalRecord::default()), None);
     }
     let (record, failure) = match write_global(registry, connection, status, context, state).await {
@@ -90,7 +95,7 @@ async fn apply_global(
     (record, failure)
 }
 
-/// Writes the global settings. If they replace a level, `status` records that first, and is written.
+/// Writes the global settings. `status` records the write and the earlier level first, and is stored.
 async fn write_global(
     registry: &SchemaRegistry,
     connection: &Arc<Connection>,
@@ -98,18 +103,47 @@ async fn write_global(
     context: &Context,
     state: &mut ObjectState<RegistryState>,
 ) -> Result<(Assessment, Option<RegistryFailure>)> {
+    let env = &context.env;
     let applied = status.applied_settings.unwrap_or_default();
-    let (assessment, obstacle) = global::drive(connection, &context.env, applied, &mut state.own.settings).await?;
-    if !assessment.needs_record {
-        return Ok((assessment, obstacle));
-    }
-    let recorded = SchemaRegistryStatus { applied_settings: assessment.applied.for_status(), ..status.clone() };
+    let record =
+        |assessment: &Assessment, tracker: &Tracker| status_before_write(registry, status, assessment, tracker, env);
+    let is_recorded = |assessment: &Assessment, tracker: &Tracker| record(assessment, tracker).is_none();
+    let (assessment, obstacle) = global::drive(connection, env, applied, &mut state.own.settings, is_recorded).await?;
+    let Some(recorded) = record(&assessment, &state.own.settings) else { return Ok((assessment, obstacle)) };
+
     if report::write(registry, recorded.clone(), context, state).await != Ok(true) {
-        let message = "recording the level in status before it is replaced".to_owned();
-        return Err(RegistryFailure::transient(Reason::Progressing, message));
+        return Err(not_recorded());
     }
     *status = recorded;
-    global::drive(connection, &context.env, assessment.applied, &mut state.own.settings).await
+    let is_recorded = |assessment: &Assessment, tracker: &Tracker| {
+        status_before_write(registry, status, assessment, tracker, env).is_none()
+    };
+    global::drive(connection, env, assessment.applied, &mut state.own.settings, is_recorded).await
+}
+
+/// The status that has to be stored before the assessment's write. None if `status` will do.
+fn status_before_write(
+    registry: &SchemaRegistry,
+    status: &SchemaRegistryStatus,
+    assessment: &Assessment,
+    tracker: &Tracker,
+    env: &Env,
+) -> Option<SchemaRegistryStatus> {
+    let Decision::Write(step) = &assessment.decision else { return None };
+    let generation = registry.metadata.generation;
+    if is_known_to_status(&status.conditions, generation, status.applied_settings, assessment.applied) {
+        return None;
+    }
+    let planned = assessment.changes.entries(step, &env.now());
+    let record = tracker.unanswered.before_sending(&planned, &status.unanswered_writes);
+    if record.is_none() && !assessment.needs_record {
+        return None;
+    }
+    Some(SchemaRegistryStatus {
+        applied_settings: assessment.applied.for_status(),
+        unanswered_writes: record.unwrap_or_else(|| status.unanswered_writes.clone()),
+        ..status.clone()
+    })
 }
 
 /// Opens or reuses the connection, waits for its first probe, and applies `spec.global`.

@@ -9,7 +9,7 @@ use kube::runtime::controller::Action;
 
 use super::context::Context;
 use super::report::finalizer::{self, Finalized};
-use super::report::outcome::while_unanswered;
+use super::report::outcome::{StatusOf, while_unanswered};
 use super::report::{level_events, termination};
 use super::schema_registry::event_target;
 use crate::api::{ConfigDeletionPolicy, SubjectConfig, UnansweredWrite};
@@ -47,7 +47,7 @@ pub async fn reconcile(config: &SubjectConfig, context: &Arc<Context>) -> Action
 
 async fn converge(config: &SubjectConfig, context: &Context, state: &mut ObjectState<ConfigState>) -> Action {
     let had_finalizer = needs_finalizer(config, &state.own, context);
-    let outcome = drive(config, &context.env, state).await;
+    let outcome = drive(config, &context.env, state, Some(&StatusOf { object: config, context })).await;
     let action = report::report(config, &outcome, context, state).await;
     // The new status may have another level to restore, and a status write triggers no reconcile.
     if needs_finalizer(config, &state.own, context) != had_finalizer {

@@ -187,7 +187,7 @@ impl<K: Managed, S: Default> Job<K, S> {
 
 impl Job<SubjectConfig, ConfigState> {
     pub async fn reconcile(&mut self, env: &Arc<Env>, objects: &MemoryStore) {
-        let outcome = subject_config::drive::drive(&self.object, env, self.state.get_or_insert_default()).await;
+        let outcome = subject_config::drive::drive(&self.object, env, self.state.get_or_insert_default(), None).await;
         let status = subject_config::status::status(&outcome);
         self.record(Prediction::of_config(&outcome, status.as_ref()));
         if status.is_some() {
@@ -203,7 +203,7 @@ impl Job<Schema, SchemaState> {
         self.stage = Stage::Retrying;
         self.problem = None;
 
-        let outcome = schema::drive::drive(&self.object, env, self.state.get_or_insert_default()).await;
+        let outcome = schema::drive::drive(&self.object, env, self.state.get_or_insert_default(), None).await;
         let status = status(&outcome.observed, &outcome.plan, &outcome.before);
         self.record(Prediction::of_schema(&outcome, status.as_ref()));
         if outcome.registered.is_some() {

@@ -94,7 +94,7 @@ impl Run {
         let connections = self.env.connections.all();
         for connection in connections.iter().filter(|connection| connection.resource.spec.global.is_some()) {
             let mut tracker = Tracker::default();
-            let result = global::drive(connection, &self.env, Default::default(), &mut tracker).await;
+            let result = global::drive(connection, &self.env, Default::default(), &mut tracker, |_, _| true).await;
             written.extend(tracker.take_level_write().map(|write| write.change));
             let (_, obstacle) = result?;
             obstacle.map_or(Ok(()), Err)?;

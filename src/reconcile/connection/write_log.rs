@@ -3,8 +3,10 @@
 use kube::Resource;
 
 use crate::api::SchemaRegistry;
+use crate::reconcile::unanswered::{Arrival, Content, UNSET};
 use crate::reconcile::{ObjectKey, key_of};
-use crate::registry::admin::Section;
+use crate::registry::Outcome;
+use crate::registry::admin::{LEVEL, MODE, Section};
 use crate::registry::write_requests::{WriteRequest, WriteRequests};
 use crate::schema::{SchemaId, Version};
 
@@ -47,6 +49,27 @@ pub enum Action {
 }
 
 impl Action {
+    fn of_arrival(Arrival { write, version }: &Arrival) -> Action {
+        let change = |new: String| SettingsChange { old: String::new(), new };
+        match write.content() {
+            Content::Version(_) => {
+                let (id, version) = version.unzip();
+                Action::Register { id, version }
+            }
+            Content::Level(Some(level)) => Action::Set(Section::Config, change(format!("{LEVEL}={level}"))),
+            Content::Level(None) => Action::Remove(Section::Config, change(String::new())),
+            Content::Settings(settings) => {
+                let listed: Vec<_> = settings.iter().map(|(name, value)| format!("{name}={value}")).collect();
+                let change = change(listed.join(" "));
+                match settings.get(MODE) {
+                    Some(mode) if mode == UNSET => Action::Remove(Section::Mode, change),
+                    Some(_) => Action::Set(Section::Mode, change),
+                    None => Action::Set(Section::Config, change),
+                }
+            }
+        }
+    }
+
     fn name(&self) -> &'static str {
         match self {
             Action::Register { .. } => "register",
@@ -107,6 +130,27 @@ impl WriteLog {
             }
         }
         self.flush();
+    }
+
+    /// Logs a write of an earlier process. Its request, its generation and the old settings are unknown.
+    pub fn arrival(&self, subject: &str, arrival: &Arrival) {
+        let action = Action::of_arrival(arrival);
+        let (id, version) = arrival.version.unzip();
+        let new = if let Action::Set(_, change) = &action { Some(change.new.as_str()) } else { None };
+        tracing::info!(
+            kind = self.author.kind,
+            namespace = self.author.key.namespace,
+            resource = self.author.key.name,
+            registry = self.registry,
+            subject,
+            action = action.name(),
+            version = version.map(Version::number),
+            id = id.map(|id| id.0),
+            new,
+            outcome = Outcome::Success.as_str(),
+            status = 0,
+            "registry write"
+        );
     }
 
     fn flush(&mut self) {

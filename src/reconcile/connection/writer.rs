@@ -12,6 +12,7 @@ use super::id_check::{evidence, guard};
 use super::shared_check::SharedCheck;
 use super::write_log::{Action, Author, SettingsChange, WriteLog};
 use crate::api::{Management, Reason};
+use crate::reconcile::unanswered::Arrival;
 use crate::reconcile::{Connection, Env, RegistryFailure, Result};
 use crate::registry::admin::{Section, SettingsScope, WriteResult};
 use crate::registry::archive::model::{GLOBAL, id_space};
@@ -50,6 +51,18 @@ impl Writer {
     /// Gives the log the subject's latest version, as read after a registration.
     pub fn note_read_back(&mut self, latest: Option<(SchemaId, Version)>) {
         self.log.read_back(latest);
+    }
+
+    /// Logs the writes of an earlier process that have turned up in a scope.
+    pub(crate) fn log_arrivals(&self, scope: SettingsScope<'_>, arrivals: Vec<Arrival>) {
+        for arrival in arrivals {
+            let subject = match scope {
+                SettingsScope::Subject(subject) => subject.to_string(),
+                SettingsScope::Context(context) => format!(":.{context}:"),
+                SettingsScope::Global => String::new(),
+            };
+            self.log.arrival(&subject, &arrival);
+        }
     }
 
     /// The client for one write, whose requests the log then knows.

@@ -100,7 +100,7 @@ async fn plan_config(
     env: &Arc<Env>,
     progress: &(dyn Fn() + Sync),
 ) -> (PredictionKey, Prediction) {
-    let outcome = subject_config::drive::drive(config, env, &mut ObjectState::default()).await;
+    let outcome = subject_config::drive::drive(config, env, &mut ObjectState::default(), None).await;
     config.status = subject_config::status::status(&outcome);
     store(&objects.configs, config.clone());
     progress();
@@ -146,7 +146,7 @@ async fn plan_schemas(
             let schema: &mut Schema = schema;
             let mut state = ObjectState::<SchemaState>::default();
             state.own.has_pending_edit = edited.contains(&key_of(schema));
-            (schema::drive::drive(schema, env, &mut state).await, schema)
+            (schema::drive::drive(schema, env, &mut state, None).await, schema)
         };
         let mut pass = stream::iter(std::mem::take(&mut waiting)).map(drive).buffer_unordered(CONCURRENCY);
         while let Some((outcome, schema)) = pass.next().await {

@@ -27,7 +27,7 @@ pub async fn preview(schema: &Schema, subject: &Subject, registry: &SchemaRegist
     let own = env.schema_claimant(&schema.clone().into());
     env.index().schemas.set(own);
 
-    let outcome = drive::drive(schema, &env, &mut ObjectState::default()).await;
+    let outcome = drive::drive(schema, &env, &mut ObjectState::default(), None).await;
     let status = status::status(&outcome.observed, &outcome.plan, &outcome.before);
     Ok(Prediction::of_schema(&outcome, status.as_ref()))
 }

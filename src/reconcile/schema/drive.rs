@@ -16,8 +16,11 @@ use super::{
 use crate::api::{Schema, SchemaStatus};
 use crate::reconcile::common::deadline::Deadline;
 use crate::reconcile::connection::shared_check::SharedCheck;
+use crate::reconcile::recorder::{Recorder, StatusStore};
+use crate::reconcile::unanswered::restore_dropped;
 use crate::reconcile::{Env, ObjectState, Writer, WrittenStatus, newest};
 use crate::registry::Stored;
+use crate::registry::admin::SettingsScope;
 use crate::schema::{Fingerprint, Version};
 
 /// The step limit of one reconcile: set the level, evaluate, check, register. Anything further is requeued.
@@ -25,7 +28,7 @@ const MAX_STEPS: usize = 4;
 
 /// The result of one reconcile, ready to be reported.
 pub struct SchemaOutcome {
-    /// The status before this reconcile.
+    /// The status before this reconcile, with the writes that it has recorded in advance.
     pub before: SchemaStatus,
     pub observed: Observed,
     pub plan: Plan,
@@ -47,16 +50,19 @@ impl SchemaOutcome {
 }
 
 /// Brings the subject in line with the resource. Releases the subject lock and the connection permit on return.
-pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<SchemaState>) -> SchemaOutcome {
+pub async fn drive(
+    schema: &Schema,
+    env: &Arc<Env>,
+    state: &mut ObjectState<SchemaState>,
+    store: Option<&dyn StatusStore<SchemaStatus>>,
+) -> SchemaOutcome {
     let resource_version = schema.metadata.resource_version.as_deref();
     let mut before =
         newest(schema.status.as_ref(), resource_version, state.own.written.as_ref()).cloned().unwrap_or_default();
     // The CRDs of earlier releases drop these fields.
     if let Some(written) = state.own.written.as_ref().map(WrittenStatus::status) {
         before.applied_settings = before.applied_settings.or(written.applied_settings);
-        if before.unanswered_writes.is_empty() {
-            before.unanswered_writes.clone_from(&written.unanswered_writes);
-        }
+        restore_dropped(&mut before.unanswered_writes, &written.unanswered_writes);
         if before.earlier_schema.is_none() && before.earlier_version == written.earlier_version {
             before.earlier_schema.clone_from(&written.earlier_schema);
         }
@@ -66,15 +72,17 @@ pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<Sche
     let own = if before.observed_uid == schema.metadata.uid { &before } else { &SchemaStatus::default() };
     state.own.settings.resume(own.applied_settings, &own.unanswered_writes, &env.now());
 
+    let mut recorder = Recorder::new(store, &before.unanswered_writes);
     let restore_error = overrides::recover(schema, &before, env, &mut state.own).await.err();
     let (mut observed, mut opened) = observe::observe(schema, &before, restore_error, env, state).await;
     if env.run.stores_statuses && super::plan::needs_level_alone(&observed) {
         // Releases the subject's lock.
         opened = None;
-        Box::pin(level_alone::hold(schema, &before, &mut observed, env, state)).await;
+        Box::pin(level_alone::hold(schema, &before, &mut observed, env, &mut recorder, state)).await;
         observed.update(Update::DeletedInUse(version_in_use::deleted(&before, &state.own)));
     }
     let Some((target, mut writer)) = opened else {
+        before.unanswered_writes = recorder.into_stored();
         observed.update(Update::Unanswered(state.own.settings.unanswered.all().to_vec()));
         start_or_continue_wait(&before, &mut observed, env, &mut state.own);
         return SchemaOutcome {
@@ -88,7 +96,8 @@ pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<Sche
     };
 
     let state = &mut state.own;
-    let plan = run_steps(schema, &before, &mut observed, &target, &mut writer, state).await;
+    let plan = run_steps(schema, &before, &mut observed, &target, &mut writer, &mut recorder, state).await;
+    before.unanswered_writes = recorder.into_stored();
     // This reconcile only records the level that an override will lower, so there is nothing to restore yet.
     if plan == Plan::RecordOverride {
         state.journal = Journal::Closed;
@@ -152,10 +161,12 @@ async fn run_steps(
     observed: &mut Observed,
     target: &Target,
     writer: &mut Writer,
+    recorder: &mut Recorder<'_, SchemaStatus>,
     state: &mut SchemaState,
 ) -> Plan {
     let mut steps = 0;
     loop {
+        writer.log_arrivals(SettingsScope::Subject(&target.subject), state.settings.unanswered.take_arrivals());
         let last_failure = state.failed(observed, Instant::now());
         observed.update(Update::Attempts { last_failure, has_unread_write: state.unread_write.is_some() });
         observed.update(Update::Unanswered(state.settings.unanswered.all().to_vec()));
@@ -172,7 +183,7 @@ async fn run_steps(
         }
 
         steps += 1;
-        let step = Application { schema, before, observed, target, writer, state };
+        let step = Application { schema, before, observed, target, writer, recorder, state };
         for update in step.apply(&plan).await {
             observed.update(update);
         }

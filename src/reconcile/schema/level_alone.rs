@@ -8,9 +8,11 @@ use super::plan::plan;
 use super::{LevelTarget, Observed, Plan, SchemaState, Update, apply};
 use crate::api::{Schema, SchemaStatus};
 use crate::reconcile::connection::session;
+use crate::reconcile::recorder::Recorder;
 use crate::reconcile::settings::task::MAX_WRITES;
 use crate::reconcile::{Env, NoSession, ObjectState};
 use crate::registry::Priority;
+use crate::registry::admin::SettingsScope;
 use crate::registry::settings::Settings;
 
 /// Adds the level to `observed`, and writes it as far as the planner says so. Status reports no error of these requests,
@@ -20,6 +22,7 @@ pub async fn hold(
     before: &SchemaStatus,
     observed: &mut Observed,
     env: &Arc<Env>,
+    recorder: &mut Recorder<'_, SchemaStatus>,
     state: &mut ObjectState<SchemaState>,
 ) {
     let Ok(subject) = &observed.spec.subject.clone() else { return };
@@ -45,10 +48,15 @@ pub async fn hold(
     };
     let update = read.await.unwrap_or_else(Update::LevelFailed);
     observed.update(update);
+    writer.log_arrivals(SettingsScope::Subject(subject), state.settings.unanswered.take_arrivals());
 
     for _ in 0..MAX_WRITES {
         if !matches!(plan(observed), Plan::SetLevel(_)) || !session.may_write(schema, subject) {
             return;
+        }
+        let entry = apply::record::level_entry(before, observed, state);
+        if let Err(failure) = apply::record::before_sending(entry.as_slice(), before, observed, recorder, state).await {
+            return observed.update(Update::LevelFailed(failure));
         }
         observed.update(apply::level::write(schema, before, observed, target, &mut writer, state).await);
     }

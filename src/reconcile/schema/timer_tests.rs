@@ -34,7 +34,7 @@ async fn plans(has_registry: bool, delays: [u64; 3]) -> Vec<Plan> {
     let mut all = Vec::new();
     for seconds in delays {
         advance(Duration::from_secs(seconds)).await;
-        all.push(drive(&schema, &env, &mut state).await.plan);
+        all.push(drive(&schema, &env, &mut state, None).await.plan);
     }
     all
 }

@@ -27,12 +27,13 @@ pub fn scope_of(spec: &SchemaRegistrySpec) -> SettingsScope<'_> {
 }
 
 /// Writes the `spec.global` of a connection's registry resource, and reads it back. `applied` is the record in its
-/// status. Nothing is written while the assessment `needs_record`.
+/// status. Nothing is written unless `is_recorded` accepts the assessment.
 pub async fn drive(
     connection: &Arc<Connection>,
     env: &Arc<Env>,
     applied: AppliedSettings,
     tracker: &mut Tracker,
+    is_recorded: impl Fn(&Assessment, &Tracker) -> bool,
 ) -> Result<(Assessment, Option<RegistryFailure>)> {
     let resource = &connection.resource;
     check_owner(resource, env)?;
@@ -51,7 +52,8 @@ pub async fn drive(
 
     let mut task = Task { record: Some(record), ..task(&session, &resource.spec)? };
     let mut assessment = task.assess(tracker).await?;
-    if !assessment.needs_record {
+    writer.log_arrivals(task.scope, tracker.unanswered.take_arrivals());
+    if is_recorded(&assessment, tracker) {
         // The reads after a write no longer show the earlier level.
         task.record.iter_mut().for_each(|record| record.applied = assessment.applied);
         assessment = task.write_all(assessment, &mut writer, tracker).await?;

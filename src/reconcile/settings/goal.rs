@@ -5,7 +5,6 @@
 use super::inheritance::is_unchanged_copy;
 use super::{CopyRecord, FoundSettings, Inheritance, differing, only_level};
 use crate::api::Level;
-use crate::reconcile::unanswered::Content;
 use crate::registry::admin::{LEVEL, MODE, Section, level_of, mode_of};
 use crate::registry::contract::normalized;
 use crate::registry::settings::Settings;
@@ -31,19 +30,6 @@ pub enum Step {
     /// Merges settings into a section. Null removes one.
     Set(Section, Settings),
     Remove(Section),
-}
-
-impl Step {
-    /// The level that it writes or removes. None if it leaves the level alone.
-    pub(crate) fn content(&self) -> Option<Content<'static>> {
-        match self {
-            Step::Set(Section::Config, settings) if settings.contains_key(LEVEL) => {
-                Some(Content::Level(level_of(settings)))
-            }
-            Step::Remove(Section::Config) => Some(Content::Level(None)),
-            _ => None,
-        }
-    }
 }
 
 /// The pending writes of a scope.
@@ -95,7 +81,7 @@ fn set(section: Section, settings: Settings) -> Option<Step> {
 }
 
 /// The scope's own settings of both sections.
-fn own_settings(found: &FoundSettings) -> Settings {
+pub(super) fn own_settings(found: &FoundSettings) -> Settings {
     let mode = found.own_mode.map(|mode| (MODE.to_owned(), mode.to_string().into()));
     found.own.clone().into_iter().flatten().chain(mode).collect()
 }

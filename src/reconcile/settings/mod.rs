@@ -16,6 +16,7 @@ pub mod record;
 mod record_plan;
 pub mod task;
 pub mod tracker;
+pub(crate) mod unanswered;
 
 pub use found::{FoundSettings, declared, differing, only_level};
 pub use goal::{SettingsGoal, Step};

@@ -45,6 +45,11 @@ impl Record {
         is_news.then(|| Record { applied, ..self.clone() })
     }
 
+    /// The record as it would be if the write of a read-only `mode` had been answered in time.
+    pub(super) fn with_late_mode(&self, mode: Mode) -> Record {
+        Record { applied: AppliedSettings { mode: Some(mode), ..self.applied }, ..self.clone() }
+    }
+
     /// The `next` record, while the write of `level` may still arrive. That needs the earlier level.
     pub(super) fn expecting(&self, level: Level, next: AppliedSettings) -> AppliedSettings {
         let is_dropped = self.applied.levels().next().is_some() && next.levels().next().is_none();

@@ -9,6 +9,7 @@ use super::record_plan::RecordPlan;
 use super::tracker::LevelWrite;
 use super::{
     Decision, FoundSettings, LevelChange, Record, Removal, SettingsGoal, Step, Tracker, doubts, found, logged,
+    unanswered,
 };
 use crate::api::{AdviceStatus, AppliedSettings, Management, Mode, Reason};
 use crate::reconcile::connection::writer::Guard;
@@ -77,11 +78,15 @@ impl<'a> Task<'a> {
     /// Reads the scope and plans. This is also the read-back of earlier writes.
     pub async fn assess(&self, tracker: &mut Tracker) -> Result<Assessment> {
         let connection = &self.session.connection;
-        let found = self.read().await?;
+        let found = self.read(unanswered::has_sent_a_mode(&tracker.unanswered)).await?;
+        unanswered::mark_seen(&mut tracker.unanswered, &found);
         let own_level = found.own.as_ref().and_then(level_of);
         let is_own_level = tracker.unanswered.mark_seen(Content::Level(own_level));
         let late = own_level.filter(|_| is_own_level).and_then(|level| self.record.as_ref()?.with_late_level(level));
         let record = late.as_ref().or(self.record.as_ref());
+        let late_mode = unanswered::late_mode(&tracker.unanswered, &found);
+        let with_late_mode = record.zip(late_mode).map(|(record, mode)| record.with_late_mode(mode));
+        let record = with_late_mode.as_ref().or(record);
         let (mut changes, of_record) = self.changes(&found, record);
         tracker.confirm(&changes);
         let attempt = |step: &Step| tracker.attempt(step, connection.timings.readback_timeout);
@@ -150,16 +155,18 @@ impl<'a> Task<'a> {
     /// Whether another write may still arrive. The level that an override has replaced returns regardless.
     fn has_to_wait(&self, step: &Step, tracker: &Tracker) -> bool {
         let Session { connection, env, .. } = self.session;
+        let now = env.now();
         !matches!(self.goal, SettingsGoal::Restored { .. })
-            && is_awaited(tracker.unanswered.all(), step.content(), &connection.timings, &env.now())
+            && is_awaited(tracker.unanswered.all(), Some(step.as_entry(&now).content()), &connection.timings, &now)
     }
 
-    async fn read(&self) -> Result<FoundSettings> {
+    async fn read(&self, has_sent_a_mode: bool) -> Result<FoundSettings> {
         let mut found = found::read(self.session, self.scope, self.known_config.clone()).await?;
         found.planned =
             planned_parent(self.session, self.scope).into_iter().filter(|(name, _)| found.supports(name)).collect();
-        let manages_mode =
-            self.goal.has_mode() || self.record.as_ref().is_some_and(|record| record.applied.mode.is_some());
+        let manages_mode = self.goal.has_mode()
+            || has_sent_a_mode
+            || self.record.as_ref().is_some_and(|record| record.applied.mode.is_some());
         // A read-only mode would forbid a write of the config.
         let needs_mode = self.known_mode.is_none() && self.changes(&found, self.record.as_ref()).0.config.is_some();
         if found.has_modes && (manages_mode || needs_mode) {
@@ -246,6 +253,8 @@ impl<'a> Task<'a> {
         if section == Section::Config && !self.goal.is_of_override() {
             tracker.send_config();
         }
+        let env = &self.session.env;
+        tracker.unanswered.send(step.as_entry(&env.now()).content());
         match writer.settings((section, scope), settings, logged::change(step, found), guard).await? {
             WriteResult::Absent if settings.is_some() => {
                 let message = format!(
@@ -263,10 +272,7 @@ impl<'a> Task<'a> {
                 Ok(false)
             }
             WriteResult::Unanswered(why) => {
-                let env = &self.session.env;
-                if let Some(Content::Level(level)) = step.content() {
-                    tracker.unanswered.add_level(level, &env.now());
-                }
+                tracker.unanswered.add(step.as_entry(&env.now()));
                 // A command cannot outlast an outage.
                 let is_outage = env.run.watches_resources;
                 tracker.fail(step, format!("{why}; the write may still arrive"), is_outage);

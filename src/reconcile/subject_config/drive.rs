@@ -7,21 +7,26 @@ use tokio::time::Instant;
 use super::audit_history::{self, Audit};
 use super::hidden_versions;
 use super::observe::{self, observed};
-use super::plan::{Observed, Plan, plan};
+use super::plan::{Observed, Plan, Snapshot, plan};
 use super::state::{ConfigState, LevelSet};
-use crate::api::{AppliedSettings, SubjectConfig, SubjectConfigStatus, UnansweredWrite};
+use crate::api::{AppliedSettings, Schema, SubjectConfig, SubjectConfigStatus, UnansweredWrite};
 use crate::reconcile::connection::session;
 use crate::reconcile::levels::owner::request_level;
 use crate::reconcile::producer::obstacle::LookupProblem;
+use crate::reconcile::recorder::{Recorder, StatusStore};
 use crate::reconcile::settings::task::MAX_WRITES;
+use crate::reconcile::settings::unanswered::is_known_to_status;
 use crate::reconcile::settings::{Step, Task};
-use crate::reconcile::{Claim, Env, NoSession, ObjectState, Result, Writer, WrittenStatus, newest, within_the_hour};
+use crate::reconcile::unanswered::restore_dropped;
+use crate::reconcile::{
+    Claim, Env, NoSession, ObjectState, Result, Writer, WrittenStatus, key_of, newest, within_the_hour,
+};
 use crate::registry::Priority;
 use crate::registry::admin::Section;
 
 /// The result of one reconcile, ready to be reported.
 pub struct ConfigOutcome {
-    /// The status before this reconcile.
+    /// The status before this reconcile, with the writes that it has recorded in advance.
     pub before: SubjectConfigStatus,
     pub observed: Observed,
     pub plan: Plan,
@@ -45,16 +50,19 @@ impl ConfigOutcome {
 }
 
 /// Brings the subject's settings in line with the resource.
-pub async fn drive(config: &SubjectConfig, env: &Arc<Env>, state: &mut ObjectState<ConfigState>) -> ConfigOutcome {
+pub async fn drive(
+    config: &SubjectConfig,
+    env: &Arc<Env>,
+    state: &mut ObjectState<ConfigState>,
+    store: Option<&dyn StatusStore<SubjectConfigStatus>>,
+) -> ConfigOutcome {
     let before =
         newest(config.status.as_ref(), config.metadata.resource_version.as_deref(), state.own.written.as_ref());
     let mut before = before.cloned().unwrap_or_default();
     // The CRDs of earlier releases drop these fields.
     if let Some(written) = state.own.written.as_ref().map(WrittenStatus::status) {
         before.applied_settings = before.applied_settings.or(written.applied_settings);
-        if before.unanswered_writes.is_empty() {
-            before.unanswered_writes.clone_from(&written.unanswered_writes);
-        }
+        restore_dropped(&mut before.unanswered_writes, &written.unanswered_writes);
     }
     state.own.settings.resume(before.applied_settings, &before.unanswered_writes, &env.now());
     // An edit or a requested reconcile resets the count.
@@ -91,6 +99,7 @@ pub async fn drive(config: &SubjectConfig, env: &Arc<Env>, state: &mut ObjectSta
     let mut record = observe::record_of(config, Some(&before), subject, &session);
     record.is_in_grace = age.is_some_and(|age| env.run.waited(age) < unread.timings.grace);
     let (state, mut copies, mut writes) = (&mut state.own, before.inherited_settings.clone(), 0);
+    let mut recorder = Recorder::new(store, &before.unanswered_writes);
     let (observed, plan) = loop {
         let goal = observe::goal(config, copies.clone(), before.compatibility.is_none() && writes == 0, env);
         let task = Task { record: Some(record.clone()), ..Task::of(&session, subject, goal) };
@@ -98,6 +107,7 @@ pub async fn drive(config: &SubjectConfig, env: &Arc<Env>, state: &mut ObjectSta
             Ok(snapshot) => Ok(snapshot),
             Err(failure) => Err(NoSession::Unavailable(session.connection.classify(failure).await)),
         };
+        writer.log_arrivals(task.scope, state.settings.unanswered.take_arrivals());
         let observed = Observed {
             was_in_sync: unread.was_in_sync && (snapshot.is_ok() || writes == 0),
             ..observed(config, &before, env, state, snapshot)
@@ -120,10 +130,18 @@ pub async fn drive(config: &SubjectConfig, env: &Arc<Env>, state: &mut ObjectSta
         {
             break (observed, plan);
         }
+        let planned = entries(config, &before, &observed, step, env);
+        let status_with = |unanswered_writes| SubjectConfigStatus { unanswered_writes, ..before.clone() };
+        if let Err(failure) =
+            recorder.record(&planned, &state.settings.unanswered, &mut state.written, status_with).await
+        {
+            break (observed, Plan::Report(failure));
+        }
         if let Err(failure) = apply(&task, step, &observed, &mut writer, state).await {
             break (observed, Plan::Report(failure));
         }
     };
+    before.unanswered_writes = recorder.into_stored();
     if plan == Plan::InSync {
         state.held_at = Some(observed.generation);
         let had_level = before.applied_settings.is_some_and(|applied| applied.level.is_some());
@@ -139,6 +157,28 @@ pub async fn drive(config: &SubjectConfig, env: &Arc<Env>, state: &mut ObjectSta
     };
     let (applied, unanswered_writes) = (record.applied.for_status(), state.settings.unanswered.all().to_vec());
     ConfigOutcome { before, observed, plan, audit, level_set, copies, applied, unanswered_writes, obstacles }
+}
+
+/// The entries that status needs before `step` is sent. A new subject needs none, so that a large first apply stays cheap.
+fn entries(
+    config: &SubjectConfig,
+    before: &SubjectConfigStatus,
+    observed: &Observed,
+    step: &Step,
+    env: &Env,
+) -> Vec<UnansweredWrite> {
+    let Some(Snapshot { settings, has_versions, .. }) = observed.snapshot() else { return Vec::new() };
+    let has_version = |schema: &Schema| schema.status.as_ref().is_some_and(|status| status.latest_version.is_some());
+    let is_in_use = *has_versions == Some(true)
+        || before.history.is_some()
+        || env.schema_of(&key_of(config)).and_then(|key| env.with_schema(&key, has_version)) == Some(true);
+    // Nobody makes a new subject read-only.
+    let is_new_subject = observed.generation == 1 && !is_in_use && settings.applied.mode.is_none();
+    let generation = config.metadata.generation;
+    if is_new_subject || is_known_to_status(&before.conditions, generation, before.applied_settings, settings.applied) {
+        return Vec::new();
+    }
+    settings.changes.entries(step, &observed.now)
 }
 
 async fn apply(
@@ -163,7 +203,7 @@ async fn apply(
 fn plan_and_log(config: &SubjectConfig, observed: &Observed) -> Plan {
     let (rule, plan) = plan(observed);
     let subject = observed.subject.as_ref().map_or("", |subject| subject.as_str());
-    let object = crate::reconcile::key_of(config).qualified();
+    let object = key_of(config).qualified();
     tracing::debug!(kind = "SubjectConfig", object, subject, rule, "plan: {}", plan.summary());
     plan
 }

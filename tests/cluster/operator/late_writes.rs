@@ -4,7 +4,7 @@ use rstest::rstest;
 use serde_json::json;
 use test_support::fake::{Answer, Fault, Flavour};
 use test_support::harness::workspace::record;
-use test_support::harness::{TIMEOUT, chart, until};
+use test_support::harness::{TIMEOUT, until};
 
 use super::removed_settings::Levels;
 use crate::behaviour::overrides::offered;
@@ -228,14 +228,7 @@ async fn writes_that_arrive_while_no_operator_runs_are_undone() {
 
 #[tokio::test]
 async fn late_writes_are_undone_with_crds_that_cannot_record_them() {
-    let world = World::lease_and_discard("late-old-crds").await;
-    let released = format!("{}/tests/cluster/chart/released/0176c93d.tgz", env!("CARGO_MANIFEST_DIR"));
-    world
-        .server
-        .helm(&["upgrade", chart::NAME, &released, "--namespace", chart::NAME, "--reset-then-reuse-values"])
-        .await
-        .ok();
-    world.restart_operator_with(&[], &[]).await;
+    let world = World::with_crds_of("0176c93d", "late-old-crds").await;
     let levels = start(&world, "late-old-crds").await;
     revert_during_an_outage(&levels).await;
 

@@ -30,6 +30,7 @@ mod quiet_outage;
 mod quota;
 mod rbac;
 mod recorded_holds;
+mod recorded_writes;
 mod redpanda;
 mod referrers;
 mod refusals;

@@ -22,8 +22,8 @@ async fn crash_and_edit(stage: &Stage<'_>, fake: &Fake) {
 }
 
 #[tokio::test]
-async fn version_registered_before_a_crash_is_recognised_or_reported_as_possibly_own() {
-    let world = World::lease("own-write").await;
+async fn crds_without_a_record_leave_a_version_from_before_a_crash_recognised_or_possibly_own() {
+    let world = World::with_crds_of("0176c93d", "own-write").await;
     for (namespace, was_reported) in [("reported", true), ("unreported", false)] {
         let fake = Fake::start(Flavour::Confluent).await;
         let stage = Stage::bare(&world, namespace, &fake.url()).await;

@@ -13,7 +13,7 @@ use crate::registry::settings::Settings;
 use crate::registry::{Candidate, Check, Comparison, Rejection, Submission};
 use crate::schema::Version;
 
-impl Application<'_> {
+impl Application<'_, '_> {
     /// Asks whether the registry would accept the candidate, without registering it.
     pub(super) async fn check(&mut self, change: Change, updates: &mut Vec<Update>) -> Result<()> {
         let Self { observed, target, .. } = *self;

@@ -2,25 +2,29 @@
 
 mod check;
 pub(super) mod level;
+pub(super) mod record;
 mod register;
 
 use super::observe::{self, normalize, subject};
 use super::override_pause::OverridePause;
 use super::state::Journal;
 use super::{Answer, Change, Observed, Plan, SchemaState, Step, Target, Update, consumers, evaluate, overrides};
-use crate::api::{Schema, SchemaStatus};
+use crate::api::{Level, Schema, SchemaStatus, UnansweredWrite};
+use crate::reconcile::recorder::Recorder;
 use crate::reconcile::{RegistryFailure, Result, Writer};
-use crate::registry::{Placement, Register};
+use crate::registry::contract::Contract;
+use crate::registry::{Placement, Register, RegistryError};
 use crate::sync::lock;
 
 /// The context in which one step runs.
-pub struct Application<'a> {
+pub struct Application<'a, 'store> {
     pub schema: &'a Schema,
     /// The status before this reconcile.
     pub before: &'a SchemaStatus,
     pub observed: &'a Observed,
     pub target: &'a Target,
     pub writer: &'a mut Writer,
+    pub recorder: &'a mut Recorder<'store, SchemaStatus>,
     pub state: &'a mut SchemaState,
 }
 
@@ -30,7 +34,7 @@ enum ReadBack {
     NotNeeded,
 }
 
-impl Application<'_> {
+impl Application<'_, '_> {
     /// Runs the step. A failed request becomes an update too, so that the planner decides how to report it.
     pub async fn apply(mut self, plan: &Plan) -> Vec<Update> {
         let mut updates = Vec::new();
@@ -48,11 +52,11 @@ impl Application<'_> {
                 ReadBack::Needed => updates.push(self.read_back().await),
                 ReadBack::NotNeeded => {}
             },
-            Plan::Override(change) => updates.extend(self.register_with_override(change).await),
-            Plan::SetLevel(_) => {
-                let Self { schema, before, observed, target, .. } = *self;
-                updates.push(level::write(schema, before, observed, target.for_level(), self.writer, self.state).await);
+            Plan::Override(change) => {
+                self.record_override().await?;
+                updates.extend(self.register_with_override(change).await);
             }
+            Plan::SetLevel(_) => updates.push(self.set_level().await.unwrap_or_else(Update::LevelFailed)),
             Plan::Normalize => self.normalize(updates).await?,
             // The other plans need no request.
             _ => {}
@@ -66,6 +70,33 @@ impl Application<'_> {
             consumers::of_candidate(self.schema, self.before, self.observed, self.target, self.state).await?;
         let evaluation = evaluate::evaluate(self.observed, self.target, self.state).await?;
         Ok([evaluation, Update::Consumers(consumers)])
+    }
+
+    /// Succeeds once status has the first of the `planned` writes.
+    async fn record(&mut self, planned: &[UnansweredWrite]) -> Result<()> {
+        record::before_sending(planned, self.before, self.observed, self.recorder, self.state).await
+    }
+
+    async fn set_level(&mut self) -> Result<Update> {
+        let Self { schema, before, observed, target, .. } = *self;
+        let mut planned = Vec::from_iter(record::level_entry(before, observed, self.state));
+        // The same edit may have a new text, which then needs no record of its own.
+        if !planned.is_empty() && observed.is_pending() && observed.latest().is_some_and(|latest| !latest.is_spec()) {
+            planned.extend(record::version_entry(observed, target).await?);
+        }
+        self.record(&planned).await?;
+        Ok(level::write(schema, before, observed, target.for_level(), self.writer, self.state).await)
+    }
+
+    /// Records the level NONE and the version, so that no status write is needed while the level is lowered.
+    async fn record_override(&mut self) -> Result<()> {
+        let Self { observed, target, .. } = *self;
+        let mut planned = Vec::new();
+        if observed.known_level() != Some(Level::None) {
+            planned.push(UnansweredWrite::of_level(Some(Level::None), &observed.now));
+        }
+        planned.extend(record::version_entry(observed, target).await?);
+        self.record(&planned).await
     }
 
     /// Reads the subject again, to confirm a write.
@@ -132,7 +163,12 @@ impl Application<'_> {
     /// Registers the latest version again, normalized. A rejection is not an error; the advice then stays in status.
     async fn normalize(&mut self, updates: &mut Vec<Update>) -> Result<()> {
         let Self { observed, target, .. } = *self;
+        let entry = record::version_entry(observed, target).await?;
+        self.record(entry.as_slice()).await?;
         let result = self.writer.register(&target.subject, target.submission(), Placement::Append).await?;
+        if let Err(RegistryError::OutcomeUnknown { .. }) = &result {
+            self.record_unanswered(entry, Contract::new());
+        }
         match result.map_err(|error| target.session.connection.describe(&error))? {
             Register::ReadOnly { message } => updates.push(Update::Answer(Answer::ReadOnly { message })),
             Register::Accepted { id } => {

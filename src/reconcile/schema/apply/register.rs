@@ -3,16 +3,18 @@
 use tokio::time::Instant;
 
 use super::check::{explain_failure, incompatible, invalid};
-use super::{Application, ReadBack};
+use super::{Application, ReadBack, record};
+use crate::api::UnansweredWrite;
 use crate::reconcile::Result;
 use crate::reconcile::schema::rejection::CachedRejection;
 use crate::reconcile::schema::state::{SentSchema, UnreadWrite};
 use crate::reconcile::schema::{Answer, Change, Target, Update, timeouts};
+use crate::reconcile::unanswered::Content;
 use crate::registry::contract::Contract;
 use crate::registry::{Cause, Register, RegistryError, Stored, Submission, Unknown};
 use crate::schema::SchemaId;
 
-impl Application<'_> {
+impl Application<'_, '_> {
     /// Registers the candidate. Returns whether the subject has to be read back.
     pub(super) async fn register(&mut self, change: Change, updates: &mut Vec<Update>) -> Result<ReadBack> {
         let Self { observed, target, .. } = *self;
@@ -41,6 +43,15 @@ impl Application<'_> {
         }
 
         let contract = target.contract_to_send(observed).await?;
+        // A first version is recorded only if its answer is missing, so that a large first apply stays cheap.
+        let mut entry = None;
+        if change != Change::First {
+            entry = record::version_entry(observed, target).await?;
+            self.record(entry.as_slice()).await?;
+        }
+        if let Ok(fingerprint) = &observed.spec.fingerprint {
+            self.state.settings.unanswered.send(Content::Version(fingerprint.as_str()));
+        }
         let submission = Submission { contract: Some(&contract), ..target.submission() };
         let answer = match self.writer.register(&target.subject, submission, change.placement()).await? {
             Ok(Register::Accepted { id }) if ignored_make_latest(change, id, target).await => {
@@ -53,7 +64,7 @@ impl Application<'_> {
             }
             Err(RegistryError::OutcomeUnknown { why, .. }) => {
                 self.record_write(change, Err(why), updates);
-                self.record_unanswered(contract);
+                self.record_unanswered(entry, contract);
                 return Ok(ReadBack::Needed);
             }
             Ok(Register::Incompatible(rejection)) => incompatible(rejection, observed, target).await,
@@ -77,11 +88,16 @@ impl Application<'_> {
         Ok(ReadBack::NotNeeded)
     }
 
-    fn record_unanswered(&mut self, contract: Contract) {
+    /// `recorded` is the entry that status got before the request, if any.
+    pub(super) fn record_unanswered(&mut self, recorded: Option<UnansweredWrite>, contract: Contract) {
         let Ok(fingerprint) = self.observed.spec.fingerprint.clone() else { return };
         let Target { form, spelling, session, candidate, references, .. } = self.target;
-        let text = spelling.get().unwrap_or(form).clone().with_contract(Contract::new()).fingerprint();
-        self.state.settings.unanswered.add_version(fingerprint.as_str(), text.as_str(), &session.env.now());
+        let text = recorded.and_then(|entry| entry.text_fingerprint).unwrap_or_else(|| {
+            let form = spelling.get().unwrap_or(form).clone().with_contract(Contract::new());
+            form.fingerprint().as_str().to_owned()
+        });
+        let entry = UnansweredWrite::of_version(fingerprint.as_str(), &text, &session.env.now());
+        self.state.settings.unanswered.add(entry);
 
         let requests = &mut self.state.unanswered_requests;
         requests.retain(|sent| sent.fingerprint != fingerprint);

@@ -23,7 +23,12 @@ pub async fn recognise(
     }
     let stored = form.fingerprint();
     let is_spec = |sent: &str| baseline.observed.spec.fingerprint.as_ref().is_ok_and(|spec| spec.as_str() == sent);
-    let (of_spec, earlier): (Vec<_>, Vec<_>) = unanswered.sent_with(stored.as_str()).partition(|sent| is_spec(sent));
+    let mut sent_with_this_text = unanswered.sent_with(stored.as_str());
+    if sent_with_this_text.is_empty() && !unanswered.all().is_empty() {
+        let linked = equality::linked(baseline.target, form.clone(), latest).await?.fingerprint();
+        sent_with_this_text = unanswered.sent_with(linked.as_str());
+    }
+    let (of_spec, earlier): (Vec<_>, Vec<_>) = sent_with_this_text.into_iter().partition(|sent| is_spec(sent));
     // The comparison with the spec finds a version of the present one.
     if !of_spec.is_empty() && equality::compare_contract(baseline, latest.version).await?.holds() {
         return Ok(None);
@@ -61,7 +66,7 @@ async fn sent_in_another_spelling(
     Ok(None)
 }
 
-/// A process that is killed during a request records nothing about it.
+/// Status has no entry for a version if its answer arrived, or if the CRDs lack that field.
 async fn sent_before_a_crash(
     baseline: &Baseline<'_>,
     latest: &Stored,

@@ -159,8 +159,15 @@ fn mark_seen(observed: &Observed, snapshot: &SubjectSnapshot, applied: Option<&A
     let has_spec = snapshot.latest.as_ref().is_some_and(Latest::is_spec) || snapshot.spec_at > known;
     let spec = observed.spec.fingerprint.as_ref().ok().filter(|_| has_spec);
     let earlier_spec = applied.filter(|applied| Some(applied.version) > known).map(|applied| &applied.fingerprint);
+    let unanswered = &mut state.settings.unanswered;
     for fingerprint in spec.into_iter().chain(earlier_spec) {
-        state.settings.unanswered.mark_seen(Content::Version(fingerprint.as_str()));
+        unanswered.mark_seen(Content::Version(fingerprint.as_str()));
+    }
+
+    let Some(latest) = snapshot.latest.as_ref().filter(|latest| Some(latest.version) > known) else { return };
+    let arrived = if latest.is_spec() { spec } else { earlier_spec };
+    if let Some(fingerprint) = arrived {
+        unanswered.note_arrival(Content::Version(fingerprint.as_str()), Some((latest.id, latest.version)));
     }
 }
 

@@ -22,7 +22,8 @@ const MAX_PLAN: usize = 1024;
 pub fn status(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> Option<SchemaStatus> {
     let unanswered_writes = observed.provenance.unanswered_writes.clone();
     let next = match status_of_plan(observed, plan, before) {
-        None if unanswered_writes != before.unanswered_writes => before.clone(),
+        // The entry of an answered write can go with the next result.
+        None if unanswered_writes.iter().any(|write| !before.unanswered_writes.contains(write)) => before.clone(),
         next => next?,
     };
     Some(SchemaStatus { unanswered_writes, ..next })

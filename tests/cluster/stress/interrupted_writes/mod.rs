@@ -1,7 +1,8 @@
 //! Every registry write is safe to interrupt: the registry and the resource end as they do without the fault.
 //!
 //! [`baseline`] runs each of the [`scenarios`] without a fault, to learn its writes and its outcome. [`every_write`]
-//! repeats it for each write and fault. [`overrides`] adds SIGTERM and other clients.
+//! repeats it for each write and fault. [`overrides`] adds SIGTERM and other clients, and [`reverted`] a revert of
+//! the interrupted edit.
 //!
 //! | Variable | Effect |
 //! |---|---|
@@ -17,6 +18,7 @@ mod log;
 mod outcome;
 mod overrides;
 mod proxy;
+mod reverted;
 mod scenarios;
 mod steps;
 
