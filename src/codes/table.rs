@@ -389,7 +389,7 @@ other_findings! {
         reporter: Operator, audience: Author,
         remedy: "remove one of the two",
     }
-    /// The level is NONE and no resource declares it.
+    /// No resource declares the level, and it is NONE, or weaker than the one in `spec.global`.
     UNDECLARED_LEVEL_NONE = "UndeclaredLevelNone" {
         reporter: Operator, audience: Author,
         remedy: "set `spec.compatibility`",

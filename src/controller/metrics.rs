@@ -6,12 +6,14 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 
 use super::cache::cluster::Cluster;
 use super::context::Context;
-use crate::api::{Reason, SchemaRegistry, condition, find_condition};
+use crate::api::{CompatibilityStatus, Reason, Schema, SchemaRegistry, condition, find_condition};
 use crate::reconcile::Guarded;
-use crate::reconcile::{Connection, ObjectKey, key_of};
+use crate::reconcile::levels::owner::bypassed_global;
+use crate::reconcile::{Connection, Env, ObjectKey, key_of, subject_of};
+use crate::registry::LevelSource;
 use crate::sync::lock;
 use crate::telemetry::RegistryFigures;
-use crate::telemetry::not_ready::NotReady;
+use crate::telemetry::series::Series;
 use crate::telemetry::state::{BackupFigures, OperatorFigures};
 
 /// Collects the health and the request counts of each connection.
@@ -34,6 +36,11 @@ pub fn operator(context: &Context) -> OperatorFigures {
     let is_leader = context.is_leader();
     let mut figures = OperatorFigures { is_leader, forbidden: cluster.forbidden.namespaces(), ..Default::default() };
     count_resources(cluster, &mut figures);
+    for schema in cluster.schemas.all() {
+        if let Ok(schema) = &schema.0 {
+            figures.bypassed.extend(bypasses(schema, &context.env));
+        }
+    }
 
     for connection in context.env.connections.all() {
         let ObjectKey { namespace, name } = &connection.registry;
@@ -81,9 +88,29 @@ fn count<K>(
     let (reason, state) = labels(object, conditions);
     if state != "ready" {
         let ObjectKey { namespace, name } = key_of(object);
-        figures.not_ready.push(NotReady { kind, namespace, name, reason: reason.clone(), state });
+        figures.not_ready.push(Series { kind, namespace, name, reason: reason.clone(), state });
     }
     *figures.resources.entry((kind, reason, state)).or_default() += 1;
+}
+
+/// The ways in which others have gone around a Schema. `spec.acknowledge` does not hide them.
+fn bypasses(schema: &Schema, env: &Env) -> Vec<Series> {
+    let Some(status) = &schema.status else { return Vec::new() };
+    let mut reasons = Vec::new();
+    if find_condition(&status.conditions, condition::DRIFTED).is_some() {
+        reasons.push(Reason::Drifted.as_str());
+    }
+    if let Some(CompatibilityStatus { level: Some(level), level_source: Some(source), .. }) = &status.compatibility
+        && *source == LevelSource::Subject.to_string()
+        && subject_of(schema).is_some_and(|subject| bypassed_global(schema, &subject, *level, env).is_some())
+    {
+        reasons.push("UndeclaredLevel");
+    }
+    let series = |reason: &str| {
+        let ObjectKey { namespace, name } = key_of(schema);
+        Series { kind: "Schema", namespace, name, reason: reason.to_owned(), state: "ready" }
+    };
+    reasons.into_iter().map(series).collect()
 }
 
 /// Computes the age of a registry resource's newest backup. None without `spec.backup`.

@@ -18,6 +18,9 @@ use crate::sync::lock;
 
 const HELD: &str = "held";
 const REGISTERED: &str = "registered";
+const PANICKED: &str = "panicked";
+/// The kinds that have a controller. That of SchemaRegistry also reconciles each ClusterSchemaRegistry.
+const KINDS: [&str; 4] = ["Schema", "SchemaConsumer", "SchemaRegistry", "SubjectConfig"];
 
 /// Buckets from 1 ms to 16 s.
 fn seconds() -> Histogram {
@@ -88,7 +91,11 @@ pub struct RegistryFigures {
 
 impl Default for Metrics {
     fn default() -> Self {
-        let (reconciles, status_writes) = (Family::default(), Family::default());
+        let (reconciles, status_writes) = (Family::<_, Counter>::default(), Family::default());
+        // A series that first appears at 1 shows no increase, so the first panic would cause no alert.
+        for kind in KINDS {
+            drop(reconciles.get_or_create(&Reconcile { kind: kind.to_owned(), outcome: PANICKED }));
+        }
         let reconcile_seconds = Family::new_with_constructor(seconds as fn() -> Histogram);
         let mut registry = Registry::with_prefix("schema_registrar");
         registry.register("reconciles", "Reconciles, by outcome", reconciles.clone());
@@ -125,7 +132,7 @@ impl Default for Metrics {
 impl Metrics {
     /// Records a finished reconcile.
     pub fn looked(&self, kind: &str, took: Duration, ended_well: bool) {
-        let outcome = if ended_well { "done" } else { "panicked" };
+        let outcome = if ended_well { "done" } else { PANICKED };
         self.reconciles.get_or_create(&Reconcile { kind: kind.to_owned(), outcome }).inc();
         self.reconcile_seconds.get_or_create(&Kind { kind: kind.to_owned() }).observe(took.as_secs_f64());
     }
@@ -222,7 +229,7 @@ mod tests {
 
     #[test]
     fn ten_thousand_resources_with_the_longest_names_take_less_than_half_a_mib() {
-        let resource = |number: usize| crate::telemetry::not_ready::NotReady {
+        let resource = |number: usize| crate::telemetry::series::Series {
             kind: "ClusterSchemaRegistry",
             namespace: format!("{:063}", number % 40),
             name: format!("{number:0253}"),
@@ -251,6 +258,7 @@ mod tests {
         let text = metrics.render().unwrap();
         for line in [
             "schema_registrar_reconciles_total{kind=\"Schema\",outcome=\"done\"} 1",
+            "schema_registrar_reconciles_total{kind=\"Schema\",outcome=\"panicked\"} 0",
             "schema_registrar_status_writes_total{kind=\"Schema\"} 1",
             "schema_registrar_verdict_disagreements_total{namespace=\"shop\",name=\"default\",refused_by=\"operator\"} 1",
             "schema_registrar_registry_up{namespace=\"shop\",name=\"default\"} 1",

@@ -2,7 +2,7 @@
 
 mod logs;
 mod metrics;
-pub(crate) mod not_ready;
+pub(crate) mod series;
 mod server;
 pub(crate) mod state;
 

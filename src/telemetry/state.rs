@@ -8,14 +8,16 @@ use prometheus_client::encoding::{DescriptorEncoder, EncodeMetric as _};
 use prometheus_client::metrics::MetricType;
 use prometheus_client::metrics::histogram::Histogram;
 
-use super::not_ready::{self, NotReady};
+use super::series::{self, Series};
 
 #[derive(Default)]
 pub struct OperatorFigures {
     pub is_leader: bool,
     /// The number of resources by kind, reason and state.
     pub resources: BTreeMap<(&'static str, String, &'static str), i64>,
-    pub not_ready: Vec<NotReady>,
+    pub not_ready: Vec<Series>,
+    /// The Schemas whose subject has a version or a level from somewhere else.
+    pub bypassed: Vec<Series>,
     /// The request latency of each registry, with the namespace and name of its resource.
     pub latencies: Vec<(String, String, Histogram)>,
     /// The watched namespaces that cannot be listed.
@@ -56,9 +58,15 @@ impl prometheus_client::collector::Collector for StateCollector {
         }
         let help = "A resource that is not Ready";
         let mut gauge = encoder.encode_descriptor("resource_not_ready", help, None, MetricType::Gauge)?;
-        for NotReady { kind, namespace, name, reason, state } in not_ready::within_limit(figures.not_ready) {
+        for Series { kind, namespace, name, reason, state } in series::within_limit(figures.not_ready) {
             let labels =
                 [("kind", kind), ("namespace", &namespace), ("name", &name), ("reason", &reason), ("state", state)];
+            gauge.encode_family(&labels)?.encode_gauge(&1_i64)?;
+        }
+        let help = "A Schema whose subject has another client's version, or an undeclared, weaker level";
+        let mut gauge = encoder.encode_descriptor("schema_bypassed", help, None, MetricType::Gauge)?;
+        for Series { namespace, name, reason, .. } in series::within_limit(figures.bypassed) {
+            let labels = [("namespace", namespace.as_str()), ("name", &name), ("reason", &reason)];
             gauge.encode_family(&labels)?.encode_gauge(&1_i64)?;
         }
         let help = "A watched namespace that cannot be listed";

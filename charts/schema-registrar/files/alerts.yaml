@@ -55,3 +55,9 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: '{{ $labels.kind }} {{ $labels.name }} is not Ready ({{ $labels.reason }}); describe it for the cause and the fix.'
+  - alert: SchemaRegistrarBypassed
+    expr: max by (namespace, name, reason) (schema_registrar_schema_bypassed{job="schema-registrar"}) > 0
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: The subject of Schema {{ $labels.name }} has a version or a level that git does not declare ({{ $labels.reason }}); describe the Schema for the fix.

@@ -7,8 +7,8 @@ use kube::runtime::controller::Action;
 use kube::{Api, Resource, ResourceExt};
 
 use super::consumers;
-use crate::api::{Reason, Schema, SchemaStatus};
-use crate::codes::BREAKS_DELETED_VERSION;
+use crate::api::{LevelVerdict, Reason, Schema, SchemaStatus};
+use crate::codes::{BREAKS_DELETED_VERSION, UNDECLARED_LEVEL_NONE};
 use crate::controller::api_failures::log_failure;
 use crate::controller::context::Context;
 use crate::controller::report::events::Transition;
@@ -66,6 +66,7 @@ pub async fn report(
     let is_new_result =
         next.candidate != before.candidate || !has_reason(&before.conditions, status::verdict(observed, plan).reason);
     let audit = overridden(before, &next);
+    let bypass = if audit.is_none() { passed_by_undeclared_level(outcome, &next) } else { None };
     let replaced_id = replaced_id(before, &next);
     let deleted_version = breaks_deleted_version(outcome, &next);
     let new_version = consumers::new_version(before, &next);
@@ -89,7 +90,7 @@ pub async fn report(
         context.metrics.disagreed(&schema.namespace().unwrap_or_default(), &observed.registry_name, refused_by);
     }
 
-    let loosened = loosened(outcome, &mut state.own);
+    let loosened = loosened(outcome, &mut state.own).or(bypass);
     for transition in [loosened, transition, audit, replaced_id, deleted_version].into_iter().flatten().chain(retained)
     {
         context.events.publish(&transition, &schema.object_ref(&())).await;
@@ -220,6 +221,26 @@ fn loosened(
         reason: crate::codes::LEVEL_LOOSENED,
         note: messages::loosened(observed, old_level),
     })
+}
+
+/// The warning for a new version that the declared global level would have rejected.
+fn passed_by_undeclared_level(
+    SchemaOutcome { before, observed, registered, .. }: &SchemaOutcome,
+    next: &SchemaStatus,
+) -> Option<Transition> {
+    let global = observed.settings.levels.bypassed_global?;
+    let is_new = registered.is_some() || consumers::new_version(before, next).is_some();
+    let compatibility = next.compatibility.as_ref()?;
+    if !is_new || next.candidate.is_some() || compatibility.levels?.of(global) != LevelVerdict::Incompatible {
+        return None;
+    }
+    let note = format!(
+        "version {} violates the global level {global}, and was accepted only because the subject has the level {}, which \
+         no resource declares; check that its consumers can read it, and set spec.compatibility to {global}",
+        next.last_applied.as_ref()?.version,
+        compatibility.level?
+    );
+    Some(Transition { warning: true, reason: UNDECLARED_LEVEL_NONE, note })
 }
 
 /// Decides when to reconcile again. Without a delay, the Schema waits for a watch event or the drift check.

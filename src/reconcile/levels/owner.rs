@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::api::{Level, ManagedKind, Reason, SchemaRegistry};
+use crate::api::{Level, ManagedKind, Reason, Schema, SchemaRegistry};
 use crate::reconcile::bindings::entries::{MatchedEntry, is_in_context};
 use crate::reconcile::bindings::registries::{Bindings, RegistryResource};
 use crate::reconcile::settings::declared;
@@ -40,6 +40,29 @@ pub fn declarations(registry: &SchemaRegistry, subject: &Subject, env: &Env) -> 
         minimum: entry.map(|entry| entry.level),
         settings: config.and_then(|key| env.with_config(&key, |config| declared(&config.spec))).unwrap_or_default(),
     }
+}
+
+/// The declared global level, if the `own` level of a Schema's subject accepts more, and no resource declares it.
+pub fn bypassed_global(schema: &Schema, subject: &Subject, own: Level, env: &Env) -> Option<Level> {
+    if schema.spec.compatibility == Some(own) {
+        return None;
+    }
+    let resource = env.resources.registry(&key_of(schema).registry(&schema.spec.registry_ref))?;
+    let registry = resource.known_part()?;
+    let shared = env.resources.cluster_registries();
+    let bindings = env.bindings(registry, &shared);
+    let source = bindings.global_sources().into_iter().min_by_key(|source| rank(source.object))?;
+    let global = source.object.spec.global.as_ref()?.compatibility?;
+    if own.implies(global) || !is_in_context(registry, subject.without_default_context()) {
+        return None;
+    }
+
+    let config = config_of(registry, subject, env).filter(|config| sets_level(config, subject, env));
+    let declared = match config {
+        Some(config) => env.with_config(&config, |config| config.spec.compatibility).flatten(),
+        None => matching_entry(registry, subject, env).map(|entry| entry.level),
+    };
+    (declared != Some(own)).then_some(global)
 }
 
 /// Asks the registry resource whose entry matches a subject to set its level now.

@@ -200,8 +200,18 @@ pub struct Provenance {
     pub(crate) is_use_unknown: bool,
     /// Whether the stored status is Ready because of the accepted earlier version.
     pub(crate) is_ready_at_earlier: bool,
+    /// Set if the spec is an earlier version, and the subject's last versions only repeat earlier ones.
+    pub(crate) alternation: Option<Alternation>,
     /// Set after planning, if the result is about another version than the spec.
     pub(crate) other_version: Option<OtherVersion>,
+}
+
+/// Whether a subject that keeps returning to its earlier texts may do so once more.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Alternation {
+    Stopped,
+    /// A user has requested a reconcile.
+    Permitted,
 }
 
 /// What a user needs to act on a latest version that is not the spec, or on a missing one.
@@ -329,6 +339,8 @@ pub struct Levels {
     pub owner: Option<Declarer>,
     /// The level in `spec.global` of the Schema's registry resource.
     pub global: Option<Level>,
+    /// The declared global level, if the subject has a weaker one that no resource declares.
+    pub(crate) bypassed_global: Option<Level>,
     /// Declared levels that the registry does not enforce. The operator does.
     pub required: Vec<(Level, Declarer)>,
     /// The level that still has to be written: `spec.compatibility`, or the one that returns after its removal.
@@ -799,6 +811,11 @@ impl Observed {
     pub(crate) fn only_follows_earlier_version(&self) -> bool {
         self.latest().is_some_and(|latest| latest.has_same_text)
             && self.inputs.declared.iter().any(|reference| reference.follows_revert)
+    }
+
+    /// Whether the spec is not made the latest version again, because that has happened three times in a row.
+    pub(crate) fn is_alternation_stopped(&self) -> bool {
+        self.provenance.alternation == Some(Alternation::Stopped)
     }
 
     pub(crate) fn earlier_match(&self) -> Option<EarlierMatch> {

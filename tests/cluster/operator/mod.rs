@@ -5,6 +5,7 @@ mod adoption;
 mod advice;
 mod apicurio;
 mod bad_input;
+mod bypasses;
 mod config_maps;
 mod confluent;
 mod connections;

@@ -115,3 +115,17 @@ tests:
     - exp_labels: {"severity": "warning", "kind": "Schema", "namespace": "shop", "name": "orders", "reason": "Incompatible"}
       exp_annotations:
         summary: Schema orders is not Ready (Incompatible); describe it for the cause and the fix.
+- interval: 1m
+  input_series:
+  - series: schema_registrar_schema_bypassed{job="schema-registrar",instance="leader",namespace="shop",name="orders",reason="Drifted"}
+    values: _x30 1+0x60
+  - series: schema_registrar_schema_bypassed{job="schema-registrar",instance="standby",namespace="shop",name="orders",reason="Drifted"}
+    values: _x30 1+0x60
+  alert_rule_test:
+  - {eval_time: 33m, alertname: SchemaRegistrarBypassed}
+  - eval_time: 70m
+    alertname: SchemaRegistrarBypassed
+    exp_alerts:
+    - exp_labels: {"severity": "warning", "namespace": "shop", "name": "orders", "reason": "Drifted"}
+      exp_annotations:
+        summary: The subject of Schema orders has a version or a level that git does not declare (Drifted); describe the Schema for the fix.

@@ -7,5 +7,7 @@ mod install;
 mod leader;
 mod monitoring;
 mod namespaces;
+mod prometheus;
+mod routing;
 mod site;
 mod webhook;

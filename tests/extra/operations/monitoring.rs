@@ -3,9 +3,10 @@
 use std::process::Command;
 
 use serde_json::{Value, json};
-use test_support::harness::{self, Operator, Process, Scratch, free_port, programs, tools, until};
+use test_support::harness::{programs, tools};
 
-use crate::operations::site::{ROOT, Site, TIMEOUT};
+use crate::operations::prometheus::Prometheus;
+use crate::operations::site::{ROOT, Site};
 
 #[tokio::test]
 async fn each_alert_fires_after_its_delay() {
@@ -14,51 +15,13 @@ async fn each_alert_fires_after_its_delay() {
     assert!(tools::run("promtool", promtool, "").await.ok().contains("SUCCESS"));
 }
 
-/// A Prometheus that scrapes the operator every second. Its alerts are the chart's, without their delays.
-struct Prometheus {
-    address: String,
-    _process: Process,
-    _scratch: Scratch,
-}
-
-impl Prometheus {
-    fn start(mut command: Command, operator: &Operator) -> Prometheus {
-        let (scratch, address) = (Scratch::new("prometheus"), format!("127.0.0.1:{}", free_port()));
-        let alerts = include_str!("../../../charts/schema-registrar/files/alerts.yaml").lines();
-        scratch.write("alerts.yml", &alerts.filter(|line| !line.contains(" for: ")).collect::<Vec<_>>().join("\n"));
-        // As under the Prometheus Operator, the target has the operator's own namespace.
-        let target =
-            json!({"targets": [operator.url().trim_start_matches("http://")], "labels": {"namespace": "platform"}});
-        let config = json!({
-            "global": {"scrape_interval": "1s", "evaluation_interval": "1s"},
-            "rule_files": ["alerts.yml"],
-            "scrape_configs": [{"job_name": "schema-registrar", "honor_labels": true, "static_configs": [target]}],
-        });
-        scratch.write("prometheus.yml", &config.to_string());
-        command.current_dir(scratch.path()).args(["--config.file=prometheus.yml", "--storage.tsdb.path=data"]);
-        command.args(["--web.listen-address", &address]);
-        Prometheus { _process: Process::start("prometheus", command, &scratch.join("log")), address, _scratch: scratch }
-    }
-
-    async fn until_data(&self, query: &str) {
-        let url = format!("http://{}/api/v1/query", self.address);
-        let url = url::Url::parse_with_params(&url, [("query", query)]).expect("a valid URL");
-        until(query, TIMEOUT, async || {
-            let response = harness::http().get(url.clone()).send().await.map_err(|error| error.to_string())?;
-            let text = response.text().await.map_err(|error| error.to_string())?;
-            text.contains("\"value\":").then_some(()).ok_or(text)
-        })
-        .await;
-    }
-}
-
 #[tokio::test]
 async fn dashboard_has_data_and_an_alert_names_the_team_until_its_schema_is_fixed_or_deleted() {
-    let Some(command) = programs::optional("prometheus", "prometheus", "2.34.0").map(Command::new) else { return };
+    let Some(command) = Prometheus::command() else { return };
     let site = Site::new("monitoring", &["--set=monitoring.dashboard=true"]).await;
     site.connect(json!({})).await;
     let operator = site.start(&[]).await;
-    let prometheus = Prometheus::start(command, &operator);
+    let prometheus = Prometheus::start(command, &operator, None);
     for (fields, reason) in [("id:int", "InSync"), ("id:string", "Incompatible")] {
         site.apply("a", fields).await;
         site.until("a", reason).await;

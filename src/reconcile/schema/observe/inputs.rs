@@ -294,6 +294,7 @@ fn provenance(schema: &Schema, before: &SchemaStatus, env: &Env, state: &SchemaS
         unanswered_writes: Vec::new(),
         former: Default::default(),
         takeover: None,
+        alternation: None,
         other_version: None,
         planned_on: env.planned_on.get(&key_of(schema)).copied(),
     }

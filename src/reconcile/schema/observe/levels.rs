@@ -10,7 +10,7 @@ use tokio::time::Instant;
 use crate::api::{Level, Management, Mode, Reason, Schema, SchemaStatus, SubjectConfig};
 use crate::reconcile::bindings::entries::MatchedEntry;
 use crate::reconcile::bindings::levels::{ConfigLevel, ConfigRole, declared_levels};
-use crate::reconcile::levels::owner::{entry_for, request_level};
+use crate::reconcile::levels::owner::{bypassed_global, entry_for, request_level};
 use crate::reconcile::levels::records;
 use crate::reconcile::schema::observed::Levels;
 use crate::reconcile::schema::{ConfigView, Declarer, LevelTarget, Observed, SchemaState, Update, overrides};
@@ -136,6 +136,10 @@ pub async fn observe(
         }
         (written, None) => levels.owner = written.map(|(_, config)| config),
     }
+
+    levels.bypassed_global = level
+        .filter(|in_force| in_force.source == LevelSource::Subject)
+        .and_then(|in_force| bypassed_global(schema, target.subject, in_force.level, env));
 
     // Start the grace period when the level changes, because the same apply may also change the spec.
     let age = level.and_then(|in_force| state.level_age(in_force.level, Instant::now()));

@@ -52,7 +52,7 @@ pub fn advice(
     all.extend(settings_advice(observed).into_iter().filter(is_unacknowledged));
     all.extend(lookup_advice(observed, still_valid).into_iter().filter(is_unacknowledged).take(MAX_LOOKUP_ADVICE));
     all.extend(unsupported_draft(observed).filter(is_unacknowledged));
-    all.extend(retained_level(observed, before).or_else(|| undeclared_none(observed)).filter(is_unacknowledged));
+    all.extend(retained_level(observed, before).or_else(|| undeclared_level(observed)).filter(is_unacknowledged));
     all.extend(level_not_set(observed).filter(is_unacknowledged));
     all.extend(not_replicated(observed).filter(is_unacknowledged));
     all.extend(reference_advice(observed).filter(is_unacknowledged).take(MAX_REFERENCE_ADVICE));
@@ -205,15 +205,24 @@ pub fn remote_reference(url: &str) -> AdviceStatus {
     plain(REMOTE_REFERENCE, message)
 }
 
-fn undeclared_none(observed: &Observed) -> Option<AdviceStatus> {
+fn undeclared_level(observed: &Observed) -> Option<AdviceStatus> {
     let levels = &observed.settings.levels;
     let is_declared = levels.owner.is_some() || !levels.required.is_empty() || levels.global == Some(Level::None);
-    if is_declared || observed.known_level() != Some(Level::None) {
+    if is_declared {
         return None;
     }
-    let message =
-        "the level is NONE and no resource declares it, so breaking changes are accepted; set spec.compatibility";
-    Some(plain(UNDECLARED_LEVEL_NONE, message.to_owned()))
+    let message = match (observed.known_level()?, levels.bypassed_global) {
+        (level, Some(global)) => format!(
+            "the level is {level} and no resource declares it, so changes that the global level {global} rejects are \
+             accepted; set spec.compatibility to {global}"
+        ),
+        (Level::None, None) => {
+            "the level is NONE and no resource declares it, so breaking changes are accepted; set spec.compatibility"
+                .to_owned()
+        }
+        _ => return None,
+    };
+    Some(plain(UNDECLARED_LEVEL_NONE, message))
 }
 
 fn unsupported_draft(observed: &Observed) -> Option<AdviceStatus> {

@@ -5,9 +5,9 @@ use std::collections::HashMap;
 /// Even with the longest names, these series take less than half a MiB.
 const MAX_SERIES: usize = 1000;
 
-/// A resource that is not Ready.
+/// A resource that needs attention.
 #[derive(Clone, Debug, PartialEq)]
-pub struct NotReady {
+pub struct Series {
     pub kind: &'static str,
     pub namespace: String,
     pub name: String,
@@ -17,9 +17,9 @@ pub struct NotReady {
 
 /// Keeps at most [`MAX_SERIES`]. The namespaces take turns, so that one team's failures cannot hide another's. The
 /// choice does not depend on the input's order, because an alert needs the same series at each scrape.
-pub fn within_limit(mut all: Vec<NotReady>) -> Vec<NotReady> {
+pub fn within_limit(mut all: Vec<Series>) -> Vec<Series> {
     let urgency =
-        |resource: &NotReady| ["stalled", "reconciling", "suspended"].iter().position(|state| *state == resource.state);
+        |resource: &Series| ["stalled", "reconciling", "suspended"].iter().position(|state| *state == resource.state);
     all.sort_by(|a, b| (urgency(a), &a.namespace, a.kind, &a.name).cmp(&(urgency(b), &b.namespace, b.kind, &b.name)));
 
     let mut counts = HashMap::<String, usize>::new();
@@ -37,9 +37,9 @@ pub fn within_limit(mut all: Vec<NotReady>) -> Vec<NotReady> {
 mod tests {
     use super::*;
 
-    fn schema(namespace: &str, number: usize, state: &'static str) -> NotReady {
+    fn schema(namespace: &str, number: usize, state: &'static str) -> Series {
         let (namespace, name) = (namespace.to_owned(), format!("s{number}"));
-        NotReady { kind: "Schema", namespace, name, reason: "Incompatible".into(), state }
+        Series { kind: "Schema", namespace, name, reason: "Incompatible".into(), state }
     }
 
     #[test]
