@@ -68,6 +68,7 @@ pub async fn drive(
         }
     }
     state.own.record_rejection(&before);
+    state.own.has_open_request |= state.is_requested;
     // The writes in a restored status are another object's.
     let own = if before.observed_uid == schema.metadata.uid { &before } else { &SchemaStatus::default() };
     state.own.settings.resume(own.applied_settings, &own.unanswered_writes, &env.now());
@@ -107,6 +108,8 @@ pub async fn drive(
 
     // `shown` is the write that this reconcile has read back.
     let registered = state.shown.take();
+    let has_result = registered.is_some() || matches!(plan, Plan::InSync(_) | Plan::Refused(_) | Plan::Blocked(_));
+    state.has_open_request &= !has_result;
     for update in observe_for_status(schema, &before, &observed, &plan, registered, &target, state).await {
         observed.update(update);
     }

@@ -13,7 +13,7 @@ pub(super) mod earlier_version;
 use self::change::{failed, plan_change, plan_change_with_rule, read_only, unavailable, waiting_for_config};
 use super::adoption::{check_additive, rejected_by};
 use super::decision::RevertHindrance;
-use super::observed::{Latest, Sameness, SubjectSnapshot};
+use super::observed::{Alternation, Latest, Sameness, SubjectSnapshot};
 use super::{Answer, Blocked, Change, InSync, Observed, Plan, Refused, RegistryView, Step, Wait};
 use crate::api::{Adoption, DriftPolicy, Management, Reason};
 use crate::compat::diff::Changes;
@@ -117,7 +117,7 @@ fn paused(observed: &Observed) -> Option<Plan> {
     observed.paused_by.is_some().then_some(Plan::Paused)
 }
 
-/// Two resources for one subject: the oldest owns it.
+/// Another resource owns the subject.
 fn subject_conflict(observed: &Observed) -> Option<Plan> {
     match &observed.claim {
         Claim::Owner => None,
@@ -354,7 +354,8 @@ fn accepts_earlier_version(observed: &Observed) -> Option<Plan> {
     // It becomes the latest version only through an edit, and no sooner than the referenced schema does, whose manifest
     // may be outdated.
     let is_settled = observed.spec.fingerprint.as_ref().is_ok_and(|spec| observed.provenance.settled_as.contains(spec));
-    let promotion = if is_settled || observed.only_follows_earlier_version() {
+    let is_requested = observed.provenance.alternation == Some(Alternation::Permitted);
+    let promotion = if (is_settled && !is_requested) || observed.only_follows_earlier_version() {
         not_latest(observed, Version::new(earlier.version.version)?, observed.latest()?.version)
     } else {
         plan_edit(observed).1
@@ -398,12 +399,13 @@ fn overwrites_foreign(observed: &Observed) -> Option<Plan> {
     would_overwrite.then_some(Plan::Blocked(Blocked::OverwritesForeign { latest }))
 }
 
-/// The spec is an older version than the last applied one: make it the latest, if the registry can.
+/// The spec is an older version than the last applied one: make it the latest, if the registry can and the spec does not
+/// alternate.
 fn rollback(observed: &Observed) -> Option<Plan> {
     let spec_at = observed.reading()?.spec_at?;
     let latest = observed.latest()?.version;
     let was_ours = observed.last_applied.as_ref().is_some_and(|applied| spec_at < applied.version);
-    Some(if was_ours && observed.reading()?.can_make_latest {
+    Some(if was_ours && observed.reading()?.can_make_latest && !observed.is_alternation_stopped() {
         plan_change(observed, Change::Rollback(spec_at))
     } else {
         not_latest(observed, spec_at, latest)

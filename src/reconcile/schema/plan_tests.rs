@@ -597,6 +597,14 @@ const GRACE: Plan = Plan::Wait(Wait::Grace { left: Duration::from_secs(3) });
     given().history([A, B]).spec(A).applied(B, 2), register(Change::Rollback(v(1)))
 )]
 #[case::rollback_that_breaks_the_level(given().history([A, B]).spec(A).applied(B, 2).answer(incompatible()), refused())]
+#[case::rollback_of_a_spec_that_alternates(
+    given().history([A, B]).applied(B, 2).with(|observed| observed.provenance.alternation = Some(Alternation::Stopped)),
+    not_latest(1, 2, true)
+)]
+#[case::requested_rollback_of_a_spec_that_alternates(
+    given().history([A, B]).applied(B, 2).with(|observed| observed.provenance.alternation = Some(Alternation::Permitted)),
+    register(Change::Rollback(v(1)))
+)]
 #[case::rollback_where_unsupported(
     given().history([A, B]).spec(A).applied(B, 2).cannot_make_latest(), not_latest(1, 2, false)
 )]

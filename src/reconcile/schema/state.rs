@@ -69,6 +69,10 @@ pub struct SchemaState {
     pub(crate) recent_versions: Option<Box<RecentVersions>>,
     /// The last search of the history for the spec.
     pub(crate) search: Option<OlderVersionSearch>,
+    /// Whether the subject's last versions only repeat earlier ones, for a generation and a latest version.
+    pub(crate) alternates: Option<((i64, Version, SchemaId), bool)>,
+    /// Whether a user has requested a reconcile, which has had no result yet.
+    pub(crate) has_open_request: bool,
     /// The writes of the subject's settings.
     pub(crate) settings: Tracker,
     /// Whether an override may have left the subject's level at NONE.

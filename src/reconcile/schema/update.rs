@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use super::contract::{ContractEntry, Difference};
 use super::observed::{
-    ConsumerVerdicts, Findability, LevelRead, Levels, RecordedIds, SubjectSnapshot, Takeover, Unread,
+    Alternation, ConsumerVerdicts, Findability, LevelRead, Levels, RecordedIds, SubjectSnapshot, Takeover, Unread,
 };
 use super::references::DeclaredReference;
 use super::{Answer, Applied, ConfigView, Declarer, Evaluation, Observed, RegistryView};
@@ -78,6 +78,7 @@ pub enum Update {
     Consumers(ConsumerVerdicts),
     Policies(PolicyReview),
     Takeover(Takeover),
+    Alternation(Alternation),
     /// Why a rejected change is not offered an override.
     OverrideUnavailable(String),
     BreaksDeletedVersion(AdviceStatus),
@@ -231,6 +232,7 @@ impl Observed {
             Update::Consumers(verdicts) => self.consumers.verdicts = Some(verdicts),
             Update::Policies(review) => self.policies = Some(review),
             Update::Takeover(takeover) => self.provenance.takeover = Some(takeover),
+            Update::Alternation(alternation) => self.provenance.alternation = Some(alternation),
             Update::OtherVersion(other) => self.provenance.other_version = Some(other),
             Update::BreaksDeletedVersion(advice) => self.inputs.deleted_version_advice = Some(advice),
             Update::OverrideUnavailable(why) => self.settings.override_unavailable = Some(why),

@@ -142,7 +142,7 @@ fn paused(observed: &Observed) -> Option<Plan> {
     observed.paused_by.is_some().then_some(Plan::Paused)
 }
 
-/// Two resources for one subject: the oldest owns it.
+/// Another resource owns the subject.
 fn subject_conflict(observed: &Observed) -> Option<Plan> {
     let claim = if let Err(NoSession::Conflict(claim)) = &observed.registry { claim } else { &observed.claim };
     let Claim::Conflict { owner } = claim else { return None };

@@ -3,6 +3,7 @@
 mod access;
 mod adoption;
 mod advice;
+mod alternation;
 mod apicurio;
 mod bad_input;
 mod bypasses;

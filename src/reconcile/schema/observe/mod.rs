@@ -3,6 +3,7 @@
 //!
 //! `restoring` is set if `spec.override` lowered the subject's level, and it could not be restored yet.
 
+mod alternation;
 pub mod deleted_version;
 mod earlier;
 pub mod equality;
@@ -148,6 +149,9 @@ async fn read_registry(
     let may_register = may_be_edited && !observed.inputs.is_following();
     observed.update(normalize::observe(observed, target, may_register).await?);
 
+    if let Some(alternation) = alternation::observe(observed, target, state).await? {
+        observed.update(alternation);
+    }
     if let Some(review) = policies::observe(schema, observed, target, state).await? {
         observed.update(review);
     }

@@ -1,7 +1,7 @@
-//! The messages about `readyWhen: Registered`. Pure.
+//! The messages about a spec that stays an earlier version. Pure.
 
 use super::names::MessageNames;
-use crate::api::{EarlierVersion, Level, SchemaStatus};
+use crate::api::{EarlierVersion, Level, RECONCILE_ANNOTATION, SchemaStatus};
 use crate::reconcile::schema::Observed;
 use crate::reconcile::schema::plan::earlier_version::{LevelResult, level_result};
 use crate::reconcile::settings::LevelChange;
@@ -15,12 +15,17 @@ pub fn accepted(observed: &Observed, names: &MessageNames) -> String {
     let Some(found) = observed.earlier_match() else { return String::new() };
     let EarlierVersion { version, id } = found.version;
 
+    let is_rejected = matches!(level_result(observed), LevelResult::Rejects(_));
+    if !is_rejected && let Some(message) = alternates(observed, names, version) {
+        return message;
+    }
+
     let can_make_latest = observed.reading().is_some_and(|reading| reading.can_make_latest);
     let cause = if observed.last_applied.is_none() {
         "a new resource never rolls a subject back".to_owned()
     } else if observed.has_external_version() {
         "another client registered it".to_owned()
-    } else if matches!(level_result(observed), LevelResult::Rejects(_)) {
+    } else if is_rejected {
         format!("going back is not {engine_level} compatible")
     } else if observed.only_follows_earlier_version() {
         "a schema that it references is at an earlier version too".to_owned()
@@ -37,6 +42,19 @@ pub fn accepted(observed: &Observed, names: &MessageNames) -> String {
         message += "; spec.compatibility would loosen the level, so it is not written until then";
     }
     message
+}
+
+/// The message for a spec that would become the latest version again, had that not happened too often.
+pub fn alternates(observed: &Observed, names: &MessageNames, version: i64) -> Option<String> {
+    if !observed.is_alternation_stopped() || !observed.has_applied_latest() {
+        return None;
+    }
+    let MessageNames { subject, latest, .. } = names;
+    Some(format!(
+        "this schema is version {version} of subject {subject}, and version {latest} stays the latest, because the last \
+         three versions only repeat earlier ones; if two deployers apply this Schema, give them the same text; to make \
+         this text the latest once more, set the annotation {RECONCILE_ANNOTATION}"
+    ))
 }
 
 /// Names `readyWhen` at the end of a message, if that would accept the spec.

@@ -269,7 +269,9 @@ fn blocked(observed: &Observed, names: &MessageNames, blocked: &Blocked) -> Stri
         Blocked::VersionMissing { applied } => version_missing(observed, names, *applied),
         Blocked::Drifted { revert, .. } => external::drifted(observed, names, *revert) + earlier_version::STAY_READY,
         Blocked::NotLatest { spec_at, can_make_latest, .. } => {
-            external::not_latest(observed, names, *spec_at, *can_make_latest) + earlier_version::offer(observed)
+            earlier_version::alternates(observed, names, spec_at.number()).unwrap_or_else(|| {
+                external::not_latest(observed, names, *spec_at, *can_make_latest) + earlier_version::offer(observed)
+            })
         }
         Blocked::ChangedSincePlan { .. } => {
             format!(
