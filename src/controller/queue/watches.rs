@@ -87,11 +87,14 @@ fn schemas_listed(context: &Context) {
 
 /// Sets or removes a resource's claim, and enqueues the other resources that claim the subject.
 fn set_claim(context: &Context, kind: ManagedKind, key: &ObjectKey, claim: Option<Claimant>) {
-    let mut index = context.env.index();
-    context.queue(kind).enqueue_all(match claim {
-        Some(claim) => index.claims(kind).set(claim),
-        None => index.claims(kind).remove(key),
-    });
+    let others = match claim {
+        Some(claim) => context.env.index().claims(kind).set(claim),
+        None => context.env.index().claims(kind).remove(key),
+    };
+    context.queue(kind).enqueue_all(others);
+    if context.is_listed() {
+        context.queue(kind).enqueue_all(context.env.misinformed_claimants(kind, key));
+    }
 }
 
 fn update_dependencies(context: &Context, schema: &Schema) {

@@ -36,12 +36,12 @@ pub fn subject_conflict_message(kind: ManagedKind, subject: &str, owner: &str) -
     };
     if owner != FOREIGN_OWNER {
         return format!(
-            "{what} is owned by {kind} {owner:?} in this namespace, which is older; make your change there, and delete \
+            "{what} is owned by {kind} {owner:?} in this namespace, which had it first; make your change there, and delete \
              this {kind}; {IDENTITY}"
         );
     }
     format!(
-        "{what} is owned by {owner}, which is older; delete this {kind}, and either create one for another subject or \
+        "{what} is owned by {owner}, which had it first; delete this {kind}, and either create one for another subject or \
          ask that team; {IDENTITY}; to find the owner, an administrator can run: kubectl get {short_name} -A | grep -F -e {}",
         shell_quote(subject)
     )

@@ -1,12 +1,13 @@
-//! Finds the owner of a subject: the oldest resource that names it and has access to it.
+//! Finds the owner of a subject among the resources that name it and have access to it. One that has applied something
+//! there comes first, and then the oldest.
 
 use super::ownership::{Claimant, FOREIGN_OWNER, claimant, name_for};
 use crate::api::recorded::is_owned_elsewhere;
-use crate::api::{ManagedKind, RegistryRef, Schema, SchemaConsumer, SubjectConfig};
+use crate::api::{ManagedKind, Reason, RegistryRef, Schema, SchemaConsumer, SubjectConfig};
 use crate::reconcile::bindings::request::Request;
 use crate::reconcile::common::naming::{NamingError, config_subject, consumer_subject, schema_subject};
 use crate::reconcile::connection::registry_id::RegistryId;
-use crate::reconcile::{CachedSchema, Claim, Env, ObjectKey, context_of, key_of};
+use crate::reconcile::{CachedSchema, Claim, Env, ObjectKey, context_of, has_reason, key_of};
 
 impl Env {
     /// The context of the registry that a resource uses.
@@ -67,7 +68,7 @@ impl Env {
         }
     }
 
-    /// The resources that claim a subject of a registry and have access to it, oldest first.
+    /// The resources that claim a subject of a registry and have access to it, starting with the owner.
     pub fn claimants(&self, kind: ManagedKind, subject: &str, id: &RegistryId) -> Vec<ObjectKey> {
         let mut all = self.index().claims(kind).claims_on(subject);
         // Only the subject is checked, so that a forbidden value in an edit does not move ownership.
@@ -79,8 +80,48 @@ impl Env {
                 && self.registry_id(registry).is_same(id)
                 && !self.access(registry, &claim.object.namespace, &request).is_denied()
         });
-        all.sort_by(|a, b| (a.created, &a.uid).cmp(&(b.created, &b.uid)));
+        all.sort_by_cached_key(|claim| (!self.has_applied(kind, &claim.object), claim.created, claim.uid.clone()));
         all.into_iter().map(|claim| claim.object).collect()
+    }
+
+    /// Whether a resource's status shows that it has managed its subject.
+    fn has_applied(&self, kind: ManagedKind, key: &ObjectKey) -> bool {
+        let from_status = || match kind {
+            ManagedKind::Schema => {
+                Some(self.resources.schema(key)?.known_part()?.status.as_ref()?.version_in_use().is_some())
+            }
+            ManagedKind::SubjectConfig => {
+                Some(self.resources.config(key)?.known_part()?.status.as_ref()?.has_used_registry())
+            }
+            ManagedKind::SchemaConsumer => None,
+        };
+        from_status() == Some(true)
+    }
+
+    /// The resources with the same subject name as `key` whose status is wrong about who owns it. A first version
+    /// moves the ownership without changing any claim.
+    pub fn misinformed_claimants(&self, kind: ManagedKind, key: &ObjectKey) -> Vec<ObjectKey> {
+        let subject = self.index().claims(kind).claimant(key).map(|claim| claim.subject.clone());
+        let mut all = subject.map(|subject| self.index().claims(kind).of_subject(&subject)).unwrap_or_default();
+        if all.len() < 2 {
+            return Vec::new();
+        }
+        all.retain(|other| {
+            let is_in_conflict = self.claim(kind, other) != Claim::Owner;
+            self.reports_conflict(kind, other).is_some_and(|reported| reported != is_in_conflict)
+        });
+        all
+    }
+
+    fn reports_conflict(&self, kind: ManagedKind, key: &ObjectKey) -> Option<bool> {
+        let conditions = match kind {
+            ManagedKind::Schema => self.with_schema(key, |schema| Some(schema.status.as_ref()?.conditions.clone())),
+            ManagedKind::SubjectConfig => {
+                self.with_config(key, |config| Some(config.status.as_ref()?.conditions.clone()))
+            }
+            ManagedKind::SchemaConsumer => None,
+        };
+        Some(has_reason(&conditions.flatten()?, Reason::SubjectConflict))
     }
 
     /// The resources of kind `wanted` that name the same subject and registry as the resource `key`.

@@ -1,7 +1,6 @@
-//! Chooses the owner when several resources of one kind claim a subject. Pure.
+//! Lists the resources of one kind by the subject that they claim, without the default context. Pure.
 //!
-//! The key is the registry's identity and the subject without the default context. The oldest resource whose registry
-//! resource exists is the owner.
+//! [`claims`](super::claims) chooses the owner among them.
 
 use std::collections::HashMap;
 

@@ -25,6 +25,7 @@ pub mod levels;
 mod loosened_levels;
 mod observe_and_pause;
 mod older_confluent;
+mod owners;
 mod policies;
 mod possible_advice;
 mod predicted_access;

@@ -1,0 +1,44 @@
+//! A resource that has applied something owns its subject before an older one that never has.
+
+use std::time::Duration;
+
+use serde_json::json;
+use test_support::fake::{Fake, Flavour};
+use test_support::harness::Preset;
+
+use crate::fixture::orders::{V1, WITH_COUPON};
+use crate::fixture::stage::{Stage, with_spec};
+use crate::fixture::world::shared;
+
+#[tokio::test]
+async fn correcting_a_forgotten_resource_does_not_take_the_subject_from_its_owner() {
+    let fake = Fake::start(Flavour::Confluent).await;
+    let stage = Stage::bare(shared().await, "forgotten-rival", &fake.url()).await.with_preset(Preset::Recommended);
+    stage.connect_and_wait(json!({})).await;
+    let subject = stage.subject("orders");
+    let forgotten = [stage.schema("forgotten", V1), stage.config("forgotten", "BACKWARD_TRANSITIVE")]
+        .map(|resource| with_spec(resource, json!({"subject": subject})));
+    let misspelt = json!({"registryRef": {"kind": "SchemaRegistry", "name": "defualt"}});
+    stage.apply_all(&forgotten.clone().map(|resource| with_spec(resource, misspelt.clone()))).await;
+    stage.until_schema_is("forgotten", "False", "RegistryNotFound").await;
+    // Creation times have whole seconds.
+    tokio::time::sleep(Duration::from_secs(1)).await;
+    stage.apply(&stage.config("orders", "FULL")).await;
+    stage.until_config_is("orders", "True", "InSync").await;
+    stage.register("orders", V1, 1).await;
+    stage.register("orders", WITH_COUPON, 2).await;
+
+    stage.apply_all(&forgotten).await;
+
+    for kind in ["Schema", "SubjectConfig"] {
+        let rival = stage.until_decided(kind, "forgotten").await;
+        assert_eq!(rival.reason(), "SubjectConflict", "{rival}");
+        assert!(rival.message().contains(&format!("owned by {kind} \"orders\"")), "{rival}");
+    }
+    assert_eq!(stage.recheck("orders").await.reason(), "InSync");
+    assert_eq!(stage.registry.level(&subject).await.as_deref(), Some("FULL"));
+
+    stage.delete("Schema", "orders").await;
+    stage.until_schema_is("forgotten", "True", "EarlierVersion").await;
+    stage.end().await;
+}
