@@ -228,7 +228,7 @@ impl Connection {
 
     /// Whether requests can succeed, as far as the last ones show.
     pub(crate) fn is_up(&self) -> bool {
-        self.failure().is_none() && !self.client.is_login_rejected()
+        self.failure().is_none() && self.state().global_error.is_none() && !self.client.is_login_rejected()
     }
 
     /// Whether a resource still has the spec that this connection was opened with, apart from its policies.

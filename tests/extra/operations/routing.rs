@@ -94,16 +94,16 @@ impl Cluster {
     }
 
     /// A team's Schemas, one of which references the other, with a level and a consumer.
-    async fn release(&self, namespace: &str, field: &str) {
+    async fn release(&self, namespace: &str, fields: &str) {
         let [money, orders] = ["money", "orders"].map(|name| format!("{namespace}.{name}"));
-        self.apply("Schema", namespace, &money, json!({"schema": record("Money", &format!("cents:long{field}"))}))
+        self.apply("Schema", namespace, &money, json!({"schema": record("Money", &format!("cents:long{fields}"))}))
             .await;
         let references = json!([{"name": "Money", "schemaRef": {"name": money}, "follow": "Always"}]);
         let order = json!({"schema": record("Order", "total:Money"), "references": references});
         self.apply("Schema", namespace, &orders, order).await;
-        let level = if field.is_empty() { "FULL" } else { "FULL_TRANSITIVE" };
+        let level = if fields.is_empty() { "FULL" } else { "FULL_TRANSITIVE" };
         self.apply("SubjectConfig", namespace, &orders, json!({"compatibility": level})).await;
-        let reader = json!({"subject": money, "schema": record("Money", &format!("cents:long{field}"))});
+        let reader = json!({"subject": money, "schema": record("Money", &format!("cents:long{fields}"))});
         self.apply("SchemaConsumer", namespace, "reader", reader).await;
     }
 }
@@ -122,15 +122,20 @@ async fn until_all_fire(prometheus: &Prometheus, alertmanager: &Alertmanager) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn team_is_notified_of_a_bypass_and_not_of_a_wrong_password_or_a_wiped_registry() {
+async fn team_is_notified_of_a_bypass_and_not_of_a_fault_of_the_registry() {
     let (Some(command), Some(alertmanager)) = (Prometheus::command(), Alertmanager::start()) else { return };
     let (cluster, fake) = (Cluster(ApiServer::start("routing").await), Fake::start(Flavour::Confluent).await);
     chart::install(&cluster.0).await;
-    let operator = chart::start_operator(&cluster.0).await;
+    let operator = chart::start_operator_with(&cluster.0, &[], &[("POD_NAMESPACE", chart::NAME)]).await;
+    let metadata = json!({"name": "registry", "labels": {"schemaregistrar.dev/credentials": "true"}});
+    let login = json!({"username": "operator", "password": "secret"});
+    let secret = json!({"apiVersion": "v1", "kind": "Secret", "metadata": metadata, "stringData": login});
+    cluster.0.kubectl(&["apply", "--namespace", chart::NAME, "-f-"], &secret.to_string()).await.ok();
     let empty = fake.backup();
     let access = json!([{"namespaceSelector": {}, "subjects": ["{namespace}.*"]}]);
     let global = json!({"compatibility": "BACKWARD"});
-    let main = json!({"urls": [fake.url()], "driftCheckSeconds": 5, "global": global, "access": access});
+    let auth = json!({"basic": {"secretRef": {"name": "registry"}}});
+    let main = json!({"urls": [fake.url()], "auth": auth, "driftCheckSeconds": 5, "global": global, "access": access});
     cluster.apply("ClusterSchemaRegistry", "default", "main", main).await;
     for namespace in ["shop", "billing"] {
         cluster.0.kubectl(&["create", "namespace", namespace], "").await.ok();
@@ -139,15 +144,24 @@ async fn team_is_notified_of_a_bypass_and_not_of_a_wrong_password_or_a_wiped_reg
     let prometheus = Prometheus::start(command, &operator, Some(&alertmanager.address));
     until_quiet(&prometheus).await;
 
-    fake.fail("*", usize::MAX, Fault::Reply(Answer::error(401, 401, "Unauthorized")));
-    cluster.release("shop", " scale:int=2").await;
-    until_all_fire(&prometheus, &alertmanager).await;
-    assert_eq!(alertmanager.sent(""), ["platform SchemaRegistrarRegistryDown main"]);
-    fake.heal();
-    until_quiet(&prometheus).await;
-    assert_eq!(alertmanager.sent("team"), [""; 0], "after a wrong password");
+    let faults = [
+        ("a wrong password", Answer::error(401, 401, "Unauthorized"), " scale:int=2"),
+        ("a gateway's error", Answer::text(400, "text/html", "<h1>Bad Request</h1>"), " scale:int=2 sign:int=1"),
+    ];
+    for (fault, answer, fields) in faults {
+        fake.fail("*", usize::MAX, Fault::Reply(answer));
+        cluster.release("shop", fields).await;
+        until_all_fire(&prometheus, &alertmanager).await;
+        assert_eq!(alertmanager.sent(""), ["platform SchemaRegistrarRegistryDown main"], "during {fault}");
+        fake.heal();
+        // A rejected login is tried again only after a long pause.
+        let request = format!("schemaregistrar.dev/reconcile-requested-at={fault}");
+        cluster.0.kubectl(&["annotate", "--overwrite", "rcregistry/main", &request], "").await.ok();
+        until_quiet(&prometheus).await;
+        assert_eq!(alertmanager.sent("team"), [""; 0], "after {fault}");
+        alertmanager.notifications.lock().unwrap().clear();
+    }
 
-    alertmanager.notifications.lock().unwrap().clear();
     let full = fake.backup();
     fake.restore(empty);
     until_all_fire(&prometheus, &alertmanager).await;
@@ -163,7 +177,7 @@ async fn team_is_notified_of_a_bypass_and_not_of_a_wrong_password_or_a_wiped_reg
     alertmanager.until_sent("team-shop SchemaRegistrarBypassed shop.money UndeclaredLevel").await;
     // The guide has no route for that team.
     alertmanager.until_sent("platform SchemaRegistrarBypassed billing.money Drifted").await;
-    let newer = json!({"schema": record("Money", "cents:long scale:int=2 unit:int=0")});
+    let newer = json!({"schema": record("Money", "cents:long scale:int=2 sign:int=1 unit:int=0")});
     fake.behind("POST", "/subjects/shop.money/versions", newer);
     alertmanager.until_sent("team-shop SchemaRegistrarBypassed shop.money Drifted").await;
     assert_eq!(alertmanager.sent("team").len(), 2, "{:#?}", alertmanager.sent("team"));
