@@ -3,9 +3,11 @@
 //! The file has secrets, so no message quotes a value from it, except for a file's path.
 
 use std::collections::{BTreeSet, HashMap};
+use std::ffi::OsStr;
 use std::fmt;
 use std::path::{Path, PathBuf};
 
+use clap::builder::TypedValueParser;
 use percent_encoding::percent_decode_str;
 use url::Url;
 
@@ -37,6 +39,25 @@ pub enum Login {
 impl fmt::Debug for ClientProperties {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.file.fmt(f)
+    }
+}
+
+/// Reads `--command-config`. A plain function would make clap quote the value in every error.
+#[derive(Clone)]
+pub struct PropertiesFile;
+
+impl TypedValueParser for PropertiesFile {
+    type Value = ClientProperties;
+
+    fn parse_ref(
+        &self,
+        command: &clap::Command,
+        argument: Option<&clap::Arg>,
+        value: &OsStr,
+    ) -> Result<ClientProperties, clap::Error> {
+        existing("--command-config", Path::new(value))
+            .map_err(|error| clap::Error::raw(clap::error::ErrorKind::ValueValidation, format!("{error}\n")))?;
+        ClientProperties::read.parse_ref(command, argument, value)
     }
 }
 

@@ -8,9 +8,9 @@ use std::time::{Duration, Instant};
 use clap::Args;
 use serde_json::{Value, json};
 
-use super::client_properties::{ClientProperties, Login};
+use super::client_properties::{ClientProperties, Login, PropertiesFile};
 use super::pem::{PemPart, read_pem};
-use super::secret_path::{PropertiesFile, existing};
+use super::secret_path::existing;
 use super::{token_file, values};
 use crate::api::{DataKind, ImplementationChoice, Management, Reason, SchemaRegistry, SchemaRegistrySpec};
 use crate::gate::remote::RegistryConnection;

@@ -1,12 +1,8 @@
 //! Checks a value that must name a file with credentials. It may be the credentials themselves, so no error shows it.
 
-use std::ffi::OsStr;
 use std::io::ErrorKind;
 use std::path::Path;
 
-use clap::builder::TypedValueParser;
-
-use super::client_properties::ClientProperties;
 use crate::repository::error::CommandError;
 use crate::repository::formats::source::is_standard_input;
 
@@ -20,24 +16,5 @@ pub fn existing<'a>(setting: &str, path: &'a Path) -> Result<&'a Path, CommandEr
             )))
         }
         _ => Ok(path),
-    }
-}
-
-/// Reads `--command-config`. A plain function would make clap quote the value in every error.
-#[derive(Clone)]
-pub struct PropertiesFile;
-
-impl TypedValueParser for PropertiesFile {
-    type Value = ClientProperties;
-
-    fn parse_ref(
-        &self,
-        command: &clap::Command,
-        argument: Option<&clap::Arg>,
-        value: &OsStr,
-    ) -> Result<ClientProperties, clap::Error> {
-        existing("--command-config", Path::new(value))
-            .map_err(|error| clap::Error::raw(clap::error::ErrorKind::ValueValidation, format!("{error}\n")))?;
-        ClientProperties::read.parse_ref(command, argument, value)
     }
 }

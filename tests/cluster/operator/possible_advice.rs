@@ -9,22 +9,30 @@ use crate::fixture::stage::Stage;
 
 /// Each context numbers its own ids, so the referrer's id may also be that of a schema in the subject's context.
 #[rstest]
+#[case::same_id("same", ":.eu:billing", None)]
+#[case::higher_id("higher", ":.eu:billing", Some(":.eu:other"))]
+#[case::default_context("default", "billing", Some("other"))]
 #[tokio::test]
-async fn referrer_in_another_context_is_named(#[values(0, 1)] earlier_ids: usize) {
-    let (stage, fake) = Stage::with_fake(&format!("context-referrer-{earlier_ids}"), Flavour::Confluent).await;
-    stage.apply_schema("orders", V1, json!({"deletionPolicy": "SoftDelete"})).await;
+async fn referrer_in_another_context_is_named(
+    #[case] name: &str,
+    #[case] referrer: &str,
+    #[case] earlier: Option<&str>,
+) {
+    let (stage, fake) = Stage::with_fake(&format!("context-referrer-{name}"), Flavour::Confluent).await;
+    let subject = format!(":.us:{}", stage.subject("orders"));
+    stage.apply_schema("orders", V1, json!({"subject": subject, "deletionPolicy": "SoftDelete"})).await;
     stage.until_version("orders", 1).await;
-    if earlier_ids > 0 {
-        stage.registry.register(":.eu:other", "AVRO", WITH_COUPON).await.ok();
+    if let Some(earlier) = earlier {
+        stage.registry.register(earlier, "AVRO", WITH_COUPON).await.ok();
     }
-    let references = json!([{"name": "Order", "subject": format!(":.:{}", stage.subject("orders")), "version": 1}]);
-    stage.registry.register_referring(":.eu:billing", "AVRO", LIST, references).await.ok();
+    let references = json!([{"name": "Order", "subject": subject, "version": 1}]);
+    stage.registry.register_referring(referrer, "AVRO", LIST, references).await.ok();
 
     stage.start_deleting("Schema", "orders").await;
 
     let blocked = stage.until_message("Schema", "orders", "referenc").await;
-    assert!(blocked.message().contains(r#"referenced by version 1 of subject ":.eu:billing", and"#), "{blocked}");
-    fake.behind("DELETE", "/subjects/:.eu:billing", json!(null));
+    assert!(blocked.message().contains(&format!("referenced by version 1 of subject {referrer:?}, and")), "{blocked}");
+    fake.behind("DELETE", &format!("/subjects/{referrer}"), json!(null));
     stage.until_gone("Schema", "orders").await;
     stage.end_without_vetting().await;
 }
