@@ -38,6 +38,11 @@ impl RegistryFailure {
         self.passes
     }
 
+    /// Whether one request got an answer that decides nothing, such as a gateway's 400.
+    pub(crate) fn is_unknown_answer(&self) -> bool {
+        self.reason == Reason::RegistryError && self.is_transient() && self.is_of_subject
+    }
+
     /// Whether the account has logged in, but lacks the right for a request.
     pub(crate) fn is_denial(&self) -> bool {
         self.reason == Reason::RegistryUnauthorized && self.is_of_subject

@@ -70,9 +70,8 @@ impl<T: PartialEq> Failures<T> {
             Some(entry) if entry.value == value && entry.is_outage == is_outage => entry.times,
             _ => 0,
         };
-        let retry_at = now
-            + if is_outage && earlier_failures < OUTAGE_TRIES { WHILE_WAITING } else { AFTER_FAILURE }
-                .delay(earlier_failures, jitter);
+        let backoff = if is_outage { lengthening_backoff } else { |tries, jitter| AFTER_FAILURE.delay(tries, jitter) };
+        let retry_at = now + backoff(earlier_failures, jitter);
         self.last =
             Some(RetryEntry { value, times: earlier_failures + 1, message, failed_at: now, retry_at, is_outage });
     }
@@ -103,6 +102,11 @@ pub(crate) const WHILE_WAITING: Backoff =
 /// The requeue delay after `tries` waits: 1 s, doubling to 20 s. `jitter`, from 0 to 1, shortens it by up to a quarter.
 pub fn backoff(tries: u32, jitter: f64) -> Duration {
     WHILE_WAITING.delay(tries, jitter)
+}
+
+/// Like [`backoff`], but 10 minutes once the failure has lasted too long for an outage.
+pub(crate) fn lengthening_backoff(tries: u32, jitter: f64) -> Duration {
+    if tries < OUTAGE_TRIES { WHILE_WAITING } else { AFTER_FAILURE }.delay(tries, jitter)
 }
 
 #[cfg(test)]

@@ -240,8 +240,8 @@ impl RegistryError {
     fn unknown_status(&self) -> Option<u16> {
         let RegistryError::UnexpectedReply { problem, .. } = self else { return None };
         match problem {
-            // A shadow cluster, and a quota.
-            Problem::Status(412, Some(412), _) | Problem::Status(422, Some(403), _) => None,
+            // A shadow cluster, a quota, and a schema that Apicurio cannot compare.
+            Problem::Status(412, Some(412), _) | Problem::Status(422, Some(403 | 0), _) => None,
             Problem::Html(status @ 400..500) | Problem::Status(status @ 400..500, ..) => Some(*status),
             _ => None,
         }

@@ -145,9 +145,10 @@ impl Reply {
     pub fn rejects_content(&self) -> bool {
         matches!(
             (self.status, self.code()),
-            // Redpanda and Karapace use 422/422 for a body that they cannot parse. 44302 is Karapace's.
-            (422, Some(422 | 42201..=42212 | 44302))
-                // Apicurio uses 0 for its own limits, and Karapace 42201 for a bad reference.
+            // Redpanda and Karapace use 422/422 for a body that they cannot parse. 44302 is Karapace's. Apicurio uses 0
+            // for a schema that it cannot compare, and for its own limits.
+            (422, Some(0 | 422 | 42201..=42212 | 44302))
+                // Karapace uses 42201 for a bad reference.
                 | (400, Some(0 | 42201 | 42203))
                 // Confluent's size limit.
                 | (413, Some(413))

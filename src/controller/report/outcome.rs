@@ -15,8 +15,11 @@ use crate::api::UnansweredWrite;
 use crate::controller::api_failures::log_failure;
 use crate::controller::context::Context;
 use crate::reconcile::recorder::StatusStore;
-use crate::reconcile::{Timings, WrittenStatus, backoff};
+use crate::reconcile::retries::lengthening_backoff;
+use crate::reconcile::{RegistryFailure, Timings, WrittenStatus, backoff};
 
+/// After this many waits, the ordinary backoff no longer grows.
+const WAITS_UNTIL_LONGEST: u32 = 5;
 const UNANSWERED_EVERY: Duration = Duration::from_secs(5);
 /// Keeps the backoff below that interval.
 const MAX_WAITS_WHILE_UNANSWERED: u32 = 2;
@@ -89,6 +92,21 @@ pub fn with_backoff(waits: &mut u32) -> Action {
     Action::requeue(next_backoff(waits))
 }
 
+/// Like [`with_backoff`], but slows down if a gateway keeps rejecting a request. Each retry of a write is recorded in
+/// status.
+pub fn after_failure(failure: &RegistryFailure, waits: &mut u32) -> Action {
+    Action::requeue(failure_backoff(failure, waits))
+}
+
+fn failure_backoff(failure: &RegistryFailure, waits: &mut u32) -> Duration {
+    if !failure.is_unknown_answer() {
+        // A long outage does not count towards that.
+        *waits = (*waits).min(WAITS_UNTIL_LONGEST);
+    }
+    *waits += 1;
+    lengthening_backoff(*waits - 1, fastrand::f64())
+}
+
 /// Counts one more retry, and returns its delay.
 pub fn next_backoff(waits: &mut u32) -> Duration {
     *waits += 1;
@@ -99,4 +117,23 @@ pub fn next_backoff(waits: &mut u32) -> Duration {
 pub fn after(delay: Option<Duration>, waits: &mut u32) -> Action {
     *waits = 0;
     delay.map_or_else(Action::await_change, Action::requeue)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::api::Reason;
+
+    #[test]
+    fn only_a_long_run_of_unknown_answers_slows_the_retries() {
+        let outage = RegistryFailure::of_registry(Reason::RegistryUnavailable, String::new(), true);
+        let rejected = RegistryFailure::transient(Reason::RegistryError, String::new());
+        let mut waits = 0;
+        let mut delay_after = |failure, times| (0..times).map(|_| failure_backoff(failure, &mut waits)).max().unwrap();
+
+        assert!(delay_after(&outage, 500) <= Duration::from_secs(20));
+        assert!(delay_after(&rejected, 30) <= Duration::from_secs(20));
+        assert!(delay_after(&rejected, 30) >= Duration::from_secs(450));
+        assert!(delay_after(&outage, 1) <= Duration::from_secs(20));
+    }
 }

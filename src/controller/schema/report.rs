@@ -22,7 +22,7 @@ use crate::reconcile::schema::{
     Answer, Blocked, Change, EngineAnswer, Observed, Plan, Refused, RegistryView, SchemaState, Wait,
 };
 use crate::reconcile::settings::task::RetainedSetting;
-use crate::reconcile::{InputError, ObjectState, Progress, RegistryFailure, has_reason};
+use crate::reconcile::{InputError, ObjectState, Progress, has_reason};
 use crate::registry::admin::SettingsScope;
 use crate::telemetry::RefusedBy;
 
@@ -272,16 +272,17 @@ fn next_action(observed: &Observed, plan: &Plan, state: &mut ObjectState<SchemaS
         // A `follow: Always` reference has yet to move to a newer version. Poll, because no watch covers indirect
         // references, or subjects that other clients register.
         (Plan::InSync(_), _) if observed.inputs.is_following() => return outcome::with_backoff(&mut state.waits),
+        (Plan::Wait(Wait::RegistryAway(failure)), _) => return outcome::after_failure(failure, &mut state.waits),
         (Plan::Wait(_) | Plan::Blocked(Blocked::Input(InputError::VersionNotFound { .. })), _) => {
             return outcome::with_backoff(&mut state.waits);
         }
         // The reconcile ended with a step still to carry out.
         _ if plan.is_step() => Some(READBACK_EVERY),
-        // Status is about the text, but the level still has to be written.
-        _ if observed.settings.levels.error.as_ref().is_some_and(RegistryFailure::is_transient) => {
-            return outcome::with_backoff(&mut state.waits);
-        }
-        _ => None,
+        _ => match &observed.settings.levels.error {
+            // Status is about the text, but the level still has to be written.
+            Some(failure) if failure.is_transient() => return outcome::after_failure(failure, &mut state.waits),
+            _ => None,
+        },
     };
     outcome::after(delay, &mut state.waits)
 }

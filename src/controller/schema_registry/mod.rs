@@ -21,6 +21,7 @@ use crate::controller::context::RegistryState;
 use crate::controller::monitor::ids::can_check;
 use crate::reconcile::connection::id_check::guard;
 use crate::reconcile::recorder::not_recorded;
+use crate::reconcile::retries::FAILURE_TRIES;
 use crate::reconcile::settings::unanswered::is_known_to_status;
 use crate::reconcile::settings::{Assessment, Decision, Tracker, global};
 use crate::reconcile::unanswered::restore_dropped;
@@ -83,10 +84,11 @@ async fn apply_global(
         Err(failure) => return (record, Some(failure)),
     };
 
-    // Resources wait for `spec.global` until it is applied, or has failed for good. `passes` means transient. A
-    // loosening that has to wait holds up nothing.
+    // Resources wait for `spec.global` until it is applied, or has failed for good. A loosening that has to wait holds
+    // up nothing, and neither does a write that a gateway keeps rejecting.
     let is_retried = failure.as_ref().is_some_and(|failure| {
-        failure.is_transient() && failure.reason != Reason::WaitingForConfig && !connection.is_replica()
+        let is_rejected = record.is_none() && failure.is_unknown_answer() && state.waits >= FAILURE_TRIES;
+        failure.is_transient() && failure.reason != Reason::WaitingForConfig && !connection.is_replica() && !is_rejected
     });
     let ends_wait = !is_retried && connection.global_pending.swap(false, Ordering::Relaxed);
     if ends_wait || is_changed {

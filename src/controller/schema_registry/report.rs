@@ -70,7 +70,7 @@ pub async fn report(
     match observed {
         // Applying `spec.global` failed with a transient error.
         Observed::Connected { global_failure: Some(failure), .. } if failure.is_transient() => {
-            outcome::with_backoff(&mut state.waits)
+            outcome::after_failure(failure, &mut state.waits)
         }
         _ => outcome::after(None, &mut state.waits),
     }

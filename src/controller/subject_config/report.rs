@@ -86,8 +86,7 @@ fn next_action(ConfigOutcome { before, observed, plan, .. }: &ConfigOutcome, wai
             match observed.snapshot().map(|snapshot| &snapshot.settings.decision) {
                 // `rest` is the remaining backoff of a failed write.
                 Some(Decision::Failing(failed)) => outcome::after(failed.rest, waits),
-                // A transient error.
-                _ if failure.is_transient() => outcome::with_backoff(waits),
+                _ if failure.is_transient() => outcome::after_failure(failure, waits),
                 _ => outcome::after(None, waits),
             }
         }

@@ -37,6 +37,9 @@ pub async fn matching_versions(
             _ => found.push(stored.version.number()),
         }
     }
+    if found.is_empty() {
+        matcher.confirm_mismatches()?;
+    }
     Ok(found)
 }
 

@@ -35,11 +35,18 @@ pub struct VersionMatcher<'a> {
     local: &'a LocalSchema,
     /// The versions that the registry's lookup has returned.
     looked_up: HashMap<LookupKey, Option<Stored>>,
+    /// An answer to the registry's lookup that decides nothing.
+    unknown_answer: Option<RegistryFailure>,
 }
 
 impl<'a> VersionMatcher<'a> {
     pub fn new(connection: &'a Connection, local: &'a LocalSchema) -> VersionMatcher<'a> {
-        VersionMatcher { connection, local, looked_up: HashMap::new() }
+        VersionMatcher { connection, local, looked_up: HashMap::new(), unknown_answer: None }
+    }
+
+    /// Fails if a version that was found to differ may still be the same schema to the registry.
+    pub fn confirm_mismatches(self) -> Result<()> {
+        self.unknown_answer.map_or(Ok(()), Err)
     }
 
     pub async fn compare(&mut self, stored: &Stored) -> Result<Match> {
@@ -175,7 +182,7 @@ impl<'a> VersionMatcher<'a> {
     }
 
     async fn send_lookup(
-        &self,
+        &mut self,
         subject: &Subject,
         candidate: &Candidate,
         references: &[ReferenceStatus],
@@ -187,11 +194,14 @@ impl<'a> VersionMatcher<'a> {
                 Ok(Lookup::Found(version)) => return self.connection.version(subject, version).await,
                 Ok(Lookup::Absent) => {}
                 Ok(Lookup::Invalid(_)) | Err(RegistryError::CandidateFailed { .. }) => break,
-                Err(error) if error.is_transient() && !error.is_missing_route() => {
-                    return Err(self.connection.describe(&error));
-                }
                 // A gateway may let a reader send only GET requests.
-                Err(_) => break,
+                Err(error) if error.is_missing_route() || !error.is_transient() => break,
+                // Another version may still match.
+                Err(error) if error.is_unknown_answer() => {
+                    self.unknown_answer = Some(self.connection.describe(&error));
+                    break;
+                }
+                Err(error) => return Err(self.connection.describe(&error)),
             }
         }
         Ok(None)

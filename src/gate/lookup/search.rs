@@ -50,6 +50,9 @@ impl VersionSearch {
                 }
             }
         }
+        if similar.is_empty() {
+            comparison.confirm_mismatches().inspect_err(|_| self.different.clear())?;
+        }
         Ok(similar.into_iter().min_by_key(|found| found.likeness).ok_or_else(|| self.closest().unwrap_or(no_subject)))
     }
 

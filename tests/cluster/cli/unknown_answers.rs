@@ -40,6 +40,22 @@ async fn lookup_waits_through_it(#[case] answer: Answer, #[case] quoted: &str) {
     workspace.expect(&format!("{line} --wait 60"), 0, quoted).await;
 }
 
+#[tokio::test]
+async fn lookup_behind_a_gateway_that_passes_only_reads_finds_an_older_version() {
+    let (workspace, fake) = project().await;
+    let register = |schema: String| fake.behind("POST", "/subjects/orders-value/versions", json!({"schema": schema}));
+    let with_doc = |doc: &str| record("Order", "id:string").replacen('{', &format!(r#"{{"doc":"{doc}","#), 1);
+    register(with_doc("first"));
+    fake.fail("POST /subjects/{}", usize::MAX, Fault::Reply(page(400)));
+    let line = format!("lookup {}", flags(&fake.url()));
+    workspace.expect(&line, 2, "a web page (status 400)").await;
+
+    register(record("Order", "id:string"));
+    register(with_doc("third"));
+
+    workspace.expect(&line, 0, "(the latest is version 3)").await;
+}
+
 #[rstest]
 #[case::bad_request(page(400), "a web page (status 400)")]
 #[case::no_leader(no_leader(), "has no leader")]

@@ -5,7 +5,9 @@ use serde_json::json;
 use test_support::fake::{Answer, Deployment, Fake, Fault, Flavour};
 use test_support::harness::TIMEOUT;
 
-use crate::fixture::orders::{V1, WITH_COUPON};
+use crate::behaviour::overrides::offered;
+use crate::fixture::judge::engine;
+use crate::fixture::orders::{V1, WITH_COUPON, WITH_CURRENCY};
 use crate::fixture::stage::Stage;
 
 const REGISTER: &str = "POST /subjects/{}/versions";
@@ -66,6 +68,63 @@ async fn write_that_a_gateway_rejects_is_retried(#[values(400, 413, 422)] status
     fake.heal();
     stage.until_version("orders", 1).await;
     stage.until_config_is("payments", "True", "InSync").await;
+    stage.end().await;
+}
+
+#[tokio::test]
+async fn override_that_a_gateway_rejects_lowers_the_level_again_only_on_request() {
+    let (stage, fake) = Stage::with_fake("gateway-override", Flavour::Confluent).await;
+    fake.judge(engine(Flavour::Confluent));
+    stage.register("orders", V1, 1).await;
+    let block = offered(&stage).await;
+    reject(&fake, REGISTER, 413);
+
+    stage.apply_schema("orders", WITH_CURRENCY, block).await;
+
+    stage.until_message("Schema", "orders", "set the annotation schemaregistrar.dev/reconcile-requested-at").await;
+    fake.clear_log();
+    stage.pass_drift_checks().await;
+    assert_eq!(fake.count("PUT /config/{}"), 0);
+
+    fake.heal();
+    let annotations = json!({"schemaregistrar.dev/reconcile-requested-at": "now"});
+    stage.patch("Schema", "orders", json!({"metadata": {"annotations": annotations}})).await;
+    stage.until_version("orders", 2).await;
+    stage.end().await;
+}
+
+#[tokio::test]
+async fn global_level_that_a_gateway_rejects_stops_no_team() {
+    let (stage, fake) = Stage::with_fake("gateway-global", Flavour::Confluent).await;
+    reject(&fake, "PUT /config", 400);
+
+    stage.connect(json!({"global": {"compatibility": "FULL"}})).await;
+
+    stage.until_message("SchemaRegistry", "default", "status 400").await;
+    stage.register("orders", V1, 1).await;
+    fake.heal();
+    stage.until_registry_is("default", "True", "Connected").await;
+    assert!(String::from_utf8_lossy(&fake.behind("GET", "/config", json!(null)).body).contains("FULL"));
+    stage.end().await;
+}
+
+#[rstest]
+#[tokio::test]
+async fn subject_that_a_gateway_rejects_stops_no_other(
+    #[values(Flavour::Confluent, Flavour::Karapace)] flavour: Flavour,
+) {
+    let (stage, fake) = Stage::with_fake(&format!("gateway-subject-{flavour:?}").to_lowercase(), flavour).await;
+    stage.register("rejected", V1, 1).await;
+    stage.register("orders", WITH_COUPON, 1).await;
+    reject(&fake, &stage.subject("rejected"), 400);
+
+    // A new connection checks every known id.
+    stage.connect_and_wait(json!({"driftCheckSeconds": 6})).await;
+
+    stage.register("payments", WITH_CURRENCY, 1).await;
+    assert_eq!(stage.until_message("Schema", "rejected", "status 400").await.reason(), "RegistryError");
+    fake.heal();
+    stage.until_version("rejected", 1).await;
     stage.end().await;
 }
 

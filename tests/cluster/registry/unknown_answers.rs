@@ -154,6 +154,16 @@ async fn denial_timeout_and_rate_limit_are_no_verdict(#[values(401, 403, 408, 42
 }
 
 #[tokio::test]
+async fn schema_that_apicurio_cannot_compare_is_not_retried() {
+    let fake = Fake::start(Flavour::Apicurio).await;
+    let client = learned(&fake).await;
+    fake.fail("*", usize::MAX, Fault::Reply(Answer::error(422, 0, "Could not execute compatibility rule")));
+
+    assert!(!send(&client, Call::Check).await.expect_err("no verdict").is_transient());
+    assert!(send(&client, Call::Register).await.expect("it is rejected"));
+}
+
+#[tokio::test]
 async fn redpanda_without_a_leader_is_unavailable() {
     let fake = Fake::start(Flavour::Redpanda).await;
     let client = learned(&fake).await;

@@ -61,6 +61,10 @@ fn receive(notifications: Notifications) -> String {
         let message: Value = body.parse().expect("JSON");
         for alert in message["alerts"].as_array().into_iter().flatten() {
             let labels = &alert["labels"];
+            // That one can fire before Prometheus has scraped the operator for the first time.
+            if labels["alertname"] == "SchemaRegistrarNoLeader" {
+                continue;
+            }
             let words = [&message["receiver"], &labels["alertname"], &labels["name"], &labels["reason"]];
             let words: Vec<_> = words.into_iter().filter_map(Value::as_str).collect();
             notifications.lock().unwrap().insert(words.join(" "));

@@ -162,7 +162,7 @@ impl Fake {
     }
 
     /// Injects a fault into the next `times` requests to a route, such as `GET /subjects/{}/versions`. `{}` matches any
-    /// segment and `*` any route. Omit the base URL's prefix.
+    /// segment and `*` any route. Omit the base URL's prefix. A subject's name matches each request with it in its path.
     pub fn fail(&self, route: &str, times: usize, fault: Fault) {
         self.inner().faults.push((route.to_owned(), times, fault));
     }
@@ -379,9 +379,10 @@ impl Inner {
         answer
     }
 
-    /// The next pending fault for this route.
-    fn fault(&mut self, route: &str) -> Option<Fault> {
-        let at = self.faults.iter().position(|(of, times, _)| *times > 0 && (of == route || of == "*"))?;
+    /// The next pending fault for this route or subject.
+    fn fault(&mut self, route: &str, subject: Option<&str>) -> Option<Fault> {
+        let applies = |of: &str| of == route || of == "*" || Some(of) == subject;
+        let at = self.faults.iter().position(|(of, times, _)| *times > 0 && applies(of))?;
         self.faults[at].1 -= 1;
         Some(self.faults[at].2.clone())
     }
@@ -446,7 +447,7 @@ async fn answer(
         let mut state = state();
         state.connections.push(cut.clone());
         state.log.push(Logged { request: request.clone(), route: route.clone(), headers, at: Instant::now() });
-        state.fault(&route)
+        state.fault(&route, request.subject())
     };
     let user = user_of(&parts.headers);
     let handle = || state().handle_as(user.as_deref(), shared.flavour, &request);

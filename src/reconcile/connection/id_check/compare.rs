@@ -348,7 +348,9 @@ fn highest_ids(observations: &[Observation<'_>], select: fn(&Observation<'_>) ->
 async fn list_highest_ids(connection: &Connection) -> Result<IdSet> {
     match list(connection).await {
         Ok(listing) => Ok(listing.highest_ids()),
-        Err(ReadError::Registry(error)) if error.is_transient() => Err(connection.describe(&error)),
+        Err(ReadError::Registry(error)) if error.is_transient() => {
+            read::tolerate(connection, connection.describe(&error)).await.map(|()| IdSet::default())
+        }
         Err(ReadError::Loading | ReadError::Unstable) => Err(transient_error(connection, "is changing")),
         // An account that may not list the registry gets no proof.
         Err(_) => Ok(IdSet::default()),
@@ -367,9 +369,7 @@ impl Counters {
                 }
                 // A witness that is gone, or that this account may not read, proves nothing.
                 Ok(None) => {}
-                // `passes` means transient.
-                Err(failure) if failure.is_of_subject && !failure.is_transient() => {}
-                Err(failure) => return Err(failure),
+                Err(failure) => read::tolerate(connection, failure).await?,
             }
         }
         Ok(())

@@ -6,27 +6,34 @@ use crate::ids::account::IdAnswer;
 use crate::ids::known::{IdRecord, RecordedSchema};
 use crate::ids::meaning::ExpectedSchema;
 use crate::ids::set::Id;
-use crate::reconcile::{Connection, Result};
+use crate::reconcile::{Connection, RegistryFailure, Result};
 use crate::registry::Stored;
 use crate::registry::archive::model::{ArchivedReference, ArchivedVersion};
 use crate::schema::{Subject, Version};
 
 /// Reads a known id, and compares the registry's schema with the recorded one.
 ///
-/// A permanent error that concerns only the id's subject becomes [`IdAnswer::Unreadable`].
+/// An error that concerns only the id's subject becomes [`IdAnswer::Unreadable`].
 pub async fn served(connection: &Connection, known: &IdRecord<'_>) -> Result<IdAnswer> {
     match served_or_error(connection, known).await {
-        Err(failure) if failure.is_of_subject && !failure.is_transient() => Ok(IdAnswer::Unreadable),
-        result => result,
+        Err(failure) => tolerate(connection, failure).await.map(|()| IdAnswer::Unreadable),
+        answer => answer,
     }
+}
+
+/// Succeeds if the error concerns only one subject or route, which must not stop the others.
+pub async fn tolerate(connection: &Connection, failure: RegistryFailure) -> Result<()> {
+    // A gateway gives the same answer whether it rejects this request or all of them.
+    let failure = if failure.is_transient() { Box::pin(connection.classify(failure)).await } else { failure };
+    if failure.is_of_subject { Ok(()) } else { Err(failure) }
 }
 
 /// Like [`served`], through the connection `via` that knows the id. If that is an unavailable peer, `own` reads the id.
 pub async fn served_via(via: &Connection, own: &Connection, known: &IdRecord<'_>) -> Result<IdAnswer> {
     match served_or_error(via, known).await {
         Err(failure) if failure.is_transient() && via.registry != own.registry => served(own, known).await,
-        Err(failure) if failure.is_of_subject && !failure.is_transient() => Ok(IdAnswer::Unreadable),
-        result => result,
+        Err(failure) => tolerate(via, failure).await.map(|()| IdAnswer::Unreadable),
+        answer => answer,
     }
 }
 
@@ -106,9 +113,8 @@ async fn by_version_or_id(connection: &Connection, wanted: ArchivedVersion) -> R
     if connection.reader().dialect().has_native_api() {
         match connection.content_by_id(wanted).await {
             Ok(Some(found)) => return Ok(Some(found)),
-            // A transient error.
-            Err(failure) if failure.is_transient() => return Err(failure),
-            // A gateway may hide that API, so a permanent error counts as not found.
+            // A gateway may hide that API, so any error but an outage counts as not found.
+            Err(failure) if failure.is_transient() => tolerate(connection, failure).await?,
             Ok(None) | Err(_) => {}
         }
     }

@@ -146,10 +146,10 @@ impl Application<'_, '_> {
             Ok(ReadBack::Needed) => updates.push(self.read_back().await),
             Ok(ReadBack::NotNeeded) => {}
             Err(failure) => {
-                let mut failure = RegistryFailure { is_of_subject: true, ..failure };
-                // Each retry would lower the level again, so pause after an error that a retry will not fix.
-                let is_permanent = !failure.is_transient();
-                if is_lowered && is_permanent && self.target.session.env.run.watches_resources {
+                // Each retry would lower the level again, so pause after an error that is likely to last.
+                let passes = failure.is_transient() && !(is_lowered && failure.is_unknown_answer());
+                let mut failure = RegistryFailure { is_of_subject: true, passes, ..failure };
+                if is_lowered && !failure.is_transient() && self.target.session.env.run.watches_resources {
                     let pause = OverridePause::after(failure, self.observed.generation);
                     failure = pause.failure();
                     self.state.override_pause = Some(Box::new(pause));
