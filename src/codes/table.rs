@@ -554,7 +554,7 @@ other_findings! {
     /// A moved file, or a changed rule or name, gives the Schema another subject.
     SUBJECT_CHANGED = "SubjectChanged" {
         reporter: CommandLine, audience: Author,
-        remedy: "set the old subject in a rule or in `spec.subject`, unless the new one is intended",
+        remedy: "set the old subject in a rule or in `spec.subject`, or acknowledge this code in `registrar.yaml` if the new one is intended",
     }
     /// An edit of `registryRef` looks like a correction, but only the cluster knows whether it is still allowed.
     REGISTRY_REF_CHANGED = "RegistryRefChanged" {

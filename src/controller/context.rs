@@ -201,6 +201,8 @@ impl Context {
         }
         // A ClusterSchemaRegistry also decides whether a SchemaRegistry may apply its `spec.global`.
         self.enqueue_global_sources();
+        // A registry for previews may not have its server.
+        self.queues.registries.enqueue_all(registries.keys_where(|registry| registry.spec.disposable == Some(true)));
 
         let is_denied = |conditions: &[_]| has_reason(conditions, Reason::AccessDenied);
         let denied_configs =

@@ -158,6 +158,10 @@ async fn connect(
     if is_paused(registry) {
         return Ok(Observed::Paused);
     }
+    let cluster_registries = context.env.resources.cluster_registries();
+    if let Some(shared) = context.env.bindings(registry, &cluster_registries).shared_with_production() {
+        return Err(RegistryFailure::permanent(Reason::InvalidResource, format!("this resource {shared}")));
+    }
     let connection = context.env.connect(registry)?;
     if !std::mem::replace(&mut state.own.has_followed_deletions, true) {
         loosened_subjects::follow_deletions(&status.loosened_subjects, &connection, context);

@@ -66,7 +66,10 @@ impl Missing {
             ),
             Missing::Subject { may_be_hidden } => {
                 let hidden = if *may_be_hidden { ", or the account may not read it" } else { "" };
-                format!("subject {subject:?} has no versions{hidden}; check that name; {}", next_step(schema.delivery))
+                format!(
+                    "subject {subject:?} has no versions{hidden}; check that name and the registry's URL; {}",
+                    next_step(schema.delivery)
+                )
             }
             Missing::Version { version, mismatch } => {
                 format!(

@@ -7,7 +7,7 @@ use crate::codes;
 use crate::compat::diff::listed;
 use crate::gate::report::{Action, ReportEntry};
 use crate::reconcile::ObjectKey;
-use crate::reconcile::bindings::access::denial;
+use crate::reconcile::bindings::access::{Denied, denial};
 use crate::reconcile::bindings::registries::{Access, may_override};
 use crate::reconcile::bindings::subject_pattern::find_ambiguous;
 use crate::repository::formats::validate::Validator;
@@ -142,6 +142,12 @@ fn first_problem(catalog: &Catalog, resource: &Resource) -> Option<Problem> {
             field: "/spec/access",
         });
     }
+    if let Some(shared) = catalog.bindings(resource).and_then(|bindings| bindings.shared_with_production())
+        && catalog.of_kind(&resource.kind).any(|other| other.key == shared.0 && are_deployed_together(resource, other))
+    {
+        let message = format!("this resource {shared}");
+        return Some(Problem { reason: Reason::InvalidResource, message, field: "/spec/urls" });
+    }
     let subject = match catalog.subject_of(resource)? {
         Ok(name) => Subject::parse(&name).map_err(|error| error.to_string()),
         Err(error) => Err(error.to_string()),
@@ -183,6 +189,12 @@ fn subject_conflict(catalog: &Catalog, resource: &Resource, subject: &Subject) -
         if resource.is_derived_config() || rival.is_derived_config() { TWO_CONFIGS } else { "remove one of them" };
     let message = format!("{location} claims subject {:?} too; {remedy}", subject.as_str());
     Some(Problem { reason: Reason::SubjectConflict, message, field: "/spec/subject" })
+}
+
+/// Whether the access rules would deny a resource the name `subject`.
+pub fn is_subject_denied(catalog: &Catalog, resource: &Resource, subject: &str) -> bool {
+    let access = Subject::parse(subject).ok().and_then(|subject| catalog.access_of(resource, &subject));
+    !resource.is_outside_project() && matches!(access, Some(Access::Denied { why: Denied::Subject(..), .. }))
 }
 
 fn access_denial(catalog: &Catalog, resource: &Resource, subject: &Subject) -> Option<Problem> {

@@ -162,11 +162,20 @@ fn warn_of_changed_subject(placed: &PlacedSchema, past: &SchemaPast, entry: &mut
     if had_rule(to) && !had_rule(from) {
         return;
     }
+    // Nobody can keep a subject that the access rules deny.
+    if preflight::is_subject_denied(&placed.catalog, &placed.resource, from) {
+        return;
+    }
 
     let file = old.resource.document.file_name();
-    let message = format!(
+    let mut message = format!(
         "the subject of this file changes from {from:?} (in {file}) to {to:?}, which starts without versions; to keep the old one, set it in a rule in registrar.yaml"
     );
+    if placed.resource.source.project.is_some() {
+        message += &format!(
+            "; if it was wrong, add {{subject: {to:?}, code: SubjectChanged, reason: corrected}} to the list \"acknowledge\" there"
+        );
+    }
     entry.warn(codes::SUBJECT_CHANGED, message, details::location_in_text(&placed.catalog, &placed.resource, None));
 }
 

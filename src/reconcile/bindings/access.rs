@@ -18,7 +18,17 @@ pub enum Denied {
     Value(String),
     /// Only `compatibilityPolicy: LENIENT` is not permitted.
     Lenient,
+    Production(SharedWithProduction),
 }
+
+/// A registry resource for previews that points to production's server, where Confluent searches their contexts too.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord, thiserror::Error)]
+#[error(
+    "is disposable and permits contexts, but has the URL of {}, whose serializers would find the drafts in them; give it \
+     a server of its own",
+    registry_name(.0)
+)]
+pub struct SharedWithProduction(pub ObjectKey);
 
 /// Succeeds if one of the rules that select a namespace permits the whole request. Subject patterns are relative to `context`.
 pub fn check(
@@ -150,6 +160,7 @@ pub fn denial(by: &ObjectKey, kind: ManagedKind, denied: Denied) -> String {
             "{by} does not allow compatibilityPolicy: LENIENT for this subject; remove it, or ask its owner to list it \
              in allow.compatibilityPolicies"
         ),
+        Denied::Production(shared) => format!("{by} {shared}"),
     }
 }
 

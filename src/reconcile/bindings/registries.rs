@@ -5,10 +5,10 @@
 
 use std::borrow::Cow;
 
-use super::access::{self, Denied};
+use super::access::{self, Denied, SharedWithProduction};
 use super::request::Request;
 use crate::api::{AccessRule, Management, Role, SchemaRegistry};
-use crate::matching::Namespace;
+use crate::matching::{Namespace, relative_to};
 use crate::policy::{PolicyOrigin, PolicySet};
 use crate::reconcile::connection::registry_id::{Address, RegistryId};
 use crate::reconcile::{ObjectKey, context_of, key_of, registry_name};
@@ -72,6 +72,10 @@ impl RegistryResource<'_> {
 
     fn access_rules(&self) -> &[AccessRule] {
         self.object.spec.access.as_deref().unwrap_or_default()
+    }
+
+    fn is_disposable(&self) -> bool {
+        self.object.spec.disposable == Some(true)
     }
 
     fn access(&self, namespace: Option<&Namespace>, request: &Request) -> Access {
@@ -144,6 +148,11 @@ impl<'a> Bindings<'a> {
         if own != Access::Granted {
             return own;
         }
+        if request.subjects.iter().any(|subject| is_in_context(subject))
+            && let Some(shared) = self.shared_with_production()
+        {
+            return Access::Denied { by: self.own.key.clone(), why: Denied::Production(shared) };
+        }
         // Several ClusterSchemaRegistries may govern one registry. `denied_by` finds a denial that no other one
         // overrules.
         let may_permit = |key: &ObjectKey| {
@@ -157,6 +166,23 @@ impl<'a> Bindings<'a> {
             Ok(()) => Access::Granted,
             Err(unknown) => Access::Unknown(unknown),
         }
+    }
+
+    /// Finds a ClusterSchemaRegistry for lasting data on the server where the own one keeps its disposable contexts.
+    ///
+    /// Only URLs count, because two registries on one Kafka cluster report the same cluster id.
+    pub fn shared_with_production(&self) -> Option<SharedWithProduction> {
+        let uses_whole_server = |resource: &RegistryResource<'_>| {
+            resource.key.is_cluster_scoped() && resource.is_complete && resource.context().is_none()
+        };
+        let own = &self.own;
+        let mut patterns = own.access_rules().iter().flat_map(|rule| rule.subjects.iter().flatten());
+        if !(own.is_disposable() && uses_whole_server(own) && patterns.any(|pattern| is_in_context(pattern))) {
+            return None;
+        }
+        let lasting = self.others.iter().filter(|other| uses_whole_server(other) && !other.is_disposable());
+        let on_same_server = lasting.filter(|other| other.address.is_same_tenant(&own.address));
+        on_same_server.map(|other| SharedWithProduction(other.key.clone())).min()
     }
 
     /// Whether an access rule lets the consumers of another namespace block changes to a subject. Rules that cannot
@@ -219,6 +245,10 @@ impl<'a> Bindings<'a> {
         sources.extend(writing.filter(|other| other.id_among(&self.others).shares_settings(&self.id)));
         sources
     }
+}
+
+fn is_in_context(subject: &str) -> bool {
+    relative_to(None, subject).is_none()
 }
 
 /// Whether a Schema's override may bypass a SubjectConfig. `id` is None if the Schema's `registry` resource is not known.

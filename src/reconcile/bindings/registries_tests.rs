@@ -130,3 +130,27 @@ fn right_to_override_a_level(#[case] of_config: &str, #[case] all: Vec<SchemaReg
     let id = bindings(&all).id;
     assert_eq!(may_override(&orders("shop"), &orders(of_config), &key_of(&all[0]), Some(&id)), expected);
 }
+
+fn previews(mut spec: Value) -> SchemaRegistry {
+    spec["access"] = json!([{"namespaceSelector": {}, "subjects": [":.{namespace}:*", "orders"]}]);
+    spec.as_object_mut().unwrap().entry("disposable").or_insert(json!(true));
+    registry("previews", spec)
+}
+
+#[rstest]
+#[case::same_url(previews(json!({})), registry("main", json!({})), ":.shop:orders", true)]
+#[case::default_context(previews(json!({})), registry("main", json!({})), "orders", false)]
+#[case::own_server(previews(json!({})), elsewhere(registry("main", json!({}))), ":.shop:orders", false)]
+#[case::not_disposable(previews(json!({"disposable": false})), registry("main", json!({})), ":.shop:orders", false)]
+#[case::all_disposable(previews(json!({})), registry("main", json!({"disposable": true})), ":.shop:orders", false)]
+#[case::other_has_a_context(previews(json!({})), registry("main", json!({"context": "eu"})), ":.shop:orders", false)]
+#[case::tenant_cannot_stop_previews(previews(json!({})), tenant(), ":.shop:orders", false)]
+fn disposable_context_on_productions_server_is_denied(
+    #[case] own: SchemaRegistry,
+    #[case] other: SchemaRegistry,
+    #[case] subject: &str,
+    #[case] is_denied: bool,
+) {
+    let request = Request { subjects: vec![subject.into()], ..Request::default() };
+    assert_eq!(bindings(&[own, other]).access(Some(&shop()), &request).is_denied(), is_denied);
+}

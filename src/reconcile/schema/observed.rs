@@ -341,6 +341,8 @@ pub struct Levels {
     pub global: Option<Level>,
     /// The declared global level, if the subject has a weaker one that no resource declares.
     pub(crate) bypassed_global: Option<Level>,
+    /// Whether the subject's SubjectConfig has set `compatibilityPolicy: LENIENT`.
+    pub(crate) is_lenient: bool,
     /// Declared levels that the registry does not enforce. The operator does.
     pub required: Vec<(Level, Declarer)>,
     /// The level that still has to be written: `spec.compatibility`, or the one that returns after its removal.

@@ -65,7 +65,8 @@ impl Record {
         let level = level_of(found.own.as_ref()?)?;
         let inherits = self.resets
             && self.removal == Removal::Edit
-            && self.applied.was_inherited == Some(true)
+            && (self.applied.was_inherited == Some(true) || self.applied.levels().next().is_some())
+            && self.own_level_to_restore(level_of(&found.next_parent()), found).is_none()
             && declared.is_empty()
             && !self.others.sets_level
             && self.others.minimum.is_none();
@@ -76,7 +77,8 @@ impl Record {
     fn plan_removed_level(&self, declared: &Settings, found: &FoundSettings, plan: &mut RecordPlan) {
         // The record stays, so that the copy is reset again whenever the parent's level changes.
         if let copy @ Some(_) = self.copied_level(declared, found) {
-            plan.applied = AppliedSettings { level: copy, pending_level: None, earlier_level: copy, ..self.applied };
+            let (level, earlier_level, was_inherited) = (copy, copy, Some(true));
+            plan.applied = AppliedSettings { level, pending_level: None, earlier_level, was_inherited, ..self.applied };
             return;
         }
         let Some(level) = self.level_in_registry(found) else { return };

@@ -31,10 +31,14 @@ impl Renderer for Kustomize {
         let mut all: Vec<_> = directories.iter().filter_map(|directory| files.kustomization(directory)).collect();
         let mut included = HashSet::new();
         let mut included_by_a_sibling = HashSet::new();
+        let mut included_beyond_previews = HashSet::new();
         for read in &all {
             for part in read.directories.iter().filter(|part| *part != read.kustomization.directory()) {
                 let is_sibling = part.parent() == read.kustomization.directory().parent();
                 if is_sibling { &mut included_by_a_sibling } else { &mut included }.insert(part.clone());
+                if !has_word(read.kustomization.directory(), &["preview"]) {
+                    included_beyond_previews.insert(part.clone());
+                }
             }
         }
         all.retain(|read| !read.kustomization.is_component());
@@ -43,6 +47,8 @@ impl Renderer for Kustomize {
             let has_base = read.directories.iter().any(|path| directories.contains(&**path));
             let standing = match (included.contains(directory), included_by_a_sibling.contains(directory)) {
                 (false, false) => DeploymentLikelihood::Outermost,
+                // A preview is a copy of something that is deployed.
+                _ if !included_beyond_previews.contains(directory) => DeploymentLikelihood::Stage,
                 _ if !has_base => DeploymentLikelihood::Base,
                 _ if sets_a_level(read, files) => DeploymentLikelihood::Stage,
                 // A preview may build on the staging overlay beside it.
@@ -128,8 +134,13 @@ fn changes_its_base(kustomization: &Kustomization) -> bool {
 }
 
 fn is_shared_layer(directory: &Path) -> bool {
+    has_word(directory, &["base", "common", "shared", "default", "template"])
+}
+
+/// Whether the directory's name has one of the words, or its plural.
+fn has_word(directory: &Path, wanted: &[&str]) -> bool {
     let mut words = paths::file_name(directory).split(['-', '_', '.']).map(|word| word.trim_end_matches('s'));
-    words.any(|word| ["base", "common", "shared", "default", "template"].contains(&word))
+    words.any(|word| wanted.contains(&word))
 }
 
 /// The kustomization at an environment's root, as its deployer changes or generates it.

@@ -5,9 +5,9 @@ use schema_registrar::api::Level;
 use serde_json::{Value, json};
 use test_support::fake::{Fake, Flavour};
 use test_support::harness::workspace::{Workspace, consumer, record};
-use test_support::harness::{Preset, S3, s3};
+use test_support::harness::{Preset, S3, TIMEOUT, s3, until};
 
-use super::producer::{check, check_out_platform, example, render_all};
+use super::producer::{check, check_out_platform, commit, example, render_all};
 use super::root;
 use crate::backup::support::add;
 use crate::behaviour::predictions::prediction;
@@ -106,6 +106,84 @@ async fn json_schema_team_can_add_a_property() {
     stage.apply(&config("STRICT")).await;
     stage.until_config_is("carts", "True", "InSync").await;
     stage.end_without_vetting().await;
+}
+
+#[rstest]
+#[case::declared_from_the_start(true)]
+#[case::declared_later(false)]
+#[tokio::test]
+async fn json_schema_team_follows_the_global_level_once_it_has_removed_its_own(#[case] is_first: bool) {
+    let name = format!("platform-follows-{is_first}");
+    let world = World::lease(&name).await;
+    let (stage, fake) = team(&world, &name, "BACKWARD").await;
+    let subject = stage.subject("carts");
+    let cart = |mut fields: Value| {
+        fields["schemaType"] = json!("JSON");
+        with_spec(stage.schema("carts", r#"{"type":"object","properties":{"id":{"type":"string"}}}"#), on_main(fields))
+    };
+    let set_global = async |level: &str| {
+        stage.apply(&with_spec(registry("main", level, &fake.url()), json!({"driftCheckSeconds": 5}))).await;
+    };
+    let until_level = async |level: &str| {
+        until(level, TIMEOUT, async || match stage.registry.level(&subject).await {
+            Some(own) if own.to_string() == level => Ok(()),
+            other => Err(format!("{other:?}")),
+        })
+        .await;
+    };
+    let declared = json!({"compatibility": "BACKWARD"});
+    stage.apply(&cart(if is_first { declared.clone() } else { json!({}) })).await;
+    assert!(stage.until_version("carts", 1).await.advice("ModelLeftOpen").is_some());
+    let lenient = json!({"subject": subject, "compatibilityPolicy": "LENIENT"});
+    stage.apply(&stage.resource("SubjectConfig", "carts", on_main(lenient))).await;
+    stage.until_config_is("carts", "True", "InSync").await;
+    stage.until("Schema", "carts", "no advice", TIMEOUT, |it| it.advice("ModelLeftOpen").is_none()).await;
+    stage.apply(&cart(declared)).await;
+    stage.until_version("carts", 1).await;
+    set_global("FULL").await;
+    stage.until_schema_is("carts", "False", "AccessDenied").await;
+
+    stage.apply(&cart(json!({}))).await;
+
+    until_level("FULL").await;
+    stage.until_version("carts", 1).await;
+    set_global("FULL_TRANSITIVE").await;
+    until_level("FULL_TRANSITIVE").await;
+    stage.end_without_vetting().await;
+}
+
+#[tokio::test]
+async fn previews_with_productions_url_write_nothing_until_it_is_corrected() {
+    let world = World::lease("platform-same-url").await;
+    let (stage, production) = team(&world, "platform-same-url", "BACKWARD").await;
+    let previews = Fake::start(Flavour::Confluent).await;
+    let (right, wrong) =
+        (registry("previews", "BACKWARD", &previews.url()), registry("previews", "BACKWARD", &production.url()));
+    let reference = json!({"kind": "ClusterSchemaRegistry", "name": "previews"});
+    let fields = json!({"subject": format!("{}orders-value", stage.context()), "registryRef": reference});
+    stage.apply(&right).await;
+    stage.apply_schema("draft", V1, fields).await;
+    stage.until_version("draft", 1).await;
+
+    stage.apply(&wrong).await;
+
+    let denied = stage.until_schema_is("draft", "False", "AccessDenied").await;
+    assert!(denied.message().contains(r#"has the URL of ClusterSchemaRegistry "main""#), "{denied}");
+    let is_invalid = "jsonpath={.status.conditions[0].reason}=InvalidResource";
+    stage.kubectl(&format!("wait --timeout=150s --for={is_invalid} rcregistry/previews")).await;
+    assert!(production.backup().subjects.is_empty());
+    stage.apply(&right).await;
+    stage.until_version("draft", 1).await;
+    stage.kubectl("wait --timeout=150s --for=condition=Ready rcregistry/previews").await;
+    stage.end_without_vetting().await;
+}
+
+#[tokio::test]
+async fn check_rejects_previews_with_productions_url() {
+    let workspace = Workspace::new();
+    workspace.write("platform.yaml", manifest("BACKWARD").replace("preview-registry.", "schema-registry."));
+
+    workspace.expect("check platform.yaml", 1, "give it a server of its own").await;
 }
 
 #[tokio::test]
@@ -216,4 +294,41 @@ async fn teams_check_knows_the_rules_also_after_the_platform_has_upgraded() {
     service.expect("generate", 0, "").await;
     let (code, output) = check(&service).await;
     assert!(code == 1 && output.contains("error[AccessDenied]"), "{output}");
+}
+
+/// Flux's objects are usually in another repository, so nothing here says that the base is deployed.
+#[rstest]
+#[case::argo_cd(true, "refunds-value")]
+#[case::flux(false, "refunds-value")]
+#[case::argo_cd_with_the_prefix_of_another_team(true, "billing.refunds-value")]
+#[case::flux_with_the_prefix_of_another_team(false, "billing.refunds-value")]
+#[tokio::test]
+async fn teams_check_fails_a_denied_subject_and_passes_its_correction(#[case] has_deployer: bool, #[case] wrong: &str) {
+    let service = example().await;
+    if !has_deployer {
+        service.git("rm --quiet -r argocd");
+        commit(&service);
+    }
+    let project = service.read("registrar.yaml");
+    let name = async |subject: &str| {
+        let rule = format!("rules:\n  - {{files: schemas/Refund.avsc, subject: {subject}}}\n");
+        service.write("registrar.yaml", project.replace("rules:\n", &rule));
+        service.expect("generate", 0, "").await;
+        check(&service).await
+    };
+    service.write("schemas/Refund.avsc", record("shop.Refund", "id:int"));
+
+    let (code, output) = name(wrong).await;
+    assert!(code == 1 && output.contains("error[AccessDenied]"), "{output}");
+    commit(&service);
+
+    let (mut code, mut output) = name("shop.refunds-value").await;
+    // A schema file has no namespace, so the rules seem to permit any team's prefix.
+    if wrong.contains('.') {
+        let line = output.split("if it was wrong, add ").nth(1).and_then(|rest| rest.split(" to the list").next());
+        let acknowledged = format!("{}acknowledge:\n  - {}\n", service.read("registrar.yaml"), line.expect(&output));
+        service.write("registrar.yaml", acknowledged);
+        (code, output) = check(&service).await;
+    }
+    assert!(code == 0 && output.contains("; 0 warnings"), "{output}");
 }

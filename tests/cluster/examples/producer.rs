@@ -40,7 +40,7 @@ pub async fn check_out_platform(workspace: &Workspace, manifest: &str) {
 }
 
 /// Commits the service's files. The platform's checkout is none of them.
-fn commit(workspace: &Workspace) {
+pub fn commit(workspace: &Workspace) {
     workspace.git("add --all -- :!.platform");
     workspace.git("commit --quiet --message=change");
 }

@@ -19,6 +19,7 @@ use crate::reconcile::settings::{CopyRecord, Decision, SettingsGoal, Task, decla
 use crate::reconcile::subject_config::readiness::{declared_level, is_converged, is_unsettled, sets_its_level};
 use crate::reconcile::unanswered::is_awaited;
 use crate::reconcile::{ObjectKey, RegistryFailure, Result, key_of};
+use crate::registry::Comparison;
 use crate::registry::admin::{SettingsScope, mode_of};
 use crate::registry::{LevelInForce, LevelSource};
 use crate::sync::lock;
@@ -79,6 +80,9 @@ pub async fn observe(
     }
     let global = registry.spec.global.as_ref().and_then(|global| global.compatibility);
     let mut levels = Levels { required: declarations.required, global, ..Levels::default() };
+    levels.is_lenient = config
+        .as_ref()
+        .is_some_and(|config| is_converged(config) && Comparison::of(&declared(&config.spec)).is_lenient);
     // After a write, the status no longer has the newest record.
     let applied = observed.settings.levels.applied.or(before.applied_settings);
     let applied = applied.or_else(|| overrides::late_level_record(before, &state.settings));

@@ -1,6 +1,7 @@
 //! The violations of policies and the advice on a first version, as status shows them. Pure.
 
 use crate::api::{AdviceStatus, SchemaStatus, ViolatedRule};
+use crate::codes::{MODEL_LEFT_OPEN, POLICY_VIOLATION};
 use crate::compat::advice::Code;
 use crate::policy::{FIRST_VERSION_CODES, FirstVersionAdvice, Problem, Violation};
 use crate::reconcile::one_line;
@@ -13,9 +14,7 @@ const MAX_MESSAGE: usize = 900;
 
 /// Whether a code is that of a violation, or of advice on a first version.
 pub fn is_own_code(code: &str) -> bool {
-    code == crate::codes::POLICY_VIOLATION
-        || FIRST_VERSION_CODES.contains(&code)
-        || code.parse().is_ok_and(Code::is_about_tables)
+    code == POLICY_VIOLATION || FIRST_VERSION_CODES.contains(&code) || code.parse().is_ok_and(Code::is_about_tables)
 }
 
 /// The message of Ready for a change that a policy blocks.
@@ -40,10 +39,12 @@ pub fn advice(
         if !describes_same_text(before, observed) {
             return Vec::new();
         }
+        // The SubjectConfig may have arrived just after the first version.
+        let is_outdated = |advice: &AdviceStatus| advice.code == MODEL_LEFT_OPEN && observed.settings.levels.is_lenient;
         return before
             .advice
             .iter()
-            .filter(|advice| is_own_code(&advice.code) && is_unacknowledged(advice))
+            .filter(|advice| is_own_code(&advice.code) && is_unacknowledged(advice) && !is_outdated(advice))
             .cloned()
             .collect();
     };
