@@ -126,7 +126,7 @@ async fn json_schema_team_follows_the_global_level_once_it_has_removed_its_own(#
     };
     let until_level = async |level: &str| {
         until(level, TIMEOUT, async || match stage.registry.level(&subject).await {
-            Some(own) if own.to_string() == level => Ok(()),
+            Some(own) if own == level => Ok(()),
             other => Err(format!("{other:?}")),
         })
         .await;
@@ -137,7 +137,6 @@ async fn json_schema_team_follows_the_global_level_once_it_has_removed_its_own(#
     let lenient = json!({"subject": subject, "compatibilityPolicy": "LENIENT"});
     stage.apply(&stage.resource("SubjectConfig", "carts", on_main(lenient))).await;
     stage.until_config_is("carts", "True", "InSync").await;
-    stage.until("Schema", "carts", "no advice", TIMEOUT, |it| it.advice("ModelLeftOpen").is_none()).await;
     stage.apply(&cart(declared)).await;
     stage.until_version("carts", 1).await;
     set_global("FULL").await;
@@ -149,6 +148,7 @@ async fn json_schema_team_follows_the_global_level_once_it_has_removed_its_own(#
     stage.until_version("carts", 1).await;
     set_global("FULL_TRANSITIVE").await;
     until_level("FULL_TRANSITIVE").await;
+    stage.until("Schema", "carts", "no outdated advice", TIMEOUT, |it| it.advice("ModelLeftOpen").is_none()).await;
     stage.end_without_vetting().await;
 }
 

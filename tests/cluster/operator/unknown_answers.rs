@@ -114,11 +114,13 @@ async fn subject_that_a_gateway_rejects_stops_no_other(
     #[values(Flavour::Confluent, Flavour::Karapace)] flavour: Flavour,
 ) {
     let (stage, fake) = Stage::with_fake(&format!("gateway-subject-{flavour:?}").to_lowercase(), flavour).await;
-    stage.register("rejected", V1, 1).await;
     stage.register("orders", WITH_COUPON, 1).await;
+    fake.ids_from(700);
+    stage.register("rejected", V1, 1).await;
     reject(&fake, &stage.subject("rejected"), 400);
+    reject(&fake, "700", 400);
 
-    // A new connection checks every known id.
+    // That is the highest id, which is read before each write.
     stage.connect_and_wait(json!({"driftCheckSeconds": 6})).await;
 
     stage.register("payments", WITH_CURRENCY, 1).await;

@@ -45,7 +45,13 @@ impl Alertmanager {
 
     /// The notifications whose line starts with `start`.
     fn sent(&self, start: &str) -> Vec<String> {
-        self.notifications.lock().unwrap().iter().filter(|line| line.starts_with(start)).cloned().collect()
+        self.notifications
+            .lock()
+            .expect("no panic while it was locked")
+            .iter()
+            .filter(|line| line.starts_with(start))
+            .cloned()
+            .collect()
     }
 
     async fn until_sent(&self, line: &str) {
@@ -67,7 +73,7 @@ fn receive(notifications: Notifications) -> String {
             }
             let words = [&message["receiver"], &labels["alertname"], &labels["name"], &labels["reason"]];
             let words: Vec<_> = words.into_iter().filter_map(Value::as_str).collect();
-            notifications.lock().unwrap().insert(words.join(" "));
+            notifications.lock().expect("no panic while it was locked").insert(words.join(" "));
         }
     });
     tokio::spawn(axum::serve(listener, routes).into_future());
@@ -163,7 +169,7 @@ async fn team_is_notified_of_a_bypass_and_not_of_a_fault_of_the_registry() {
         cluster.0.kubectl(&["annotate", "--overwrite", "rcregistry/main", &request], "").await.ok();
         until_quiet(&prometheus).await;
         assert_eq!(alertmanager.sent("team"), [""; 0], "after {fault}");
-        alertmanager.notifications.lock().unwrap().clear();
+        alertmanager.notifications.lock().expect("no panic while it was locked").clear();
     }
 
     let full = fake.backup();

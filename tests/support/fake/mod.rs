@@ -162,7 +162,7 @@ impl Fake {
     }
 
     /// Injects a fault into the next `times` requests to a route, such as `GET /subjects/{}/versions`. `{}` matches any
-    /// segment and `*` any route. Omit the base URL's prefix. A subject's name matches each request with it in its path.
+    /// segment and `*` any route. Omit the base URL's prefix. A subject or an id matches each path that contains it.
     pub fn fail(&self, route: &str, times: usize, fault: Fault) {
         self.inner().faults.push((route.to_owned(), times, fault));
     }
@@ -379,9 +379,9 @@ impl Inner {
         answer
     }
 
-    /// The next pending fault for this route or subject.
-    fn fault(&mut self, route: &str, subject: Option<&str>) -> Option<Fault> {
-        let applies = |of: &str| of == route || of == "*" || Some(of) == subject;
+    /// The next pending fault for this route, or for a segment of its `path`.
+    fn fault(&mut self, route: &str, path: &[String]) -> Option<Fault> {
+        let applies = |of: &str| of == route || of == "*" || path.iter().any(|segment| segment == of);
         let at = self.faults.iter().position(|(of, times, _)| *times > 0 && applies(of))?;
         self.faults[at].1 -= 1;
         Some(self.faults[at].2.clone())
@@ -447,7 +447,7 @@ async fn answer(
         let mut state = state();
         state.connections.push(cut.clone());
         state.log.push(Logged { request: request.clone(), route: route.clone(), headers, at: Instant::now() });
-        state.fault(&route, request.subject())
+        state.fault(&route, &request.path)
     };
     let user = user_of(&parts.headers);
     let handle = || state().handle_as(user.as_deref(), shared.flavour, &request);
