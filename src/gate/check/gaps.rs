@@ -72,6 +72,10 @@ impl CoveragePass<'_> {
         let mut gaps = Gaps::default();
         let mut changed: Vec<_> = self.change.changes.files().filter(|file| self.is_in_scope(file)).collect();
         if changed.is_empty() {
+            // A change of only generated manifests still needs to know whether they are deployed.
+            if self.change.changes.files().next().is_some() {
+                self.add_environment_inputs(&mut gaps);
+            }
             return gaps;
         }
         let has_judged_texts = changed.iter().any(|file| judged.has_text_from(file));

@@ -168,20 +168,22 @@ impl<'a> Bindings<'a> {
         }
     }
 
-    /// Finds a ClusterSchemaRegistry for lasting data on the server where the own one keeps its disposable contexts.
-    ///
-    /// Only URLs count, because two registries on one Kafka cluster report the same cluster id.
-    pub fn shared_with_production(&self) -> Option<SharedWithProduction> {
+    /// The ClusterSchemaRegistries for lasting data, if the own one is for previews: disposable, with rules for contexts.
+    pub fn production_registries(&self) -> impl Iterator<Item = &RegistryResource<'a>> {
         let uses_whole_server = |resource: &RegistryResource<'_>| {
             resource.key.is_cluster_scoped() && resource.is_complete && resource.context().is_none()
         };
         let own = &self.own;
         let mut patterns = own.access_rules().iter().flat_map(|rule| rule.subjects.iter().flatten());
-        if !(own.is_disposable() && uses_whole_server(own) && patterns.any(|pattern| is_in_context(pattern))) {
-            return None;
-        }
-        let lasting = self.others.iter().filter(|other| uses_whole_server(other) && !other.is_disposable());
-        let on_same_server = lasting.filter(|other| other.address.is_same_tenant(&own.address));
+        let is_for_previews =
+            own.is_disposable() && uses_whole_server(own) && patterns.any(|pattern| is_in_context(pattern));
+        self.others.iter().filter(move |other| is_for_previews && uses_whole_server(other) && !other.is_disposable())
+    }
+
+    /// Finds one of those with the own URL. A cluster id would not do, because all registries on one Kafka share it.
+    pub fn shared_with_production(&self) -> Option<SharedWithProduction> {
+        let on_same_server =
+            self.production_registries().filter(|other| other.address.is_same_tenant(&self.own.address));
         on_same_server.map(|other| SharedWithProduction(other.key.clone())).min()
     }
 

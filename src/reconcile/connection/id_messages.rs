@@ -25,8 +25,8 @@ const MAX_RANGES: usize = 200;
 pub fn stopped(resource: &SchemaRegistry) -> String {
     let restore = default_restore(resource);
     format!(
-        "registry {:?} has lost ids{}, so nothing is written; to bring them back, run: {restore}; for the ids and the \
-         other ways out, see: kubectl describe {}",
+        "registry {:?} has lost ids{}, so nothing is written; check its URL first; to bring them back, run: {restore}; \
+         for the ids and the other ways out, see: kubectl describe {}",
         key_of(resource).name,
         if may_hide_subjects(resource) { " or hides them from this account" } else { "" },
         kubectl_object(resource)

@@ -15,6 +15,7 @@ pub mod late_writes;
 pub mod ledger;
 mod parent_configs;
 pub mod pool;
+mod previews;
 mod probe;
 pub mod reads;
 pub mod registry_id;

@@ -9,6 +9,7 @@ use std::sync::Arc;
 use tokio::time::Instant;
 
 use super::id_check::{evidence, guard};
+use super::previews;
 use super::shared_check::SharedCheck;
 use super::write_log::{Action, Author, SettingsChange, WriteLog};
 use crate::api::{Management, Reason};
@@ -100,7 +101,11 @@ impl Writer {
         self.check = None;
         let shared = SharedCheck::join(lock(&connection.shared_checks).entry(context.to_owned()).or_default());
         let check = self.check.insert(shared);
-        check.result.get_or_init(|| guard::before_write(connection, &self.env, context)).await.clone()
+        let run = async || {
+            Box::pin(previews::expect_own_server(connection, &self.env)).await?;
+            guard::before_write(connection, &self.env, context).await
+        };
+        check.result.get_or_init(run).await.clone()
     }
 
     /// Registers a schema. The outer error means that no request was sent.

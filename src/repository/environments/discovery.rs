@@ -15,6 +15,7 @@ use crate::repository::paths;
 use crate::repository::project::{MAX_PROJECT_FILE_MIB, Project};
 use crate::repository::renderers::cached_tree::CachedTree;
 use crate::repository::renderers::definition::{Environment, Settings};
+use crate::repository::renderers::folder_names::is_preview;
 use crate::repository::renderers::inputs::RenderInputs;
 use crate::repository::renderers::kustomization::FILE_NAMES;
 use crate::repository::renderers::outputs::Outputs;
@@ -235,8 +236,12 @@ impl RevisionSearch<'_> {
             return;
         }
 
-        // Once registrar.yaml lists environments, one that it leaves out is only a possible one.
-        let project_lists_others = self.projects_around(root).any(|project| !project.environments.is_empty());
+        // Once registrar.yaml lists environments, one that it leaves out is only a possible one. But previews are not
+        // all that is deployed.
+        let project_lists_others = self
+            .projects_around(root)
+            .flat_map(|project| &project.environments)
+            .any(|listed| !is_preview(listed.root()));
         let is_root_listed = self.listed.iter().any(|listed| listed.root() == root);
         if is_read_by_deployer || project_lists_others || standing == DeploymentLikelihood::Part || is_root_listed {
             found.possible.push(environment);

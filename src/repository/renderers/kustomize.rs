@@ -8,6 +8,7 @@ use std::rc::Rc;
 use super::cached_tree::{CachedTree, ReadKustomization};
 use super::chart;
 use super::definition::Environment;
+use super::folder_names::{is_preview, is_shared_layer};
 use super::inputs::RenderInputs;
 use super::kustomization::{FILE_NAMES, Kustomization, may_patch_our_resources};
 use super::renderer::{
@@ -36,7 +37,7 @@ impl Renderer for Kustomize {
             for part in read.directories.iter().filter(|part| *part != read.kustomization.directory()) {
                 let is_sibling = part.parent() == read.kustomization.directory().parent();
                 if is_sibling { &mut included_by_a_sibling } else { &mut included }.insert(part.clone());
-                if !has_word(read.kustomization.directory(), &["preview"]) {
+                if !is_preview(read.kustomization.directory()) {
                     included_beyond_previews.insert(part.clone());
                 }
             }
@@ -131,16 +132,6 @@ fn changes_its_base(kustomization: &Kustomization) -> bool {
     kustomization.sets_namespace()
         || kustomization.may_change_our_resources()
         || !kustomization.patch_paths().is_empty()
-}
-
-fn is_shared_layer(directory: &Path) -> bool {
-    has_word(directory, &["base", "common", "shared", "default", "template"])
-}
-
-/// Whether the directory's name has one of the words, or its plural.
-fn has_word(directory: &Path, wanted: &[&str]) -> bool {
-    let mut words = paths::file_name(directory).split(['-', '_', '.']).map(|word| word.trim_end_matches('s'));
-    words.any(|word| wanted.contains(&word))
 }
 
 /// The kustomization at an environment's root, as its deployer changes or generates it.

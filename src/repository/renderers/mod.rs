@@ -5,6 +5,7 @@ pub mod chart;
 pub mod definition;
 mod dependencies;
 mod directory;
+pub mod folder_names;
 mod helm;
 pub mod inputs;
 pub mod kustomization;

@@ -179,6 +179,37 @@ async fn previews_with_productions_url_write_nothing_until_it_is_corrected() {
 }
 
 #[tokio::test]
+async fn swapped_urls_put_no_draft_into_production() {
+    let world = World::lease("platform-swapped").await;
+    let (stage, production) = team(&world, "platform-swapped", "BACKWARD").await;
+    let previews = Fake::start(Flavour::Confluent).await;
+    let connect = async |of_main: &Fake, of_previews: &Fake| {
+        stage.apply(&registry("main", "BACKWARD", &of_main.url())).await;
+        stage.apply(&registry("previews", "BACKWARD", &of_previews.url())).await;
+    };
+    connect(&production, &previews).await;
+    stage.apply_schema("orders", V1, on_main(json!({}))).await;
+    stage.until_version("orders", 1).await;
+    // The draft has production's text, version and id.
+    let reference = json!({"kind": "ClusterSchemaRegistry", "name": "previews"});
+    let subject = format!("{}{}", stage.context(), stage.subject("orders"));
+    stage.apply_schema("draft", V1, json!({"subject": subject, "registryRef": reference})).await;
+    stage.until_version("draft", 1).await;
+    stage.apply_schema("second", V1, json!({"subject": format!("{subject}-2"), "registryRef": reference})).await;
+    stage.until_version("second", 1).await;
+
+    connect(&previews, &production).await;
+
+    stage.until_message("Schema", "draft", r#"has the schemas of ClusterSchemaRegistry "main""#).await;
+    assert_eq!(Vec::from_iter(production.backup().subjects.into_keys()), [stage.subject("orders")]);
+    connect(&production, &previews).await;
+    for name in ["orders", "draft", "second"] {
+        stage.until_version(name, 1).await;
+    }
+    stage.end_without_vetting().await;
+}
+
+#[tokio::test]
 async fn check_rejects_previews_with_productions_url() {
     let workspace = Workspace::new();
     workspace.write("platform.yaml", manifest("BACKWARD").replace("preview-registry.", "schema-registry."));
@@ -331,4 +362,20 @@ async fn teams_check_fails_a_denied_subject_and_passes_its_correction(#[case] ha
         (code, output) = check(&service).await;
     }
     assert!(code == 0 && output.contains("; 0 warnings"), "{output}");
+}
+
+/// Before the first `generate`, only the preview's overlay mentions our resources, so `init` lists only that one.
+#[tokio::test]
+async fn teams_check_judges_the_base_if_only_the_preview_is_listed() {
+    let service = example().await;
+    service.git("rm --quiet -r argocd");
+    let listed = "environments: [{name: preview, kustomize: kustomize/preview}]\n";
+    service.write("registrar.yaml", service.read("registrar.yaml") + listed);
+    commit(&service);
+
+    service.write("schemas/billing.refunds-value.avsc", record("shop.Refund", "id:int"));
+    service.expect("generate", 0, "").await;
+
+    let (code, output) = check(&service).await;
+    assert!(code == 1 && output.contains("error[AccessDenied]"), "{output}");
 }

@@ -177,6 +177,20 @@ async fn check_fails_a_change_that_drops_the_manifests_from_the_base(#[case] new
 }
 
 #[tokio::test]
+async fn check_passes_the_repair_of_a_forgotten_generate() {
+    let workspace = example().await;
+    workspace.write("schemas/Money.avsc", record("shop.Money", "cents:long currency:string vat:long=0"));
+    commit(&workspace);
+    // Otherwise that would be a changed file too.
+    workspace.remove(".platform/shared-registry.yaml");
+
+    workspace.expect("generate", 0, "").await;
+
+    let ran = bash(&workspace, "schema-registrar check --render --against-git main --fail-on NotDeployed", &[]).await;
+    assert!(ran.code == 0 && ran.stdout.contains("; 0 warnings"), "{}", ran.stdout);
+}
+
+#[tokio::test]
 async fn check_passes_the_removal_of_the_preview_and_the_move_to_the_chart() {
     let without_preview = example().await;
     without_preview.git("rm --quiet -r kustomize/preview");
