@@ -19,8 +19,9 @@ const HEALTHY: u16 = 200;
 const BLACK_HOLE: u16 = 0;
 /// A fault lasts until the watch of Schemas has been retried this often.
 const WATCH_RETRIES: usize = 4;
-/// More requests a second than this are a hot loop. A slow machine only lowers the rate.
-const HOT_LOOP_RATE: f64 = 20.0;
+/// More requests a second than this are a hot loop. A slow machine only lowers the rate. After HTTP 410, six kinds are
+/// listed and watched four times, which with the shortest backoff makes about 35.
+const HOT_LOOP_RATE: f64 = 50.0;
 
 /// The requests that have reached the proxy.
 #[derive(Default)]
