@@ -16,6 +16,8 @@ use crate::fixture::stage::Stage;
 use crate::fixture::timings::BRIEF;
 use crate::fixture::world::{World, shared};
 
+const REGISTER: &str = "POST /subjects/{}/versions";
+
 /// The number of Schemas edited during an outage.
 const SCHEMAS: usize = 40;
 
@@ -132,35 +134,42 @@ async fn operator_recovers_from_an_api_server_outage_without_a_hot_loop() {
         stage.until_schema_is(name, "True", "InSync").await;
     }
 
-    // The API server dies after the operator has seen the edits, and before it can register and report them.
-    fake.fail("POST /subjects/{}/versions", usize::MAX, Fault::Hold);
+    // The API server dies after the operator has seen the edits. Some are recorded and sent, but none is reported.
+    fake.clear_log();
+    fake.fail(REGISTER, usize::MAX, Fault::Hold);
     apply_all(&stage, &names, 2).await;
     until_earlier_edits_are_seen(&stage).await;
+    let overtaken = until("an edit to be sent", TIMEOUT, async || {
+        let sent = fake.log().into_iter().find(|logged| logged.route == REGISTER).ok_or("none was")?;
+        names.iter().find(|name| sent.request.subject() == Some(&stage.subject(name))).ok_or("another one was")
+    })
+    .await;
     stage.assert_nothing_forbidden();
     world.server.kill();
     fake.heal();
     fake.release();
-    for name in &names {
-        until_second_version_is_registered(&stage, name).await;
-    }
+    until_second_version_is_registered(&stage, overtaken).await;
     // Meanwhile someone else registers a version.
-    let overtaken = &names[0];
     stage.registry.register(&stage.subject(overtaken), "AVRO", &version(3)).await.ok();
 
-    // Watches retry after at most 0.8, 1.6, 3.2 and 5 s; status writes after 1, 2 and 4 s.
+    // Watches retry after at most 0.8, 1.6, 3.2 and 5 s; a record and a report after 1, 2 and 4 s, and at each drift check.
     let earlier_tries = tries(world, "");
     wait_for_watch_retries(world).await;
     let all = tries(world, "") - earlier_tries;
-    assert!(all <= WATCH_RETRIES + 5 * SCHEMAS, "{all} tries for {SCHEMAS} statuses and the watches");
+    assert!(all <= WATCH_RETRIES + 16 * SCHEMAS, "{all} tries for {SCHEMAS} statuses and the watches");
     // Until now, the operator was also finishing the edits that it had received.
     let start = Instant::now();
     let cpu = world.operator().await.cpu();
     wait_for_watch_retries(world).await;
     assert_mostly_idle(world.operator().await.cpu() - cpu, start);
+    assert!(fake.count(REGISTER) < SCHEMAS, "an edit that cannot be recorded waits");
 
     world.server.restart().await;
     let drifted = |it: &Snapshot| it.reason() == "Drifted" && it.latest() == Some(3);
     stage.until("Schema", overtaken, "reported as drifted", TIMEOUT, drifted).await;
+    for name in names.iter().filter(|name| *name != overtaken) {
+        until_second_version_is_registered(&stage, name).await;
+    }
     // Edit again at once: the operator must not treat its own unreported versions as drift.
     apply_all(&stage, &names, 3).await;
     all_recover(&stage, &names, 3).await;
