@@ -12,6 +12,7 @@ use crate::matching::{Namespace, relative_to};
 use crate::policy::{PolicyOrigin, PolicySet};
 use crate::reconcile::connection::registry_id::{Address, RegistryId};
 use crate::reconcile::{ObjectKey, context_of, key_of, registry_name};
+use crate::registry::Implementation;
 
 /// A SchemaRegistry or a ClusterSchemaRegistry.
 pub struct RegistryResource<'a> {
@@ -72,6 +73,13 @@ impl RegistryResource<'_> {
 
     fn access_rules(&self) -> &[AccessRule] {
         self.object.spec.access.as_deref().unwrap_or_default()
+    }
+
+    /// Only Confluent answers a lookup from other contexts. Without a status, only Apicurio's URL shows the product.
+    fn may_search_contexts(&self) -> bool {
+        let detected = self.object.status.as_ref().and_then(|status| status.implementation.as_ref()?.name.parse().ok());
+        matches!(detected, None | Some(Implementation::Confluent | Implementation::Unknown))
+            && !self.address.is_apicurio()
     }
 
     fn is_disposable(&self) -> bool {
@@ -168,7 +176,8 @@ impl<'a> Bindings<'a> {
         }
     }
 
-    /// The ClusterSchemaRegistries for lasting data, if the own one is for previews: disposable, with rules for contexts.
+    /// The ClusterSchemaRegistries whose clients would find the own one's drafts if they shared a server. None unless the
+    /// own one is for previews: disposable, with rules for contexts.
     pub fn production_registries(&self) -> impl Iterator<Item = &RegistryResource<'a>> {
         let uses_whole_server = |resource: &RegistryResource<'_>| {
             resource.key.is_cluster_scoped() && resource.is_complete && resource.context().is_none()
@@ -177,7 +186,9 @@ impl<'a> Bindings<'a> {
         let mut patterns = own.access_rules().iter().flat_map(|rule| rule.subjects.iter().flatten());
         let is_for_previews =
             own.is_disposable() && uses_whole_server(own) && patterns.any(|pattern| is_in_context(pattern));
-        self.others.iter().filter(move |other| is_for_previews && uses_whole_server(other) && !other.is_disposable())
+        self.others.iter().filter(move |other| {
+            is_for_previews && uses_whole_server(other) && !other.is_disposable() && other.may_search_contexts()
+        })
     }
 
     /// Finds one of those with the own URL. A cluster id would not do, because all registries on one Kafka share it.

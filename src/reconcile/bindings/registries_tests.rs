@@ -131,6 +131,13 @@ fn right_to_override_a_level(#[case] of_config: &str, #[case] all: Vec<SchemaReg
     assert_eq!(may_override(&orders("shop"), &orders(of_config), &key_of(&all[0]), Some(&id)), expected);
 }
 
+const APICURIO: &str = "http://a/apis/ccompat/v7";
+
+fn main_of(product: &str) -> SchemaRegistry {
+    let status = serde_json::from_value(json!({"implementation": {"name": product}})).unwrap();
+    SchemaRegistry { status, ..registry("main", json!({})) }
+}
+
 fn previews(mut spec: Value) -> SchemaRegistry {
     spec["access"] = json!([{"namespaceSelector": {}, "subjects": [":.{namespace}:*", "orders"]}]);
     spec.as_object_mut().unwrap().entry("disposable").or_insert(json!(true));
@@ -144,6 +151,9 @@ fn previews(mut spec: Value) -> SchemaRegistry {
 #[case::not_disposable(previews(json!({"disposable": false})), registry("main", json!({})), ":.shop:orders", false)]
 #[case::all_disposable(previews(json!({})), registry("main", json!({"disposable": true})), ":.shop:orders", false)]
 #[case::other_has_a_context(previews(json!({})), registry("main", json!({"context": "eu"})), ":.shop:orders", false)]
+#[case::confluent(previews(json!({})), main_of("Confluent"), ":.shop:orders", true)]
+#[case::redpanda(previews(json!({})), main_of("Redpanda"), ":.shop:orders", false)]
+#[case::apicurio(previews(json!({"urls": [APICURIO]})), registry("main", json!({"urls": [APICURIO]})), ":.shop:orders", false)]
 #[case::tenant_cannot_stop_previews(previews(json!({})), tenant(), ":.shop:orders", false)]
 fn disposable_context_on_productions_server_is_denied(
     #[case] own: SchemaRegistry,

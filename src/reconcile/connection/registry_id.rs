@@ -91,6 +91,10 @@ impl Address {
         }
     }
 
+    pub(crate) fn is_apicurio(&self) -> bool {
+        self.is_apicurio
+    }
+
     /// `status.identity`: the declared identity, else the cluster id, else the URL.
     pub fn name(&self) -> &str {
         self.declared.as_ref().or(self.cluster_id.as_ref()).unwrap_or(&self.url)
