@@ -1,6 +1,5 @@
 //! Keeps previews out of production's server, also under another URL than production's resource has.
 
-use super::id_check::read::tolerate;
 use crate::api::{ManagedKind, Reason};
 use crate::reconcile::{Connection, Env, ObjectKey, RegistryFailure, Result, registry_name};
 use crate::schema::{Subject, Version};
@@ -27,7 +26,9 @@ pub async fn expect_own_server(connection: &Connection, env: &Env) -> Result<()>
                 return Err(RegistryFailure::permanent(Reason::AccessDenied, message));
             }
             Ok(_) => {}
-            Err(failure) => tolerate(connection, failure).await?,
+            // An account for previews need not be able to read the default context.
+            Err(failure) if failure.is_of_subject && !failure.is_transient() => {}
+            Err(failure) => return Err(failure),
         }
     }
     Ok(())

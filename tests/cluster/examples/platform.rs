@@ -3,7 +3,7 @@
 use rstest::rstest;
 use schema_registrar::api::Level;
 use serde_json::{Value, json};
-use test_support::fake::{Fake, Flavour};
+use test_support::fake::{Answer, Fake, Fault, Flavour};
 use test_support::harness::workspace::{Workspace, consumer, record};
 use test_support::harness::{Preset, S3, TIMEOUT, s3, until};
 
@@ -198,8 +198,12 @@ async fn swapped_urls_put_no_draft_into_production() {
     stage.apply_schema("second", V1, json!({"subject": format!("{subject}-2"), "registryRef": reference})).await;
     stage.until_version("second", 1).await;
 
+    // At first a gateway rejects the read that would show whose server it is.
+    production.fail(&stage.subject("orders"), usize::MAX, Fault::Reply(Answer::text(400, "text/html", "<html>")));
     connect(&previews, &production).await;
 
+    stage.until_message("Schema", "draft", "status 400").await;
+    production.heal();
     stage.until_message("Schema", "draft", r#"has the schemas of ClusterSchemaRegistry "main""#).await;
     assert_eq!(Vec::from_iter(production.backup().subjects.into_keys()), [stage.subject("orders")]);
     connect(&production, &previews).await;
