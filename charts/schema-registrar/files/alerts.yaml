@@ -8,7 +8,12 @@ groups:
     annotations:
       summary: No replica is reconciling; check the pods and their access to the API server.
   - alert: SchemaRegistrarRegistryDown
-    expr: max by (namespace, name) (schema_registrar_registry_up{job="schema-registrar"}) == 0
+    # It stays for 5 minutes after the recovery, so that it inhibits the teams' alerts until their resources have retried.
+    # keep_firing_for would need Prometheus 2.42.
+    expr: >-
+      max by (namespace, name) (schema_registrar_registry_up{job="schema-registrar"}) == 0
+      or (max by (namespace, name) (min_over_time(schema_registrar_registry_up{job="schema-registrar"}[5m])) == 0
+      and on (namespace, name) ALERTS{alertname="SchemaRegistrarRegistryDown",alertstate="firing"})
     for: 5m
     labels: {severity: critical}
     annotations:

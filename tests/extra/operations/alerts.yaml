@@ -25,6 +25,21 @@ tests:
     - exp_labels: {"severity": "critical", "namespace": "a", "name": "b"}
       exp_annotations:
         summary: The registry is unavailable; describe its resource for the cause.
+# The outage of "b" ends at minute 50. That of "short" lasts 3 minutes.
+- interval: 1m
+  input_series:
+  - series: schema_registrar_registry_up{job="schema-registrar",name="b"}
+    values: 1+0x30 0+0x18 1+0x30
+  - series: schema_registrar_registry_up{job="schema-registrar",name="short"}
+    values: 1+0x45 0+0x2 1+0x30
+  alert_rule_test:
+  - eval_time: 52m
+    alertname: SchemaRegistrarRegistryDown
+    exp_alerts:
+    - exp_labels: {"severity": "critical", "name": "b"}
+      exp_annotations:
+        summary: The registry is unavailable; describe its resource for the cause.
+  - {eval_time: 56m, alertname: SchemaRegistrarRegistryDown}
 - interval: 1m
   input_series:
   - series: schema_registrar_resources{job="schema-registrar",state="stalled",kind="Schema",reason="Drifted"}

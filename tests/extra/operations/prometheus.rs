@@ -19,9 +19,10 @@ impl Prometheus {
 
     pub fn start(mut command: Command, operator: &Operator, alertmanager: Option<&str>) -> Prometheus {
         let (scratch, address) = (Scratch::new("prometheus"), format!("127.0.0.1:{}", free_port()));
-        let alerts = include_str!("../../../charts/schema-registrar/files/alerts.yaml").lines();
+        // The operator's retries take up to 30 seconds here too, and the alert for the registry has to outlast them.
+        let alerts = include_str!("../../../charts/schema-registrar/files/alerts.yaml").replace("[5m]", "[40s]");
         let in_seconds = |line: &str| if line.contains(" for: ") { line.replace('m', "s") } else { line.to_owned() };
-        scratch.write("alerts.yml", &alerts.map(in_seconds).collect::<Vec<_>>().join("\n"));
+        scratch.write("alerts.yml", &alerts.lines().map(in_seconds).collect::<Vec<_>>().join("\n"));
         // As under the Prometheus Operator, the target has the operator's own namespace.
         let target =
             json!({"targets": [operator.url().trim_start_matches("http://")], "labels": {"namespace": "platform"}});
