@@ -42,6 +42,34 @@ async fn case(
     }
 }
 
+/// Applies the first commit of a case, and gives the last one to all three commands.
+#[rstest::rstest]
+#[ignore = "scripts/compare-binaries.sh"]
+#[tokio::test]
+async fn each_command_gives_a_report_or_an_error(
+    #[base_dir = "tests/cases"]
+    #[files("*/v1")]
+    #[dirs]
+    first: PathBuf,
+) {
+    let (workspace, registry) = (Workspace::new(), crate::cli::apply::registry(Flavour::Confluent).await);
+    let run = async |line: String| {
+        let Output { code, stdout, stderr, .. } = workspace.pipe(&format!("{line} -o json"), "").await;
+        let has_report = stdout.parse::<serde_json::Value>().is_ok();
+        assert!(has_report || (code == 2 && stderr.starts_with("error")), "{line}: {code}\n{stdout}{stderr}");
+    };
+    let flags = crate::backup::support::flags(&registry.url());
+
+    commit_copy(&workspace, &first).await;
+    run(format!("apply --new-registry {flags}")).await;
+    for commit in (2..).map(|number| first.with_file_name(format!("v{number}"))).take_while(|folder| folder.is_dir()) {
+        commit_copy(&workspace, &commit).await;
+    }
+    run("check --against-git HEAD~1".to_owned()).await;
+    run(format!("plan --against-git HEAD~1 {flags}")).await;
+    run(format!("apply {flags}")).await;
+}
+
 /// The Action renders unless it is told not to, or has a registry without an environment.
 #[rstest::rstest]
 #[case::action("action.yml", "/runs/steps/4/run", ("RENDER", "true"), 1)]

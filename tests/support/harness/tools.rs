@@ -88,12 +88,24 @@ pub async fn run(name: &str, command: Command, stdin: &str) -> Output {
     let ended = tokio::time::timeout(LONGEST_RUN, join(write, child.wait_with_output())).await;
     let ((), output) = ended.unwrap_or_else(|_| panic!("`{line}` did not end within {LONGEST_RUN:?}"));
     let output = output.unwrap_or_else(|error| panic!("cannot read the output of {line}: {error}"));
-    Output {
+    let output = Output {
         command: line,
         stdout: String::from_utf8_lossy(&output.stdout).into_owned(),
         stderr: String::from_utf8_lossy(&output.stderr).into_owned(),
         code: output.status.code().unwrap_or(-1),
+    };
+    if ["schema-registrar", "bash"].contains(&name) {
+        add_to_transcript(&output);
     }
+    output
+}
+
+/// Appends an output to the current test's file in the folder `REGISTRAR_TRANSCRIPTS`, for scripts/compare-binaries.sh.
+fn add_to_transcript(Output { command, stdout, stderr, code }: &Output) {
+    let Some(folder) = std::env::var_os("REGISTRAR_TRANSCRIPTS") else { return };
+    let path = Path::new(&folder).join(std::thread::current().name().expect("a test's thread has its name"));
+    let earlier = std::fs::read_to_string(&path).unwrap_or_default();
+    std::fs::write(path, format!("{earlier}$ {command}\n{stdout}{stderr}exit code {code}\n")).expect("a transcript");
 }
 
 /// The folder of the kubeconfig serves as home, so that discovery caches of another server on the same port are never used.

@@ -1,0 +1,36 @@
+#!/usr/bin/env bash
+# Shows where two builds differ in the output or the exit code of check, plan or apply. Each plays tests/cases, the
+# scenarios of those commands and the generated histories.
+# Usage: compare-binaries.sh OLD NEW. The transcripts of a build are kept in target/transcripts, and used again.
+set -euo pipefail
+
+old=$(realpath "${1:?usage: compare-binaries.sh OLD NEW}")
+new=$(realpath "${2:?usage: compare-binaries.sh OLD NEW}")
+cd "$(dirname "$0")/.."
+transcripts=$(realpath -m "${CARGO_TARGET_DIR:-target}/transcripts")
+
+# Prints the folder that has the transcripts of a build.
+play() {
+    local binary=$1 folder
+    folder=$transcripts/$(sha256sum <"$binary" | cut -c-12)
+    if [[ ! -d $folder ]]; then
+        rm -rf "$folder.new"
+        mkdir -p "$folder.new"
+        # A failed test ends its transcript early, which then shows as a difference.
+        REGISTRAR_BINARY=$binary REGISTRAR_TRANSCRIPTS=$folder.new \
+            cargo test --locked --no-fail-fast --test cluster --test offline -- --include-ignored \
+            cli::cases:: cli::apply:: cli::check:: cli::parts:: cli::recommended:: \
+            stress::plan_histories stress::release_histories case_1_alone >"$folder.log" 2>&1 ||
+            echo "tests failed with $binary; see $folder.log" >&2
+        # Ports, scratch folders, commit hashes and the ids of concurrent writes differ from run to run.
+        sed -i -E 's/(127\.0\.0\.1|localhost):[0-9]+/HOST/g; s|/[^ "]*/tmp/[^ /"]+|SCRATCH|g' "$folder.new"/*
+        sed -i -E 's/\b([0-9a-f]{40}|[0-9a-f]{8})\b/COMMIT/g; s/\b(id"?:?) [0-9]+/\1 N/g' "$folder.new"/*
+        mv "$folder.new" "$folder"
+    fi
+    echo "$folder"
+}
+
+of_old=$(play "$old")
+of_new=$(play "$new")
+diff --recursive --unified --show-function-line='^\$ ' "$of_old" "$of_new"
+echo "$(cat "$of_new"/* | grep -c '^\$ ') commands agree"
