@@ -15,6 +15,10 @@ const LAYERS: &str = "sync signals backoff codes api matching schema compat::mod
 const REPOSITORY_LAYERS: &str = "paths formats tree renderers project references resources scope inventory deployers \
     environments cluster past coverage";
 
+/// The same within `gate`.
+const GATE_LAYERS: &str =
+    "progress remote counterexample diagnostic input matching history verdict plan report check apply lookup";
+
 /// Modules of one folder that import each other, directly or indirectly.
 struct Cycle {
     folder: &'static str,
@@ -258,6 +262,45 @@ fn imports_point_down_the_layers_of_the_repository() {
     assert!(inner.len() > 100, "only {} imports were found", inner.len());
     let upward: Vec<_> = inner.iter().filter(|(from, to)| layer(from) < layer(to)).collect();
     assert!(upward.is_empty(), "{upward:?}");
+}
+
+#[test]
+fn imports_point_down_the_layers_of_the_gate() {
+    let layer = |name: &'static str| name.strip_prefix("gate::")?.split("::").next();
+    let position = |layer: &str| GATE_LAYERS.split(' ').position(|known| known == layer).expect(layer);
+    let edges = imports(modules()).into_iter().flat_map(|(from, all)| all.into_iter().map(move |to| (from, to)));
+    let inner: Vec<_> = edges.filter_map(|(from, to)| Some((from, layer(from)?, layer(to)?))).collect();
+    assert!(inner.len() > 100, "only {} imports were found", inner.len());
+    let exceptions = [
+        ("history", "check"),
+        ("history", "lookup"),
+        ("plan", "check"),
+        ("plan", "lookup"),
+        ("plan", "report"),
+        ("verdict", "report"),
+    ];
+    let upward: Vec<_> = inner
+        .iter()
+        .filter(|(_, from, to)| position(from) < position(to) && !exceptions.contains(&(from, to)))
+        .collect();
+    assert!(upward.is_empty(), "{upward:?}");
+}
+
+/// The modules below `folder` whose code has this text, apart from their tests and comments.
+fn modules_with(folder: &str, text: &str) -> Vec<&'static str> {
+    let has_text = |module: &Module| {
+        let source = std::fs::read_to_string(&module.file).expect("a source file");
+        let code = source.split("#[cfg(test)]\nmod tests {").next().unwrap_or_default();
+        code.lines().any(|line| !line.trim_start().starts_with("//") && line.contains(text))
+    };
+    let found = modules().iter().filter(|(name, module)| name.starts_with(folder) && has_text(module));
+    found.map(|(name, _)| name.as_str()).collect()
+}
+
+/// A function pointer would let a lower layer call a higher one without importing it.
+#[test]
+fn the_only_function_pointers_of_the_gate_are_a_table_of_private_rules() {
+    assert_eq!(modules_with("gate", "fn("), ["gate::check::review", "gate::verdict::rules"]);
 }
 
 #[test]
