@@ -5,8 +5,11 @@
 pub mod apply;
 pub mod check;
 pub mod counterexample;
+pub mod diagnostic;
 pub mod history;
+pub mod input;
 pub mod lookup;
+pub mod matching;
 pub mod plan;
 pub mod progress;
 pub mod remote;

@@ -8,7 +8,8 @@ use crate::cli::output::render::render_report;
 use crate::gate::history::applied_ref::{AppliedRef, WriteRight};
 use crate::gate::history::trigger::Trigger;
 use crate::gate::plan::permissions::Permissions;
-use crate::gate::report::{Action, Report};
+use crate::gate::report::Report;
+use crate::gate::verdict::entry::Action;
 use crate::gate::{apply, check};
 use crate::repository::error::CommandError;
 

@@ -4,12 +4,11 @@ use std::path::PathBuf;
 
 use crate::api::Level;
 use crate::cli::connect::{ClusterFlags, RegistryFlags};
-use crate::cli::output;
 use crate::cli::output::render::{Format, render_report};
-use crate::cli::values;
+use crate::cli::{output, values};
 use crate::compat::model::profile::Profile;
 use crate::gate::check;
-use crate::gate::check::options::Options;
+use crate::gate::input::options::Options;
 use crate::gate::plan::preview;
 use crate::repository::error::CommandError;
 

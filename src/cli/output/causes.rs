@@ -6,7 +6,9 @@ use crate::api::Reason;
 use crate::codes::{self, Audience};
 use crate::compat::advice::Code;
 use crate::compat::diff::listed;
-use crate::gate::report::{Action, Diagnostic, Report, ReportEntry, Severity};
+use crate::gate::diagnostic::{Diagnostic, Severity};
+use crate::gate::report::Report;
+use crate::gate::verdict::entry::{Action, ReportEntry};
 
 /// A finding to print, with the other findings that it stands for.
 pub struct Cause<'a> {

@@ -15,7 +15,9 @@ use super::sections::{Block, Sections};
 use super::summary::{file_lines, notes, summary_line};
 use super::{Terminal, message_line};
 use crate::api::Reason;
-use crate::gate::report::{Action, Diagnostic, OverrideOffer, Report, ReportEntry, Severity};
+use crate::gate::diagnostic::{Diagnostic, Severity};
+use crate::gate::report::Report;
+use crate::gate::verdict::entry::{Action, OverrideOffer, ReportEntry};
 use crate::repository::formats::pinpoint::Location;
 use crate::repository::formats::source::read_text;
 

@@ -9,7 +9,10 @@ use serde_json::{Value, json};
 use super::root::RepositoryRoot;
 use super::{escape_controls_in_json, message_line};
 use crate::cli::commands::explain::Explanation;
-use crate::gate::report::{Action, Diagnostic, FileEntry, Report, ReportEntry, Severity, finding_with_resource_name};
+use crate::gate::diagnostic::{Diagnostic, Severity};
+use crate::gate::report::{Report, finding_with_resource_name};
+use crate::gate::verdict::entry::{Action, ReportEntry};
+use crate::gate::verdict::file_entry::FileEntry;
 
 const TOOL: &str = "schema-registrar";
 const SARIF_SCHEMA: &str = "https://schemastore.azurewebsites.net/schemas/json/sarif-2.1.0.json";

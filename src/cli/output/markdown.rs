@@ -4,7 +4,9 @@ use super::causes::{Cause, Causes};
 use super::message_line;
 use super::sections::{Block, Sections};
 use super::summary::{file_lines, notes, summary_line};
-use crate::gate::report::{Diagnostic, OverrideOffer, Report, ReportEntry};
+use crate::gate::diagnostic::Diagnostic;
+use crate::gate::report::Report;
+use crate::gate::verdict::entry::{OverrideOffer, ReportEntry};
 
 /// The summary is the title, so the errors come first.
 pub fn lines(report: &Report) -> Vec<String> {

@@ -4,7 +4,9 @@ use super::causes::Causes;
 use super::root::RepositoryRoot;
 use super::summary::{file_lines, notes, totals_line};
 use super::{Terminal, human, machine, markdown, message_line};
-use crate::gate::report::{OverrideOffer, Report, ReportEntry, Severity, finding_with_resource_name};
+use crate::gate::diagnostic::Severity;
+use crate::gate::report::{Report, finding_with_resource_name};
+use crate::gate::verdict::entry::{OverrideOffer, ReportEntry};
 
 #[derive(Clone, Copy, Debug, Default, clap::ValueEnum)]
 pub enum Format {

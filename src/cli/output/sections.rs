@@ -2,7 +2,9 @@
 
 use super::causes::{Cause, Causes};
 use crate::compat::diff::listed;
-use crate::gate::report::{Action, Report, ReportEntry, Severity};
+use crate::gate::diagnostic::Severity;
+use crate::gate::report::Report;
+use crate::gate::verdict::entry::{Action, ReportEntry};
 
 /// A resource or a file, with the findings that are printed below it.
 pub struct Block<'a> {

@@ -1,7 +1,10 @@
 //! The totals and notes that the line-based formats share.
 
 use super::causes::Causes;
-use crate::gate::report::{BASE_IS_ASSUMED, FileEntry, Report, Severity, Status};
+use crate::gate::diagnostic::Severity;
+use crate::gate::report::Report;
+use crate::gate::verdict::file_entry::{FileEntry, Status};
+use crate::gate::verdict::review::BASE_IS_ASSUMED;
 
 fn count_with_noun(count: usize, noun: &str) -> String {
     format!("{count} {noun}{}", if count == 1 { "" } else { "s" })

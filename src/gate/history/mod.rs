@@ -6,7 +6,6 @@ pub mod applied;
 pub mod applied_ref;
 pub mod commits;
 pub mod drafts;
-pub mod registered;
 pub mod returns;
 pub mod reverts;
 pub mod tags;

@@ -5,8 +5,8 @@
 //!
 //! A `line` is one Schema's versions in git, newest first.
 
-use super::registered::live_versions;
 use crate::api::SchemaSpec;
+use crate::gate::matching::registered::live_versions;
 use crate::reconcile::Connection;
 use crate::reconcile::schema::references::pinned_version;
 use crate::registry::StoredReference;

@@ -4,11 +4,11 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-use super::input::LocalSchema;
-use super::outcome::LookupOutcome;
-use super::search::VersionSearch;
 use crate::api::Reason;
 use crate::backoff::Backoff;
+use crate::gate::matching::local::LocalSchema;
+use crate::gate::matching::outcome::LookupOutcome;
+use crate::gate::matching::search::VersionSearch;
 use crate::reconcile::{Connection, RegistryFailure};
 use crate::repository::error::CommandError;
 

@@ -6,7 +6,7 @@
 use super::ownership::Ownership;
 use crate::api::{Level, Reason};
 use crate::gate::history::applied::AppliedHistory;
-use crate::gate::report::{Action, ReportEntry};
+use crate::gate::verdict::entry::{Action, ReportEntry};
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::reconcile::settings::LevelChange;
 use crate::repository::error::CommandError;

@@ -4,12 +4,14 @@ use std::collections::HashSet;
 
 use super::request::Request;
 use crate::codes;
-use crate::gate::check::review::without_acknowledged;
-use crate::gate::report::{Action, Diagnostic, Report};
+use crate::gate::diagnostic::Diagnostic;
+use crate::gate::report::Report;
+use crate::gate::verdict::entry::Action;
 use crate::gate::verdict::judge::Judge;
 use crate::gate::verdict::offline::Assumptions;
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::gate::verdict::resets::Resets;
+use crate::gate::verdict::review::without_acknowledged;
 use crate::gate::verdict::{consumer_entries, file_outcomes, generated_files, warnings};
 use crate::reconcile::schema::report::advice::is_about_lookups;
 

@@ -7,7 +7,7 @@ use std::collections::HashMap;
 
 use super::selection::Selection;
 use crate::compat::diff::listed;
-use crate::gate::report::{Action, ReportEntry};
+use crate::gate::verdict::entry::{Action, ReportEntry};
 use crate::gate::verdict::parts;
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::reconcile::dry_run::one_shot::Planned;

@@ -3,7 +3,10 @@
 use std::collections::hash_map::Entry as Slot;
 use std::collections::{BTreeMap, HashMap, HashSet};
 
-use super::{Action, Diagnostic, FileEntry, Report, ReportEntry, Status};
+use super::Report;
+use crate::gate::diagnostic::Diagnostic;
+use crate::gate::verdict::entry::{Action, ReportEntry};
+use crate::gate::verdict::file_entry::{FileEntry, Status};
 
 /// Marks everything in a report as found in this environment.
 pub fn label_with_environment(report: &mut Report, environment: &str) {

@@ -3,13 +3,14 @@
 use std::collections::{BTreeSet, HashMap};
 use std::rc::Rc;
 
+use super::entry::{Action, ReportEntry};
 use super::judge::Judge;
 use super::offline::Assumptions;
 use super::old_warnings::have_same_documents;
 use super::preflight::CheckedResources;
 use crate::api::Reason;
 use crate::codes;
-use crate::gate::report::{Action, ReportEntry, Severity};
+use crate::gate::diagnostic::Severity;
 use crate::repository::past::merge::ResourceMatcher;
 use crate::repository::past::revision::Revision;
 use crate::repository::resources::resource::{Resource, ResourceId};

@@ -3,11 +3,12 @@
 use std::collections::HashSet;
 use std::rc::Rc;
 
-use super::details::{location_in_text, location_of_reason};
+use super::entry::{Action, ReportEntry};
 use super::preflight::CheckedResources;
 use crate::api::{AdviceStatus, Enforcement, Reason};
 use crate::codes;
-use crate::gate::report::{Action, ReportEntry, Severity};
+use crate::gate::diagnostic::Severity;
+use crate::gate::input::locations::{location_in_text, location_of_reason};
 use crate::reconcile::consumer::advice;
 use crate::reconcile::consumer::fault::Fault;
 use crate::reconcile::consumer::readability::{self, Writer, parse_reader};

@@ -1,11 +1,12 @@
 //! Judges a Schema's change against the consumers of its subject, and reports each affected one. No IO.
 
-use super::details::{EntryDetails, location_in_text};
+use super::details::EntryDetails;
+use super::entry::Action;
 use crate::api::{Enforcement, Reason};
-use crate::codes;
-use crate::codes::CONSUMER_NOT_CHECKED;
+use crate::codes::{self, CONSUMER_NOT_CHECKED};
 use crate::compat::consumer::problems;
-use crate::gate::report::{Action, Diagnostic};
+use crate::gate::diagnostic::Diagnostic;
+use crate::gate::input::locations::location_in_text;
 use crate::reconcile::consumer::impact::{self, AffectedConsumer, Consumer, ParsedChange, Predecessors};
 use crate::reconcile::consumer::source::ConsumerSchema;
 use crate::reconcile::schema::report::advice::acknowledges;

@@ -4,11 +4,12 @@
 
 use std::path::Path;
 
+use super::entry::{Action, ReportEntry};
 use super::offline::{Assumptions, Compatibility, SchemaReview};
 use super::preflight::CheckedResources;
 use crate::api::Level;
 use crate::codes;
-use crate::gate::report::{Action, Diagnostic, ReportEntry};
+use crate::gate::diagnostic::Diagnostic;
 use crate::repository::coverage::levels::{UnreadCause, UnreadLevel};
 use crate::repository::past::levels;
 use crate::repository::past::revision::PlacedSchema;

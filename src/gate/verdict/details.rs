@@ -4,6 +4,7 @@ use std::collections::HashMap;
 use std::rc::Rc;
 
 use super::diff;
+use super::entry::{Action, ReportEntry};
 use crate::api::{AdviceStatus, Level, Reason, SchemaType};
 use crate::compat::advice::Code;
 use crate::compat::assess::{Assessed, Versions};
@@ -12,14 +13,14 @@ use crate::compat::formats;
 use crate::compat::hint::diff::of_fix;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::levels::directions;
-use crate::compat::model::profile::{CONFLUENT_7_9, CONFLUENT_8_3};
+use crate::compat::model::profile::CONFLUENT_7_9;
 use crate::compat::source::path::offset_of_path;
 use crate::gate::counterexample::{DecodingSide, SearchBudget};
-use crate::gate::report::{Action, Diagnostic, ReportEntry};
+use crate::gate::diagnostic::Diagnostic;
+use crate::gate::input::locations::location_in_text;
 use crate::reconcile::history::references::borrowed;
 use crate::reconcile::schema::evaluate::ComparisonInput;
 use crate::reconcile::schema::observed::Explained;
-use crate::repository::formats::pinpoint::Location;
 use crate::repository::resources::catalog::{Catalog, Snapshot};
 use crate::repository::resources::resource::Resource;
 use crate::schema::{CanonicalForm, Version};
@@ -36,32 +37,6 @@ pub struct EntryDetails<'a> {
     pub entry: &'a mut ReportEntry,
     /// Limits the number of searches for counterexamples.
     pub searches: &'a mut SearchBudget,
-}
-
-/// Locates a byte of a Schema's text. Without an offset, locates the field that holds the text.
-pub fn location_in_text(catalog: &Catalog, resource: &Resource, offset: Option<usize>) -> Location {
-    // The text may be in a ConfigMap.
-    let (owner, pointer) = catalog.text_holder(resource);
-    match offset {
-        Some(offset) => owner.document.locate_within(&pointer, offset),
-        None => owner.document.locate_field(&pointer),
-    }
-}
-
-/// Locates the part of a resource that an error with this reason is about.
-pub fn location_of_reason(catalog: &Catalog, resource: &Rc<Resource>, reason: &str) -> Location {
-    let reference_reasons = [Reason::ReferenceNotFound, Reason::ReferenceCycle, Reason::DependencyNotReady];
-    if reference_reasons.iter().any(|known| known.as_str() == reason) {
-        return resource.document.locate_field("/spec/references");
-    }
-    location_in_text(catalog, resource, offset_of_parse_error(catalog, resource))
-}
-
-/// Returns None if the text is valid, or cannot be resolved.
-fn offset_of_parse_error(catalog: &Catalog, resource: &Rc<Resource>) -> Option<usize> {
-    let snapshot = catalog.snapshot(resource, resource.text_and_references()?).ok()?;
-    let has_all_references = true;
-    super::invalid::find_first_error(&snapshot, &CONFLUENT_8_3, has_all_references)?.offset
 }
 
 impl EntryDetails<'_> {

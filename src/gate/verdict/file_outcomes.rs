@@ -7,10 +7,12 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
+use super::entry::Action;
+use super::file_entry::{FileEntry, Status};
 use super::preflight::CheckedResources;
 use crate::api::Reason;
 use crate::codes;
-use crate::gate::report::{Action, Diagnostic, FileEntry, Severity, Status};
+use crate::gate::diagnostic::{Diagnostic, Severity};
 use crate::repository::formats::pinpoint::Location;
 use crate::repository::inventory::{FileState, Inventory};
 use crate::repository::past::revision::Revision;

@@ -9,7 +9,7 @@ use std::rc::Rc;
 
 use super::file_outcomes::mark_as_old;
 use crate::codes;
-use crate::gate::report::Diagnostic;
+use crate::gate::diagnostic::Diagnostic;
 use crate::repository::formats::pinpoint::Location;
 use crate::repository::inventory::{FileState, Inventory};
 use crate::repository::paths;

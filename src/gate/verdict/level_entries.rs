@@ -1,9 +1,9 @@
 //! Plans or writes the `spec.levels` of a registry resource, with the operator's sweep.
 
+use super::entry::{Action, ReportEntry};
 use crate::api::{Reason, SchemaRegistry};
 use crate::codes;
 use crate::gate::remote::RegistryConnection;
-use crate::gate::report::{Action, ReportEntry};
 use crate::reconcile::dry_run::loaded::connect_only;
 use crate::reconcile::levels::plan::SubjectOutcome;
 use crate::reconcile::levels::summary::Summary;

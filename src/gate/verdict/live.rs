@@ -5,7 +5,8 @@
 use std::collections::HashMap;
 use std::rc::Rc;
 
-use super::details::{EntryDetails, location_in_text, location_of_reason};
+use super::details::EntryDetails;
+use super::entry::{Action, ReportEntry};
 use super::level_entries::LevelEntries;
 use super::manifests::{add_registry, producer_schema, valid_manifests};
 use super::preflight::CheckedResources;
@@ -14,13 +15,12 @@ use crate::api::{
     AdviceStatus, DriftPolicy, EarlierVersion, LastApplied, ManagedKind, Reason, SchemaRegistrySpec, SchemaStatus,
     ViolationStatus,
 };
-use crate::codes;
-use crate::codes::SUBJECT_NOT_MANAGED;
+use crate::codes::{self, SUBJECT_NOT_MANAGED};
 use crate::gate::counterexample::SearchBudget;
-use crate::gate::history::registered::matching_versions;
+use crate::gate::input::locations::{location_in_text, location_of_reason};
+use crate::gate::matching::registered::matching_versions;
 use crate::gate::progress::progress_bar;
 use crate::gate::remote::RegistryConnection;
-use crate::gate::report::{Action, ReportEntry};
 use crate::reconcile::common::conditions::Verdict;
 use crate::reconcile::common::object::{ObjectKey, key_of};
 use crate::reconcile::connection::CHECK_ACCESS;

@@ -6,12 +6,12 @@ use std::rc::Rc;
 use k8s_openapi::api::core::v1::ConfigMap;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 
+use super::entry::Action;
 use super::preflight::CheckedResources;
 use crate::api::{
     ImplementationChoice, Management, Schema, SchemaConsumer, SchemaRegistry, SchemaRegistrySpec, SubjectConfig,
 };
 use crate::gate::remote::RegistryConnection;
-use crate::gate::report::Action;
 use crate::reconcile::dry_run::manifests::Manifests;
 use crate::reconcile::{ObjectKey, key_of};
 use crate::repository::resources::catalog::Catalog;

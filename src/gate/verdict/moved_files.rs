@@ -2,10 +2,11 @@
 //!
 //! It would be registered under its new path, and the subject that clients use would get no more edits.
 
+use super::entry::{Action, ReportEntry};
 use super::producers::is_referenced;
 use crate::api::Reason;
 use crate::codes;
-use crate::gate::report::{Action, Diagnostic, ReportEntry};
+use crate::gate::diagnostic::Diagnostic;
 use crate::reconcile::producer::running_builds::is_import_path;
 use crate::repository::past::revision::{PlacedSchema, Revision};
 use crate::repository::paths;

@@ -5,10 +5,10 @@
 //!
 //! `ComparisonInput` is the input of a comparison: the new text and the earlier versions.
 
+use super::entry::{Edit, OverrideOffer, ReportEntry};
 use super::preflight::overrides_foreign_level;
 use crate::api::{Level, Override, SchemaSpec};
 use crate::compat::assess::Versions;
-use crate::gate::report::{Edit, OverrideOffer, ReportEntry};
 use crate::reconcile::history::references::borrowed;
 use crate::reconcile::schema::contract;
 use crate::reconcile::schema::evaluate::ComparisonInput;

@@ -4,9 +4,10 @@
 //!
 //! Lists of versions are oldest first.
 
-use super::details::{EntryDetails, location_in_text, location_of_reason};
+use super::details::EntryDetails;
+use super::entry::{Action, ReportEntry};
 use super::rules::{self, EarlierVersions, Facts, NoVerdictReason, OverrideEffect, Verdict};
-use super::{consumer_impact, invalid, offer, preflight};
+use super::{consumer_impact, offer, preflight};
 use crate::api::{Level, ReadyWhen, Reason, Schema};
 use crate::codes;
 use crate::compat::model::profile::Profile;
@@ -14,7 +15,8 @@ use crate::compat::verdicts::Answer;
 use crate::gate::counterexample::SearchBudget;
 use crate::gate::history::drafts;
 use crate::gate::history::reverts::{self, AcceptedTexts};
-use crate::gate::report::{Action, ReportEntry};
+use crate::gate::input::invalid;
+use crate::gate::input::locations::{location_in_text, location_of_reason};
 use crate::reconcile::common::messages::advice_status;
 use crate::reconcile::common::naming::is_key;
 use crate::reconcile::consumer::impact::AffectedConsumer;

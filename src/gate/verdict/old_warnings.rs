@@ -2,10 +2,10 @@
 
 use std::rc::Rc;
 
+use super::entry::{Action, ReportEntry};
 use super::preflight::CheckedResources;
 use super::warnings;
 use crate::codes;
-use crate::gate::report::{Action, ReportEntry};
 use crate::reconcile::schema::report::advice::{is_about_a_gap, is_about_lookups};
 use crate::repository::past::levels::config_resources;
 use crate::repository::past::merge::ResourceMatcher;

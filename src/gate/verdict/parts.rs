@@ -3,8 +3,8 @@
 //! A change of such a file is judged in the files that use it. Access rules and policies must not judge a subject that
 //! will never exist.
 
+use super::entry::{Action, ReportEntry};
 use crate::api::Reason;
-use crate::gate::report::{Action, ReportEntry};
 use crate::reconcile::ObjectKey;
 use crate::repository::past::schema_past::SchemaPast;
 use crate::repository::resources::catalog::Catalog;

@@ -4,11 +4,13 @@ use std::cell::RefCell;
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use super::details::{EntryDetails, location_in_text};
+use super::details::EntryDetails;
+use super::entry::{Action, ReportEntry};
 use super::offline::Assumptions;
 use crate::api::{AdviceStatus, Enforcement, Level, Reason, SchemaPolicy, SchemaType, ViolatedRule, recorded};
 use crate::codes;
-use crate::gate::report::{Action, Diagnostic, ReportEntry, Severity};
+use crate::gate::diagnostic::{Diagnostic, Severity};
+use crate::gate::input::locations::location_in_text;
 use crate::policy::{self, Import, PolicyReview, PolicyScope, PolicySet, Precedent, PriorVersions, next_tags};
 use crate::reconcile::common::naming::is_key;
 use crate::reconcile::has_reason;

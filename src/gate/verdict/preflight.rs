@@ -2,10 +2,10 @@
 
 use std::rc::Rc;
 
+use super::entry::{Action, ReportEntry};
 use crate::api::Reason;
 use crate::codes;
 use crate::compat::diff::listed;
-use crate::gate::report::{Action, ReportEntry};
 use crate::reconcile::ObjectKey;
 use crate::reconcile::bindings::access::{Denied, denial};
 use crate::reconcile::bindings::registries::{Access, may_override};

@@ -3,12 +3,12 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
+use super::entry::{Action, AppliedState};
 use super::manifests::add_registry;
 use super::preflight::{CheckedResources, empty_entry};
 use crate::api::AdviceStatus;
 use crate::codes;
 use crate::gate::remote::RegistryConnection;
-use crate::gate::report::{Action, AppliedState};
 use crate::reconcile::dry_run::loaded::connect_only;
 use crate::reconcile::levels::removed::{reset, reset_entries};
 use crate::reconcile::settings::{Removal, only_level};

@@ -7,10 +7,11 @@ use std::collections::HashMap;
 use std::path::PathBuf;
 use std::rc::Rc;
 
+use super::entry::{Action, ReportEntry};
 use super::judge::Judge;
 use super::preflight::CheckedResources;
 use crate::compat::model::profile::CONFLUENT_8_3;
-use crate::gate::report::{Action, ReportEntry, Severity};
+use crate::gate::diagnostic::Severity;
 use crate::repository::inventory::Inventory;
 use crate::repository::past::revision::Revision;
 use crate::repository::resources::catalog::Snapshot;

@@ -4,13 +4,16 @@
 use std::collections::HashSet;
 use std::rc::Rc;
 
+use super::deployment;
+use super::entry::{Action, ReportEntry};
 use super::offline::{Assumptions, Compatibility, SchemaReview};
 use super::preflight::{self, CheckedResources};
 use super::producers::is_referenced;
-use super::{deployment, details};
 use crate::api::{DeletionPolicy, Level, LevelEntry};
 use crate::codes;
-use crate::gate::report::{Action, Diagnostic, Report, ReportEntry};
+use crate::gate::diagnostic::Diagnostic;
+use crate::gate::input::locations::location_in_text;
+use crate::gate::report::Report;
 use crate::reconcile::bindings::entries::MatchedEntry;
 use crate::reconcile::common::force::ForceMark;
 use crate::reconcile::producer::running_builds::is_import_path;
@@ -176,7 +179,7 @@ fn warn_of_changed_subject(placed: &PlacedSchema, past: &SchemaPast, entry: &mut
             "; if it was wrong, add {{subject: {to:?}, code: SubjectChanged, reason: corrected}} to the list \"acknowledge\" there"
         );
     }
-    entry.warn(codes::SUBJECT_CHANGED, message, details::location_in_text(&placed.catalog, &placed.resource, None));
+    entry.warn(codes::SUBJECT_CHANGED, message, location_in_text(&placed.catalog, &placed.resource, None));
 }
 
 fn keeps_subject(placed: &PlacedSchema, past: &SchemaPast) -> bool {
@@ -196,7 +199,7 @@ fn warn_of_shared_subject(placed: &PlacedSchema, past: &SchemaPast, assumptions:
                 "another file declares subject {:?} too, and one registry would not accept both: {first_violation}",
                 placed.subject
             );
-            let location = details::location_in_text(&placed.catalog, &placed.resource, None);
+            let location = location_in_text(&placed.catalog, &placed.resource, None);
             entry.warn(codes::SUBJECT_SHARED, message, location);
             return;
         }

@@ -2,7 +2,7 @@
 
 use super::input::Input;
 use super::report::Audit;
-use crate::gate::verdict::details::location_in_text;
+use crate::gate::input::locations::location_in_text;
 use crate::gate::verdict::policies::{as_version, past_of};
 use crate::policy;
 use crate::registry::archive::model::matches_any;

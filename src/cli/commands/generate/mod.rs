@@ -11,12 +11,14 @@ use crate::api::Level;
 use crate::cli::output::{self, files, message_line, print_warning};
 use crate::compat::diff::listed;
 use crate::compat::model::profile::CONFLUENT_8_3;
-use crate::gate::report::{Action, ReportEntry, Severity};
-use crate::gate::verdict::invalid::{self, SchemaErrorCause};
+use crate::gate::diagnostic::Severity;
+use crate::gate::input::invalid::{self, SchemaErrorCause};
+use crate::gate::input::locations::location_in_text;
+use crate::gate::verdict::entry::{Action, ReportEntry};
+use crate::gate::verdict::file_outcomes;
 use crate::gate::verdict::judge::Judge;
 use crate::gate::verdict::offline::Assumptions;
 use crate::gate::verdict::preflight::CheckedResources;
-use crate::gate::verdict::{details, file_outcomes};
 use crate::repository::error::CommandError;
 use crate::repository::inventory::{FileState, Inventory};
 use crate::repository::past::revision::Revision;
@@ -154,7 +156,7 @@ fn skip_own_file_references(checked: &mut CheckedResources, revision: &Revision,
         let snapshot = resource.schema().and_then(|schema| catalogs[&resource.id].snapshot(resource, schema).ok());
         let invalid = snapshot.and_then(|snapshot| invalid::find_first_error(&snapshot, &CONFLUENT_8_3, true));
         if let Some(invalid) = invalid.filter(|invalid| invalid.cause == SchemaErrorCause::OwnFileReference) {
-            let place = details::location_in_text(catalogs[&resource.id], resource, invalid.offset);
+            let place = location_in_text(catalogs[&resource.id], resource, invalid.offset);
             causes.insert(resource.id, format!("{place}: {}", invalid.message));
         }
     }

@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use super::search::Attempt;
 use super::steps::{Omission, Step, name_of};
 use crate::codes::RELEASE_SKIPPED;
-use crate::gate::report::ReportEntry;
+use crate::gate::verdict::entry::ReportEntry;
 use crate::reconcile::ObjectKey;
 use crate::repository::resources::resource::Resource;
 

@@ -12,14 +12,15 @@ use std::collections::HashMap;
 
 use self::change::SchemaChange;
 pub use self::files::is_referenced;
-use super::details::location_in_text;
-use super::preflight::CheckedResources;
 use crate::api::{AdviceStatus, ImplementationChoice};
 use crate::codes::{LEVEL_NOT_SET, REFERENCE_BEHIND};
 use crate::compat::advice::{Code, UNION_REMEDY};
 use crate::compat::diff::listed;
 use crate::compat::model::profile::Profile;
-use crate::gate::report::{Action, Diagnostic, ReportEntry};
+use crate::gate::diagnostic::Diagnostic;
+use crate::gate::input::locations::location_in_text;
+use crate::gate::verdict::entry::{Action, ReportEntry};
+use crate::gate::verdict::preflight::CheckedResources;
 use crate::reconcile::producer::obstacle::LookupProblem;
 use crate::reconcile::schema::report::advice::{acknowledges, is_about_a_gap};
 use crate::repository::past::levels;

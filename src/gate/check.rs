@@ -1,33 +1,14 @@
 //! `check` and `plan`: validates resources, and compares them with a registry or an earlier revision.
-//!
-//! `input` reads the units, `review` judges them, and `gaps` reports the changes that got no verdict.
 
-mod conditional_warning;
-mod cross_environment;
-mod dropped_output;
-mod environments;
-mod former;
-mod gaps;
-pub mod input;
-pub mod options;
-mod platform;
-mod possible;
-pub mod review;
-mod revisions;
-mod selection;
-pub mod units;
-pub mod unread;
-mod unrendered;
-mod without_deployer;
-
-use std::collections::HashSet;
-
-use self::options::Options;
-use self::review::{Preview, Review};
 use crate::compat::diff::listed;
+use crate::gate::input::dropped_output;
+use crate::gate::input::options::Options;
+use crate::gate::input::read::read_input;
 use crate::gate::remote::Connect;
-use crate::gate::report::{Diagnostic, Report};
-use crate::gate::verdict::{file_outcomes, warnings};
+use crate::gate::report::Report;
+use crate::gate::verdict::file_outcomes;
+use crate::gate::verdict::review::{Preview, Review};
+use crate::gate::verdict::unchecked::unchecked_parts;
 use crate::repository::error::CommandError;
 use crate::repository::paths;
 use crate::repository::tree::disk::Disk;
@@ -40,7 +21,7 @@ pub fn run(options: &Options, preview: Option<Preview>, connect: &dyn Connect) -
         let checked = options.paths.first().map_or(paths::current_directory(), |path| path);
         disk = disk.with_absent_files(&paths::absolute(checked))?;
     }
-    let input = input::read_input(options, &disk, options.asks_a_registry(is_plan), is_plan)?;
+    let input = read_input(options, &disk, options.asks_a_registry(is_plan), is_plan)?;
     let review = Review { options, is_plan, preview, connect, disk: &disk, input: &input };
     let mut report = review.report_on_all()?;
     report.fail_on = options.fail_on.clone();
@@ -75,28 +56,4 @@ pub fn run(options: &Options, preview: Option<Preview>, connect: &dyn Connect) -
     // The process is about to end, and freeing a large repository piece by piece takes a tenth of the command's time.
     std::mem::forget(input);
     Ok(report)
-}
-
-/// Collects the findings about everything that the verdicts in `report` do not cover.
-///
-/// The most specific ones come last, because a later finding replaces an earlier `FileSkipped` for the same place.
-pub fn unchecked_parts(review: &Review<'_>, report: &Report) -> Result<Vec<Diagnostic>, CommandError> {
-    let input = review.input;
-    let mut findings = conditional_warning::relevant_findings(&input.conditional_warnings, report);
-    if let Some(gaps) = &input.gaps {
-        findings.extend(conditional_warning::relevant_findings(&gaps.conditional_warnings, report));
-    }
-    findings.extend(input.warnings.iter().cloned());
-    findings.extend(warnings::flux_patch_warnings(&input.flux_kustomizations, &input.applied_deployers, report));
-
-    // These environments may not be deployed, so their problems become warnings.
-    for (unit, file) in &input.possible_units {
-        let name = unit.environment.as_deref().unwrap_or_default();
-        let unit_report = review.report_on(unit, &mut HashSet::new())?;
-        findings.extend(possible::unreported_problem(name, file, &unit_report, report));
-    }
-    if let Some(gaps) = &input.gaps {
-        findings.extend(gaps.findings.iter().cloned());
-    }
-    Ok(findings)
 }

@@ -4,9 +4,9 @@
 
 use std::collections::HashSet;
 
-use super::input::CheckInput;
+use super::read::CheckInput;
 use crate::codes;
-use crate::gate::report::Diagnostic;
+use crate::gate::diagnostic::Diagnostic;
 use crate::repository::formats::pinpoint::Location;
 use crate::repository::paths;
 use crate::repository::resources::resource::Role;

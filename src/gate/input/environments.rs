@@ -9,7 +9,7 @@ use super::conditional_warning::ConditionalWarning;
 use super::options::Options;
 use super::selection::select_environments;
 use super::unrendered::{self, file_skipped};
-use crate::gate::report::Diagnostic;
+use crate::gate::diagnostic::Diagnostic;
 use crate::repository::environments::discovery::FoundEnvironments;
 use crate::repository::environments::earlier::{EarlierEnvironment, counterpart_of, is_same_environment};
 use crate::repository::environments::relevance::ChangedRevisions;

@@ -1,9 +1,9 @@
 //! Finds a Schema of any commit among the versions of a registry, as `lookup` does. Reads only.
 
+use super::comparison::{Match, VersionMatcher};
+use super::local::local_schema;
+use super::outcome::Mismatch;
 use crate::api::Follow;
-use crate::gate::lookup::comparison::{Match, VersionMatcher};
-use crate::gate::lookup::input::local_schema;
-use crate::gate::lookup::outcome::Mismatch;
 use crate::reconcile::history::MAX_VERSIONS;
 use crate::reconcile::{Connection, Result};
 use crate::registry::Stored;

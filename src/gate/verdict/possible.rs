@@ -5,15 +5,15 @@
 
 use std::path::Path;
 
-use super::unrendered::file_skipped;
+use super::entry::{Action, ReportEntry};
 use crate::codes;
-use crate::gate::report::{Action, Diagnostic, Report, ReportEntry};
-use crate::repository::resources::resource::Resource;
+use crate::gate::diagnostic::Diagnostic;
+use crate::gate::input::possible::ADVICE;
+use crate::gate::input::unrendered::file_skipped;
+use crate::gate::report::Report;
 
 /// The warnings that count as problems, because the change loses a level or a subject.
 const LOSSES: [&str; 3] = [codes::LEVEL_LOOSENED, codes::SUBJECT_DELETED, codes::SUBJECT_CHANGED];
-
-const ADVICE: &str = "list it under environments in registrar.yaml, or this file under exclude";
 
 /// Warns of the first problem in the environment's `own` report that the `judged` environments do not share. `file`
 /// defines the environment.
@@ -47,14 +47,4 @@ fn is_reported_in(report: &Report, entry: &ReportEntry) -> bool {
             && other.changes == entry.changes
             && first_problem(other).is_some()
     })
-}
-
-/// Warns of a SubjectConfig or a consumer that only a possible environment has.
-pub fn unused_setting(name: &str, file: &Path, setting: &Resource) -> Diagnostic {
-    let kind = &setting.kind;
-    let resource = &setting.key.name;
-    file_skipped(
-        file,
-        format!("environment {name:?} is not checked; {ADVICE}; its {kind} {resource:?} concerns a changed Schema"),
-    )
 }

@@ -9,12 +9,12 @@ use std::path::{Path, PathBuf};
 
 use super::conditional_warning::{AffectedSchemas, ConditionalWarning};
 use super::environments::{Environments, RenderPurpose, RenderedEnvironment};
+use super::in_place::{InPlaceComparison, finding_for_text};
 use super::options::Options;
 use super::unrendered::{all_text, file_skipped};
 use crate::api::Level;
 use crate::codes;
-use crate::gate::report::{Diagnostic, Severity};
-use crate::gate::verdict::in_place::{InPlaceComparison, finding_for_text};
+use crate::gate::diagnostic::{Diagnostic, Severity};
 use crate::repository::coverage::judged::JudgedTexts;
 use crate::repository::coverage::levels::{UnreadLevel, unread_levels};
 use crate::repository::coverage::policies::declares_policies;

@@ -10,9 +10,9 @@ use crate::repository::formats::json_links::{Link, Links};
 use crate::repository::formats::pinpoint;
 use crate::repository::formats::position::{LineIndex, Position};
 use crate::repository::resources::catalog::Snapshot;
-use crate::schema::json::uri;
+use crate::schema::json::{self, uri};
 use crate::schema::json_text::Json;
-use crate::schema::{CanonicalForm, Reading, avro, comment_hides_definitions, is_plainly_another_type, json, protobuf};
+use crate::schema::{CanonicalForm, Reading, avro, comment_hides_definitions, is_plainly_another_type, protobuf};
 
 /// The import prefixes of the Protobuf files that registries have built in.
 const BUILT_IN: [&str; 3] = ["google/protobuf/", "google/type/", "confluent/"];

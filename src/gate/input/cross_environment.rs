@@ -11,7 +11,7 @@ use super::environments::{RenderPurpose, RenderedEnvironment};
 use super::{possible, unrendered};
 use crate::api::Follow;
 use crate::codes;
-use crate::gate::report::Diagnostic;
+use crate::gate::diagnostic::Diagnostic;
 use crate::repository::coverage::levels::UnreadLevel;
 use crate::repository::formats::pinpoint::Location;
 use crate::repository::inventory::Inventory;

@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use super::input::{LocalSchema, with_inlined_types};
+use super::local::{LocalSchema, with_inlined_types};
 use super::outcome::{Likeness, Mismatch};
 use crate::api::{Reason, ReferenceStatus, SchemaReference, SchemaType};
 use crate::compat::diff::{Changes, Content};

@@ -6,7 +6,7 @@ use crate::api::{Level, Reason};
 use crate::codes;
 use crate::compat::model::profile::Profile;
 use crate::compat::verdicts::Answer;
-use crate::gate::report::Diagnostic;
+use crate::gate::diagnostic::Diagnostic;
 use crate::reconcile::history::History;
 use crate::reconcile::schema::evaluate::ComparisonInput;
 use crate::reconcile::schema::observed::Explained;

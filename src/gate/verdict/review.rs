@@ -5,27 +5,27 @@ use std::collections::{HashMap, HashSet};
 use std::path::Path;
 use std::rc::Rc;
 
-use super::input::CheckInput;
-use super::options::Options;
-use super::units::ReviewUnit;
+use super::entry::{Action, ReportEntry};
+use super::judge::Judge;
+use super::offline::{Assumptions, SchemaReview};
+use super::policies::{self, Policies};
+use super::preflight::CheckedResources;
+use super::resets::Resets;
 use super::unread::withhold_verdicts;
+use super::{
+    already_invalid, deployment, file_outcomes, generated_files, old_warnings, precedents, undeclared, warnings,
+};
 use crate::api::ReadyWhen;
 use crate::codes;
+use crate::gate::diagnostic::Diagnostic;
 use crate::gate::history::applied::AppliedHistory;
 use crate::gate::history::reverts::possible_reverts;
+use crate::gate::input::options::Options;
+use crate::gate::input::read::CheckInput;
+use crate::gate::input::units::ReviewUnit;
 use crate::gate::plan::predicted;
 use crate::gate::remote::{Connect, RegistryConnection, block_on};
-use crate::gate::report::combine;
-use crate::gate::report::{Action, BASE_IS_ASSUMED, Diagnostic, Report, ReportEntry};
-use crate::gate::verdict::judge::Judge;
-use crate::gate::verdict::offline::{Assumptions, SchemaReview};
-use crate::gate::verdict::policies::{self, Policies};
-use crate::gate::verdict::precedents;
-use crate::gate::verdict::preflight::CheckedResources;
-use crate::gate::verdict::resets::Resets;
-use crate::gate::verdict::{
-    already_invalid, deployment, file_outcomes, generated_files, old_warnings, undeclared, warnings,
-};
+use crate::gate::report::{Report, combine};
 use crate::policy::{PolicyScope, PolicySet};
 use crate::repository::error::CommandError;
 use crate::repository::inventory::Inventory;
@@ -41,6 +41,9 @@ use crate::repository::renderers::kustomization::Kustomization;
 use crate::repository::resources::resource::{Resource, ResourceId, ResourceSource, Role};
 use crate::repository::tree::Tree;
 use crate::repository::tree::disk::Disk;
+
+/// The note on a rejection that no registry has confirmed.
+pub const BASE_IS_ASSUMED: &str = "the base's versions are assumed to be registered; if one was rejected, check with --registry, or against the last applied commit";
 
 const POLICIES_ONLY_WARN: &str =
     "policies only warn here, because a violation blocks only if it is new; add --registry, --against or --against-git";

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::comparison::{Match, VersionMatcher};
-use super::input::LocalSchema;
+use super::local::LocalSchema;
 use super::outcome::{FoundVersion, Likeness, LookupOutcome, Mismatch, Missing};
 use crate::reconcile::{Connection, Result};
 use crate::schema::{SchemaId, Version};

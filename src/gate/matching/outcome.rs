@@ -1,6 +1,6 @@
 //! The result of looking one schema up, and its message.
 
-use super::input::{Delivery, LocalSchema};
+use super::local::{Delivery, LocalSchema};
 use crate::compat::diff::{Changes, listed};
 use crate::schema::{SchemaId, Version};
 

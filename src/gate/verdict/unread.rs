@@ -5,9 +5,9 @@
 
 use std::collections::HashSet;
 
+use super::entry::Action;
+use super::preflight::{CheckedResources, newer_fields};
 use crate::codes;
-use crate::gate::report::Action;
-use crate::gate::verdict::preflight::{CheckedResources, newer_fields};
 use crate::matching::has_word;
 use crate::reconcile::other_levels::UnreadableFile;
 use crate::repository::formats::validate::Validator;

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use super::conditional_warning::{AffectedSchemas, ConditionalWarning};
 use crate::codes;
 use crate::compat::diff::listed;
-use crate::gate::report::Diagnostic;
+use crate::gate::diagnostic::Diagnostic;
 use crate::repository::environments::discovery::FoundEnvironments;
 use crate::repository::environments::relevance::ChangedRevisions;
 use crate::repository::environments::unchecked::{

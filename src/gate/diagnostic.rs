@@ -1,0 +1,81 @@
+//! An error or a warning about a place in a file.
+
+use serde::Serialize;
+
+use crate::repository::formats::pinpoint::Location;
+
+#[derive(Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Severity {
+    Error,
+    Warning,
+}
+
+/// An error or a warning, with its place in a file.
+#[derive(Clone, Serialize)]
+pub struct Diagnostic {
+    pub severity: Severity,
+    /// A rule, an advice code or a reason.
+    pub code: String,
+    pub message: String,
+    pub hint: Option<String>,
+    /// The hint as lines of a diff, if it is short.
+    #[serde(skip)]
+    pub fix: Vec<String>,
+    pub location: Location,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub environments: Vec<String>,
+    /// Whether it is a warning that this change did not cause.
+    #[serde(skip)]
+    pub is_old: bool,
+    /// Whether it may not apply to this user, so that `--fail-on` selects it only by its code.
+    #[serde(skip)]
+    pub is_tentative: bool,
+    /// Whether it is a violation of the compatibility level.
+    #[serde(skip)]
+    pub is_violation: bool,
+}
+
+impl Severity {
+    pub fn as_str(self) -> &'static str {
+        if self == Severity::Error { "error" } else { "warning" }
+    }
+}
+
+impl Diagnostic {
+    pub fn error(code: impl ToString, message: impl ToString, location: Location) -> Diagnostic {
+        Diagnostic { severity: Severity::Error, ..Diagnostic::warning(code, message, location) }
+    }
+
+    pub fn warning(code: impl ToString, message: impl ToString, location: Location) -> Diagnostic {
+        Diagnostic {
+            severity: Severity::Warning,
+            code: code.to_string(),
+            message: message.to_string(),
+            hint: None,
+            fix: Vec::new(),
+            location,
+            environments: Vec::new(),
+            is_old: false,
+            is_tentative: false,
+            is_violation: false,
+        }
+    }
+
+    /// A suffix that names its environments, unless they are the `known` ones.
+    pub fn environments_unless(&self, known: &[String]) -> String {
+        if self.environments == known { String::new() } else { environments_suffix(&self.environments) }
+    }
+
+    pub fn message_with_hint(&self) -> String {
+        match &self.hint {
+            Some(hint) => format!("{}; {hint}", self.message),
+            None => self.message.clone(),
+        }
+    }
+}
+
+/// A suffix that names environments. Empty without any.
+pub fn environments_suffix(names: &[String]) -> String {
+    if names.is_empty() { String::new() } else { format!(" (in {})", names.join(", ")) }
+}

@@ -1,0 +1,22 @@
+//! Reads the working tree, its environments and the base, and splits them into the units that are judged separately.
+//!
+//! Start with `read`. `gaps` reports the changes that will get no verdict, and `invalid` says why a text is not valid.
+
+pub mod conditional_warning;
+mod cross_environment;
+pub mod dropped_output;
+mod environments;
+mod former;
+mod gaps;
+mod in_place;
+pub mod invalid;
+pub mod locations;
+pub mod options;
+mod platform;
+pub mod possible;
+pub mod read;
+mod revisions;
+mod selection;
+pub mod units;
+pub mod unrendered;
+mod without_deployer;

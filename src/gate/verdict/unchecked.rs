@@ -1,0 +1,66 @@
+//! Reports the parts of the input that the verdicts do not cover.
+
+use std::collections::HashSet;
+
+use super::entry::{Action, ReportEntry};
+use super::review::Review;
+use super::{possible, warnings};
+use crate::gate::diagnostic::Diagnostic;
+use crate::gate::input::conditional_warning::{AffectedSchemas, ConditionalWarning};
+use crate::gate::report::Report;
+use crate::repository::error::CommandError;
+
+/// Collects the findings about everything that the verdicts in `report` do not cover.
+///
+/// The most specific ones come last, because a later finding replaces an earlier `FileSkipped` for the same place.
+pub fn unchecked_parts(review: &Review<'_>, report: &Report) -> Result<Vec<Diagnostic>, CommandError> {
+    let input = review.input;
+    let mut findings = relevant_findings(&input.conditional_warnings, report);
+    if let Some(gaps) = &input.gaps {
+        findings.extend(relevant_findings(&gaps.conditional_warnings, report));
+    }
+    findings.extend(input.warnings.iter().cloned());
+    findings.extend(warnings::flux_patch_warnings(&input.flux_kustomizations, &input.applied_deployers, report));
+
+    // These environments may not be deployed, so their problems become warnings.
+    for (unit, file) in &input.possible_units {
+        let name = unit.environment.as_deref().unwrap_or_default();
+        let unit_report = review.report_on(unit, &mut HashSet::new())?;
+        findings.extend(possible::unreported_problem(name, file, &unit_report, report));
+    }
+    if let Some(gaps) = &input.gaps {
+        findings.extend(gaps.findings.iter().cloned());
+    }
+    Ok(findings)
+}
+
+impl AffectedSchemas {
+    fn includes(&self, entry: &ReportEntry) -> bool {
+        match self {
+            AffectedSchemas::Any => true,
+            AffectedSchemas::PlainFiles => entry.is_plain,
+            AffectedSchemas::InEnvironment(name) => entry.environments.contains(name),
+            AffectedSchemas::NamedIn(text) => {
+                entry.subject.as_ref().is_some_and(|subject| text.contains(topic_of(subject)))
+            }
+        }
+    }
+}
+
+/// Strips a subject's context and suffix: `:.shop:orders-value` becomes `orders`.
+fn topic_of(subject: &str) -> &str {
+    let topic = subject.strip_suffix("-value").or(subject.strip_suffix("-key")).unwrap_or(subject);
+    topic.rsplit(':').next().unwrap_or(topic)
+}
+
+/// Returns the warnings that concern an updated Schema in `report`.
+fn relevant_findings(warnings: &[ConditionalWarning], report: &Report) -> Vec<Diagnostic> {
+    let is_updated_schema = |entry: &ReportEntry| entry.kind == "Schema" && entry.action == Action::Update;
+    let mut findings = Vec::new();
+    for warning in warnings {
+        if report.entries.iter().any(|entry| is_updated_schema(entry) && warning.concern.includes(entry)) {
+            findings.push(warning.finding.clone());
+        }
+    }
+    findings
+}
