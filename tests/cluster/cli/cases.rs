@@ -56,7 +56,10 @@ async fn each_command_gives_a_report_or_an_error(
     let run = async |line: String| {
         let Output { code, stdout, stderr, .. } = workspace.pipe(&format!("{line} -o json"), "").await;
         let has_report = stdout.parse::<serde_json::Value>().is_ok();
-        assert!(has_report || (code == 2 && stderr.starts_with("error")), "{line}: {code}\n{stdout}{stderr}");
+        assert!(
+            has_report || (code == 2 && stderr.starts_with("schema-registrar: ")),
+            "{line}: {code}\n{stdout}{stderr}"
+        );
     };
     let flags = crate::backup::support::flags(&registry.url());
 
