@@ -1,33 +1,34 @@
 //! `check` and `plan`: validates resources, and compares them with a registry or an earlier revision.
 
+use std::collections::HashSet;
+
 use crate::compat::diff::listed;
 use crate::gate::input::dropped_output;
 use crate::gate::input::options::Options;
 use crate::gate::input::read::read_input;
+use crate::gate::plan::{predicted, preview};
 use crate::gate::remote::Connect;
 use crate::gate::report::Report;
 use crate::gate::verdict::file_outcomes;
-use crate::gate::verdict::review::{Preview, Review};
+use crate::gate::verdict::result::UnitResult;
+use crate::gate::verdict::review::Review;
 use crate::gate::verdict::unchecked::unchecked_parts;
 use crate::repository::error::CommandError;
 use crate::repository::paths;
 use crate::repository::tree::disk::Disk;
 
-/// Runs `check`, or with a `preview` `plan`, and returns its report.
-pub fn run(options: &Options, preview: Option<Preview>, connect: &dyn Connect) -> Result<Report, CommandError> {
-    let is_plan = preview.is_some();
+/// Runs `check` or `plan`, and returns its report.
+pub fn run(options: &Options, is_plan: bool, connect: &dyn Connect) -> Result<Report, CommandError> {
     let mut disk = Disk::excluding_path(options.against.as_deref().map(paths::absolute));
     if options.against_git.is_some() {
         let checked = options.paths.first().map_or(paths::current_directory(), |path| path);
         disk = disk.with_absent_files(&paths::absolute(checked))?;
     }
     let input = read_input(options, &disk, options.asks_a_registry(is_plan), is_plan)?;
-    let review = Review { options, is_plan, preview, connect, disk: &disk, input: &input };
-    let mut report = review.report_on_all()?;
-    report.fail_on = options.fail_on.clone();
-    report.is_verbose = options.verbose;
-
-    let unchecked = unchecked_parts(&review, &report)?;
+    let review = Review { options, is_plan, connect, disk: &disk, input: &input };
+    let results = results_of_units(&review)?;
+    let unchecked = unchecked_parts(&review, &results)?;
+    let mut report = Report::of_units(results, options);
     file_outcomes::attach_findings(&mut report.files, unchecked);
     file_outcomes::attach_findings(&mut report.files, dropped_output::warnings(&input));
 
@@ -56,4 +57,30 @@ pub fn run(options: &Options, preview: Option<Preview>, connect: &dyn Connect) -
     // The process is about to end, and freeing a large repository piece by piece takes a tenth of the command's time.
     std::mem::forget(input);
     Ok(report)
+}
+
+fn results_of_units(review: &Review<'_>) -> Result<Vec<UnitResult>, CommandError> {
+    let mut results = Vec::new();
+    let mut continued = HashSet::new();
+    for unit in &review.input.units {
+        let mut judged = review.judge(unit)?;
+        if unit.environment.is_none() && review.options.cluster.is_none() {
+            let base = unit.base.as_ref().map(|base| &base.tip);
+            judged.notes.extend(predicted::add_warnings(
+                &unit.head,
+                base,
+                &mut judged.checked,
+                review.asks_a_registry(),
+            ));
+        }
+        if review.is_plan {
+            preview::add(review, unit, &mut judged.checked)?;
+        }
+        continued.extend(judged.continued_schemas());
+        results.push(review.complete(judged)?);
+    }
+    for (name, former) in &review.input.removed_environments {
+        results.push(review.removed_environment(name, former, &continued));
+    }
+    Ok(results)
 }

@@ -62,6 +62,12 @@ impl Diagnostic {
         }
     }
 
+    /// Whether it fails the command: it is an error, or a value of `--fail-on` selects it.
+    pub fn fails(&self, fail_on: &[String]) -> bool {
+        let selects = |value: &String| (value == "advice" && !self.is_tentative) || *value == self.code;
+        self.severity == Severity::Error || fail_on.iter().any(selects)
+    }
+
     /// A suffix that names its environments, unless they are the `known` ones.
     pub fn environments_unless(&self, known: &[String]) -> String {
         if self.environments == known { String::new() } else { environments_suffix(&self.environments) }

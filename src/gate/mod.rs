@@ -1,6 +1,7 @@
 //! Judges a change to a repository, and carries it out for `apply`. The result is a `report`, which `cli` prints.
 //!
-//! Start with `check` or `apply`. It may use `repository` and `reconcile`, but parses no flags.
+//! Start with `check` or `apply`. The layers below them are `report`, `plan`, `verdict`, `history`, `matching` and
+//! `input`. It may use `repository` and `reconcile`, but parses no flags.
 
 pub mod apply;
 pub mod check;

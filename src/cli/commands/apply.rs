@@ -89,7 +89,7 @@ pub fn run(arguments: &ApplyArguments) -> Result<u8, CommandError> {
     if let (Some(applied_ref), Some(WriteRight::Denied(warning))) = (&applied_ref, &right) {
         options.against_git = applied_ref.default_revision();
         let is_plan = false;
-        let report = Report { warnings: vec![warning.clone()], ..check::run(&options, /* preview */ None, &connect)? };
+        let report = Report { warnings: vec![warning.clone()], ..check::run(&options, is_plan, &connect)? };
         output::print(&render_report(&report, input.output)?)?;
         return Ok(report.exit_code(is_plan));
     }

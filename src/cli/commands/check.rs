@@ -9,7 +9,6 @@ use crate::cli::{output, values};
 use crate::compat::model::profile::Profile;
 use crate::gate::check;
 use crate::gate::input::options::Options;
-use crate::gate::plan::preview;
 use crate::repository::error::CommandError;
 
 #[derive(clap::Args, Debug)]
@@ -95,9 +94,7 @@ impl CheckArguments {
 }
 
 pub fn run(arguments: &CheckArguments, is_plan: bool) -> Result<u8, CommandError> {
-    let report = check::run(&arguments.options(), is_plan.then_some(preview::add), &async || {
-        arguments.connection.connect().await
-    })?;
+    let report = check::run(&arguments.options(), is_plan, &async || arguments.connection.connect().await)?;
     output::print(&render_report(&report, arguments.output)?)?;
     Ok(report.exit_code(is_plan))
 }

@@ -20,6 +20,7 @@ use crate::gate::plan::selection::Selection;
 use crate::gate::remote::{Connect, block_on};
 use crate::gate::report::Report;
 use crate::gate::verdict::entry::Action;
+use crate::gate::verdict::result::UnitResult;
 use crate::gate::verdict::review::Review;
 use crate::repository::error::CommandError;
 use crate::repository::paths;
@@ -50,7 +51,7 @@ pub fn run(
     let selection = Selection::of(&unit.head, named_paths);
     let earlier = AppliedHistory::new(unit, &options, applied_revision);
     let tags = earlier.fetch_tags();
-    let review = Review { options: &options, is_plan: true, preview: None, connect, disk: &disk, input: &input };
+    let review = Review { options: &options, is_plan: true, connect, disk: &disk, input: &input };
 
     let is_waived = permissions.new_registry;
     let ref_check = applied_ref.map(|applied_ref| RefCheck {
@@ -90,11 +91,12 @@ pub fn run(
 }
 
 async fn carry_out(plan: Plan, request: &Request<'_>) -> Result<Report, CommandError> {
-    let Plan { decision, mut report, mut checked, notes, steps } = plan;
+    let Plan { decision, result, mut checked, notes, steps } = plan;
     let weaker_levels = || Vec::from_iter(outcome::warning_of_weaker_levels(request, &steps.planned));
     let warnings = match decision {
         Decision::Refuse(reasons) => return Err(refusal([reasons, weaker_levels()].concat())),
         Decision::Reject => {
+            let mut report = report_of(result, request);
             report.closing_notes.push("nothing was written".to_owned());
             report.notes.extend(steps.resets.note_if_not_written());
             report.warnings = weaker_levels();
@@ -105,7 +107,7 @@ async fn carry_out(plan: Plan, request: &Request<'_>) -> Result<Report, CommandE
 
     let before = outcome::seen_by_plan(&steps.planned.schemas);
     let mut writes = Writes::default();
-    let error = writes.carry_out(steps, &report, request).await.err();
+    let error = writes.carry_out(steps, &result, request).await.err();
 
     outcome::report_settings(&mut checked, &writes);
     outcome::report_outcome(&request.selection.catalog, &mut checked, &before, writes.resources);
@@ -114,6 +116,12 @@ async fn carry_out(plan: Plan, request: &Request<'_>) -> Result<Report, CommandE
         resource.consumer().is_none() && matches!(entry.action, Action::Rejected | Action::Unknown)
     });
     let closing_notes = Vec::from_iter((is_unfinished || error.is_some()).then(|| UNFINISHED.to_owned()));
-    let report = request.report(&checked, &writes.resets, &notes, /* is_written */ true);
-    Ok(Report { closing_notes, warnings, error, ..report })
+    let result = request.result(&checked, &writes.resets, &notes, /* is_written */ true);
+    Ok(Report { closing_notes, warnings, error, ..report_of(result, request) })
+}
+
+fn report_of(result: UnitResult, request: &Request<'_>) -> Report {
+    let mut report = Report::of_units(vec![result], request.review.options);
+    report.finish(/* is_apply */ true);
+    report
 }

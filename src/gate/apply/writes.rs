@@ -11,9 +11,9 @@ use crate::gate::plan::releases::steps::{Progress, Step};
 use crate::gate::plan::request::Request;
 use crate::gate::progress::progress_bar;
 use crate::gate::remote::RegistryConnection;
-use crate::gate::report::Report;
 use crate::gate::verdict::entry::Action;
 use crate::gate::verdict::resets::Resets;
+use crate::gate::verdict::result::UnitResult;
 use crate::reconcile::ObjectKey;
 use crate::reconcile::apply::{ApplyResult, JobOutcome, Run};
 use crate::reconcile::dry_run::manifests::Manifests;
@@ -39,8 +39,13 @@ pub struct Writes {
 }
 
 impl Writes {
-    /// Stops at the first error. `plan` is the report on `steps`.
-    pub async fn carry_out(&mut self, steps: Steps, plan: &Report, request: &Request<'_>) -> Result<(), CommandError> {
+    /// Stops at the first error. `plan` is the result that is expected of `steps`.
+    pub async fn carry_out(
+        &mut self,
+        steps: Steps,
+        plan: &UnitResult,
+        request: &Request<'_>,
+    ) -> Result<(), CommandError> {
         let Steps { remote, resets, levels, releases, manifests, planned } = steps;
         let new_subjects = plan.count_with_action(Action::Create);
         let changes = new_subjects + plan.count_with_action(Action::Update);

@@ -16,8 +16,8 @@ pub mod preview;
 pub mod ref_proof;
 pub mod refusals;
 pub mod releases;
-mod reporting;
 pub mod request;
+mod result;
 pub mod selection;
 mod stepwise;
 mod unnamed;
@@ -26,16 +26,16 @@ use self::decision::Decision;
 use self::levels::PlannedLevels;
 use self::releases::Releases;
 use crate::gate::remote::RegistryConnection;
-use crate::gate::report::Report;
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::gate::verdict::resets::Resets;
+use crate::gate::verdict::result::UnitResult;
 use crate::reconcile::dry_run::manifests::Manifests;
 use crate::reconcile::dry_run::one_shot::Planned;
 
 pub struct Plan {
     pub decision: Decision,
-    /// The report of a run that writes nothing.
-    pub report: Report,
+    /// The result of a run that writes nothing.
+    pub result: UnitResult,
     pub checked: CheckedResources,
     pub notes: Vec<String>,
     pub steps: Steps,

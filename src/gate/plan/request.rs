@@ -103,10 +103,10 @@ impl Request<'_> {
         notes.extend_from_slice(&levels.notes);
         notes.extend(unnamed::note(selection, &checked));
         notes.extend(earlier.note_on_resets());
-        let report = self.report(&checked, &resets, &notes, /* is_written */ false);
+        let result = self.result(&checked, &resets, &notes, /* is_written */ false);
 
         let warnings = ownership.warnings.iter().map(|(_, warning)| warning.clone()).chain(proof.warnings()).collect();
-        let has_failure = report.exit_code(/* is_plan */ false) != 0;
+        let has_failure = result.fails(&self.review.options.fail_on);
         let mut findings = Findings {
             incomplete_input,
             has_failure,
@@ -118,13 +118,14 @@ impl Request<'_> {
         };
         // These cost further requests, and matter only to a run that would write.
         if findings.incomplete_input.is_empty() && !has_failure {
-            findings.unchecked_parts = refusals::of_unchecked_parts(&unchecked_parts(self.review, &report)?);
+            findings.unchecked_parts =
+                refusals::of_unchecked_parts(&unchecked_parts(self.review, std::slice::from_ref(&result))?);
             if !permissions.new_registry {
                 findings.data_loss = self.data_loss(&checked, &ownership, &proof, &remote).await?;
             }
         }
         let steps = Steps { remote, resets, levels, releases, manifests, planned };
-        Ok(Plan { decision: decide(findings), report, checked, notes, steps })
+        Ok(Plan { decision: decide(findings), result, checked, notes, steps })
     }
 
     async fn plan_resets(&self, remote: &mut RegistryConnection) -> Result<Resets, CommandError> {

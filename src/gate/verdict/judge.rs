@@ -23,6 +23,7 @@ use super::producers::ProducerAdvice;
 use super::{moved_files, offer, old_warnings, parts, warnings};
 use crate::api::{Level, Reason};
 use crate::codes;
+use crate::compat::model::profile::CONFLUENT_8_3;
 use crate::gate::counterexample::SearchBudget;
 use crate::gate::progress::progress_bar;
 use crate::gate::remote::RegistryConnection;
@@ -57,6 +58,13 @@ pub struct Judge<'a> {
     validator: Validator,
     /// Limits the number of searches for counterexamples.
     searches: SearchBudget,
+}
+
+/// Validates the resources of a revision, and compares them with nothing.
+pub fn validate(revision: &Revision) -> CheckedResources {
+    let assumptions = Assumptions { level: Some(Level::None), profile: &CONFLUENT_8_3 };
+    let (checked, _notes) = Judge::new(revision, None, assumptions).check_offline();
+    checked
 }
 
 impl<'a> Judge<'a> {

@@ -1,7 +1,7 @@
 //! Gives each resource and each file of a repository its result.
 //!
-//! Start with `judge`. It validates resources (`preflight`), and then compares them with the base (`offline`) or with a
-//! registry (`live`). Most other modules add findings to those results.
+//! Start with `review`, which runs the passes over one unit. `judge` validates resources (`preflight`), and then
+//! compares them with the base (`offline`) or with a registry (`live`). Most other modules add findings to those results.
 
 pub mod already_invalid;
 pub mod consumer_entries;
@@ -29,6 +29,7 @@ pub mod precedents;
 pub mod preflight;
 mod producers;
 pub mod resets;
+pub mod result;
 pub mod review;
 mod rules;
 pub mod unchecked;

@@ -6,18 +6,18 @@
 use std::path::Path;
 
 use super::entry::{Action, ReportEntry};
+use super::result::UnitResult;
 use crate::codes;
 use crate::gate::diagnostic::Diagnostic;
 use crate::gate::input::possible::ADVICE;
 use crate::gate::input::unrendered::file_skipped;
-use crate::gate::report::Report;
 
 /// The warnings that count as problems, because the change loses a level or a subject.
 const LOSSES: [&str; 3] = [codes::LEVEL_LOOSENED, codes::SUBJECT_DELETED, codes::SUBJECT_CHANGED];
 
-/// Warns of the first problem in the environment's `own` report that the `judged` environments do not share. `file`
+/// Warns of the first problem in the environment's `own` result that the `judged` environments do not share. `file`
 /// defines the environment.
-pub fn unreported_problem(name: &str, file: &Path, own: &Report, judged: &Report) -> Option<Diagnostic> {
+pub fn unreported_problem(name: &str, file: &Path, own: &UnitResult, judged: &[UnitResult]) -> Option<Diagnostic> {
     for entry in own.all_entries() {
         let Some(problem) = first_problem(entry) else { continue };
         if is_reported_in(judged, entry) {
@@ -38,9 +38,9 @@ fn first_problem(entry: &ReportEntry) -> Option<&str> {
     Some(&finding.message)
 }
 
-/// Whether `report` already shows a problem with the same change to the same file.
-fn is_reported_in(report: &Report, entry: &ReportEntry) -> bool {
-    report.all_entries().any(|other| {
+/// Whether `judged` already shows a problem with the same change to the same file.
+fn is_reported_in(judged: &[UnitResult], entry: &ReportEntry) -> bool {
+    judged.iter().flat_map(UnitResult::all_entries).any(|other| {
         other.kind == entry.kind
             && other.file == entry.file
             && other.action == entry.action

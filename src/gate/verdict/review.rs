@@ -1,31 +1,29 @@
-//! Judges the units of the input, and builds their report.
+//! Runs the passes that give one unit of the input its results.
 
 use std::cell::LazyCell;
 use std::collections::{HashMap, HashSet};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use super::entry::{Action, ReportEntry};
+use super::entry::Action;
 use super::judge::Judge;
 use super::offline::{Assumptions, SchemaReview};
 use super::policies::{self, Policies};
 use super::preflight::CheckedResources;
 use super::resets::Resets;
+use super::result::{UnitResult, without_acknowledged};
 use super::unread::withhold_verdicts;
 use super::{
     already_invalid, deployment, file_outcomes, generated_files, old_warnings, precedents, undeclared, warnings,
 };
 use crate::api::ReadyWhen;
-use crate::codes;
 use crate::gate::diagnostic::Diagnostic;
 use crate::gate::history::applied::AppliedHistory;
 use crate::gate::history::reverts::possible_reverts;
 use crate::gate::input::options::Options;
 use crate::gate::input::read::CheckInput;
 use crate::gate::input::units::ReviewUnit;
-use crate::gate::plan::predicted;
 use crate::gate::remote::{Connect, RegistryConnection, block_on};
-use crate::gate::report::{Report, combine};
 use crate::policy::{PolicyScope, PolicySet};
 use crate::repository::error::CommandError;
 use crate::repository::inventory::Inventory;
@@ -38,7 +36,7 @@ use crate::repository::past::schema_past::SchemaPast;
 use crate::repository::paths;
 use crate::repository::project::Project;
 use crate::repository::renderers::kustomization::Kustomization;
-use crate::repository::resources::resource::{Resource, ResourceId, ResourceSource, Role};
+use crate::repository::resources::resource::{ResourceId, ResourceSource, Role};
 use crate::repository::tree::Tree;
 use crate::repository::tree::disk::Disk;
 
@@ -48,45 +46,46 @@ pub const BASE_IS_ASSUMED: &str = "the base's versions are assumed to be registe
 const POLICIES_ONLY_WARN: &str =
     "policies only warn here, because a violation blocks only if it is new; add --registry, --against or --against-git";
 
-/// Adds what `apply` would do to the verdicts on a unit.
-pub type Preview = fn(&Review<'_>, &ReviewUnit, &mut CheckedResources) -> Result<(), CommandError>;
-
 pub struct Review<'a> {
     pub options: &'a Options,
     /// Whether the command is `plan` or `apply`, as opposed to `check`.
     pub is_plan: bool,
-    pub preview: Option<Preview>,
     pub connect: &'a dyn Connect,
     pub disk: &'a Disk,
     pub input: &'a CheckInput,
 }
 
-impl Review<'_> {
-    /// Judges every unit, and combines the reports.
-    pub fn report_on_all(&self) -> Result<Report, CommandError> {
-        // The base's Schemas that have a successor in some unit, and so were not removed.
-        let mut continued = HashSet::new();
-        let mut reports = Vec::new();
-        for unit in &self.input.units {
-            reports.push(self.report_on(unit, &mut continued)?);
-        }
-        for (name, revision) in &self.input.removed_environments {
-            reports.push(self.report_on_removed_environment(name, revision, &continued));
-        }
-        Ok(combine::combine_reports(reports))
-    }
+/// A unit whose resources have their verdicts. [`Review::complete`] adds what follows from those.
+pub struct JudgedUnit<'a> {
+    pub unit: &'a ReviewUnit,
+    pub checked: CheckedResources,
+    pub notes: Vec<String>,
+    removed: CheckedResources,
+    /// In the order of the unit's Schemas. Empty without a base.
+    pasts: Vec<SchemaPast>,
+    policy_scopes: Vec<PolicyScope>,
+    resets: Resets,
+    /// The files whose resources got no verdict, each with the reason.
+    skipped: HashMap<PathBuf, String>,
+}
 
-    /// Reports the Schemas of a deleted environment as removed, unless they have moved.
-    fn report_on_removed_environment(&self, name: &str, former: &Revision, continued: &HashSet<ResourceId>) -> Report {
+impl JudgedUnit<'_> {
+    /// The base's Schemas that have a successor here, and so were not removed.
+    pub fn continued_schemas(&self) -> impl Iterator<Item = ResourceId> {
+        self.pasts.iter().flat_map(|past| &past.predecessors).map(|old| old.resource.id)
+    }
+}
+
+impl Review<'_> {
+    /// Lists the Schemas of a deleted environment as removed, unless they have moved.
+    pub fn removed_environment(&self, name: &str, former: &Revision, continued: &HashSet<ResourceId>) -> UnitResult {
         let empty_revision = Revision::new(Inventory::default(), None);
         let (mut removed, _) = warnings::removed_resources(former, &empty_revision, &[]);
         removed.retain(|(old, _)| {
             old.kind == "Schema" && !continued.contains(&old.id) && !self.is_standalone_schema_file(&old.source.path)
         });
-
-        let mut report = Report { removed: report_entries(former, removed), ..Report::default() };
-        combine::label_with_environment(&mut report, name);
-        report
+        let removed = without_acknowledged(former, removed);
+        UnitResult { environment: Some(name.to_owned()), removed, ..UnitResult::default() }
     }
 
     /// Whether a file has a Schema that is in no environment, and that can reach a cluster without one.
@@ -98,13 +97,11 @@ impl Review<'_> {
         outside_environments.flat_map(|unit| &unit.head.schemas).any(|placed| placed.path() == file)
     }
 
-    /// Judges one unit. Also adds the predecessors of its Schemas to `continued`.
-    pub fn report_on(&self, unit: &ReviewUnit, continued: &mut HashSet<ResourceId>) -> Result<Report, CommandError> {
+    pub fn judge<'a>(&self, unit: &'a ReviewUnit) -> Result<JudgedUnit<'a>, CommandError> {
         let head = &unit.head;
         let base = unit.base.as_ref();
         let mut notes = unit.notes.clone();
         let (pasts, policy_scopes) = self.pasts_and_policies(unit, &mut notes)?;
-        continued.extend(pasts.iter().flat_map(|past| &past.predecessors).map(|old| old.resource.id));
 
         let base_with_pasts = base.map(|base| (&base.tip, pasts.as_slice()));
         let mut judge = Judge::new(head, base_with_pasts, self.assumptions()).with_policies(&policy_scopes);
@@ -131,18 +128,16 @@ impl Review<'_> {
         }
         withhold_verdicts(&self.input.other_rules.unreadable, head, &mut checked);
 
-        let mut removed = self.removed_resources(unit, &pasts, &mut notes);
-        if unit.environment.is_none() && self.options.cluster.is_none() {
-            notes.extend(predicted::add_warnings(
-                head,
-                base.map(|base| &base.tip),
-                &mut checked,
-                self.asks_a_registry(),
-            ));
-        }
-        if let Some(preview) = self.preview {
-            preview(self, unit, &mut checked)?;
-        }
+        let removed = self.removed_resources(unit, &pasts, &mut notes);
+        Ok(JudgedUnit { unit, checked, notes, removed, pasts, policy_scopes, resets, skipped })
+    }
+
+    /// Adds the warnings about deployment, the resets and the outcome of each file.
+    pub fn complete(&self, judged: JudgedUnit<'_>) -> Result<UnitResult, CommandError> {
+        let JudgedUnit { unit, mut checked, mut notes, mut removed, pasts, policy_scopes, resets, skipped } = judged;
+        let head = &unit.head;
+        let base = unit.base.as_ref();
+        let before = base.and_then(Base::inventory_before_change);
         self.add_deployment_warnings(unit, &mut checked, &removed);
         if !self.asks_a_registry() {
             notes.extend(self.offline_notes(unit, &checked, &policy_scopes));
@@ -162,17 +157,13 @@ impl Review<'_> {
 
         let is_written = false;
         resets.report(head, &mut checked, &mut removed, is_written);
-        let mut report = Report {
-            entries: report_entries(head, checked),
-            removed: report_entries(head, removed),
+        Ok(UnitResult {
+            environment: unit.environment.clone(),
+            checked: without_acknowledged(head, checked),
+            removed: without_acknowledged(head, removed),
             files,
             notes,
-            ..Report::default()
-        };
-        if let Some(name) = &unit.environment {
-            combine::label_with_environment(&mut report, name);
-        }
-        Ok(report)
+        })
     }
 
     /// Two changes may each have current manifests, while their merge does not.
@@ -313,7 +304,7 @@ impl Review<'_> {
         Assumptions { level: self.options.level, profile: self.options.profile }
     }
 
-    fn asks_a_registry(&self) -> bool {
+    pub fn asks_a_registry(&self) -> bool {
         self.options.asks_a_registry(self.is_plan)
     }
 
@@ -453,17 +444,4 @@ fn note_on_assumptions(unit: &ReviewUnit, checked: &CheckedResources) -> Option<
         Some(_) => Some("an environment has no Schemas in the base, so each of its Schemas counts as new"),
         None => Some("the base has no resources at these paths, so every Schema counts as new"),
     }
-}
-
-fn report_entries(revision: &Revision, checked: CheckedResources) -> Vec<ReportEntry> {
-    checked.into_iter().map(|(resource, entry)| without_acknowledged(revision, &resource, entry)).collect()
-}
-
-/// Applies `acknowledge` from registrar.yaml to the warnings that only the command line reports.
-pub fn without_acknowledged(head: &Revision, resource: &Resource, mut entry: ReportEntry) -> ReportEntry {
-    let project = head.inventory.project_of(resource);
-    let subject = entry.subject.clone().unwrap_or_else(|| entry.name.clone());
-    let is_acknowledged = |code: &str| project.acknowledgements_of(&subject).any(|known| known.code == code);
-    entry.findings.retain(|finding| !codes::is_command_line_warning(&finding.code) || !is_acknowledged(&finding.code));
-    entry
 }

@@ -1,32 +1,32 @@
 //! Reports the parts of the input that the verdicts do not cover.
 
-use std::collections::HashSet;
-
 use super::entry::{Action, ReportEntry};
+use super::result::UnitResult;
 use super::review::Review;
 use super::{possible, warnings};
 use crate::gate::diagnostic::Diagnostic;
 use crate::gate::input::conditional_warning::{AffectedSchemas, ConditionalWarning};
-use crate::gate::report::Report;
 use crate::repository::error::CommandError;
 
-/// Collects the findings about everything that the verdicts in `report` do not cover.
+/// Collects the findings about everything that the verdicts in `judged` do not cover.
 ///
 /// The most specific ones come last, because a later finding replaces an earlier `FileSkipped` for the same place.
-pub fn unchecked_parts(review: &Review<'_>, report: &Report) -> Result<Vec<Diagnostic>, CommandError> {
+pub fn unchecked_parts(review: &Review<'_>, judged: &[UnitResult]) -> Result<Vec<Diagnostic>, CommandError> {
     let input = review.input;
-    let mut findings = relevant_findings(&input.conditional_warnings, report);
+    let mut findings = relevant_findings(&input.conditional_warnings, judged);
     if let Some(gaps) = &input.gaps {
-        findings.extend(relevant_findings(&gaps.conditional_warnings, report));
+        findings.extend(relevant_findings(&gaps.conditional_warnings, judged));
     }
     findings.extend(input.warnings.iter().cloned());
-    findings.extend(warnings::flux_patch_warnings(&input.flux_kustomizations, &input.applied_deployers, report));
+    if judged.iter().any(|result| result.count_with_action(Action::Update) > 0) {
+        findings.extend(warnings::flux_patch_warnings(&input.flux_kustomizations, &input.applied_deployers));
+    }
 
     // These environments may not be deployed, so their problems become warnings.
     for (unit, file) in &input.possible_units {
         let name = unit.environment.as_deref().unwrap_or_default();
-        let unit_report = review.report_on(unit, &mut HashSet::new())?;
-        findings.extend(possible::unreported_problem(name, file, &unit_report, report));
+        let own = review.complete(review.judge(unit)?)?;
+        findings.extend(possible::unreported_problem(name, file, &own, judged));
     }
     if let Some(gaps) = &input.gaps {
         findings.extend(gaps.findings.iter().cloned());
@@ -35,11 +35,11 @@ pub fn unchecked_parts(review: &Review<'_>, report: &Report) -> Result<Vec<Diagn
 }
 
 impl AffectedSchemas {
-    fn includes(&self, entry: &ReportEntry) -> bool {
+    fn includes(&self, entry: &ReportEntry, environment: Option<&String>) -> bool {
         match self {
             AffectedSchemas::Any => true,
             AffectedSchemas::PlainFiles => entry.is_plain,
-            AffectedSchemas::InEnvironment(name) => entry.environments.contains(name),
+            AffectedSchemas::InEnvironment(name) => environment == Some(name),
             AffectedSchemas::NamedIn(text) => {
                 entry.subject.as_ref().is_some_and(|subject| text.contains(topic_of(subject)))
             }
@@ -53,12 +53,16 @@ fn topic_of(subject: &str) -> &str {
     topic.rsplit(':').next().unwrap_or(topic)
 }
 
-/// Returns the warnings that concern an updated Schema in `report`.
-fn relevant_findings(warnings: &[ConditionalWarning], report: &Report) -> Vec<Diagnostic> {
+/// Returns the warnings that concern an updated Schema in `judged`.
+fn relevant_findings(warnings: &[ConditionalWarning], judged: &[UnitResult]) -> Vec<Diagnostic> {
     let is_updated_schema = |entry: &ReportEntry| entry.kind == "Schema" && entry.action == Action::Update;
     let mut findings = Vec::new();
     for warning in warnings {
-        if report.entries.iter().any(|entry| is_updated_schema(entry) && warning.concern.includes(entry)) {
+        let is_concerned = |result: &UnitResult| {
+            let mut updated = result.all_entries().filter(|entry| is_updated_schema(entry));
+            updated.any(|entry| warning.concern.includes(entry, result.environment.as_ref()))
+        };
+        if judged.iter().any(is_concerned) {
             findings.push(warning.finding.clone());
         }
     }

@@ -13,7 +13,6 @@ use crate::api::{DeletionPolicy, Level, LevelEntry};
 use crate::codes;
 use crate::gate::diagnostic::Diagnostic;
 use crate::gate::input::locations::location_in_text;
-use crate::gate::report::Report;
 use crate::reconcile::bindings::entries::MatchedEntry;
 use crate::reconcile::common::force::ForceMark;
 use crate::reconcile::producer::running_builds::is_import_path;
@@ -287,14 +286,7 @@ pub fn warn_of_forced_deletions(kustomizations: &[Rc<Resource>], checked: &mut C
 
 /// Warns of each Flux Kustomization whose patches could give a changed Schema another verdict, unless it is among the
 /// names in `applied`, whose patches the check has rendered.
-pub fn flux_patch_warnings(
-    kustomizations: &[Rc<Resource>],
-    applied: &HashSet<String>,
-    report: &Report,
-) -> Vec<Diagnostic> {
-    if report.count_with_action(Action::Update) == 0 {
-        return Vec::new();
-    }
+pub fn flux_patch_warnings(kustomizations: &[Rc<Resource>], applied: &HashSet<String>) -> Vec<Diagnostic> {
     let message = "Flux applies these patches, but they are not checked; use --render and a path in this repository, or list this file under exclude in registrar.yaml";
     let mut warnings = Vec::new();
     for kustomization in kustomizations {

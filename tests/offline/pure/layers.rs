@@ -271,18 +271,7 @@ fn imports_point_down_the_layers_of_the_gate() {
     let edges = imports(modules()).into_iter().flat_map(|(from, all)| all.into_iter().map(move |to| (from, to)));
     let inner: Vec<_> = edges.filter_map(|(from, to)| Some((from, layer(from)?, layer(to)?))).collect();
     assert!(inner.len() > 100, "only {} imports were found", inner.len());
-    let exceptions = [
-        ("history", "check"),
-        ("history", "lookup"),
-        ("plan", "check"),
-        ("plan", "lookup"),
-        ("plan", "report"),
-        ("verdict", "report"),
-    ];
-    let upward: Vec<_> = inner
-        .iter()
-        .filter(|(_, from, to)| position(from) < position(to) && !exceptions.contains(&(from, to)))
-        .collect();
+    let upward: Vec<_> = inner.iter().filter(|(_, from, to)| position(from) < position(to)).collect();
     assert!(upward.is_empty(), "{upward:?}");
 }
 
@@ -300,7 +289,7 @@ fn modules_with(folder: &str, text: &str) -> Vec<&'static str> {
 /// A function pointer would let a lower layer call a higher one without importing it.
 #[test]
 fn the_only_function_pointers_of_the_gate_are_a_table_of_private_rules() {
-    assert_eq!(modules_with("gate", "fn("), ["gate::check::review", "gate::verdict::rules"]);
+    assert_eq!(modules_with("gate", "fn("), ["gate::verdict::rules"]);
 }
 
 #[test]

@@ -7,7 +7,6 @@ use std::path::PathBuf;
 use std::rc::Rc;
 
 use self::output_directory::OutputDirectory;
-use crate::api::Level;
 use crate::cli::output::{self, files, message_line, print_warning};
 use crate::compat::diff::listed;
 use crate::compat::model::profile::CONFLUENT_8_3;
@@ -16,8 +15,7 @@ use crate::gate::input::invalid::{self, SchemaErrorCause};
 use crate::gate::input::locations::location_in_text;
 use crate::gate::verdict::entry::{Action, ReportEntry};
 use crate::gate::verdict::file_outcomes;
-use crate::gate::verdict::judge::Judge;
-use crate::gate::verdict::offline::Assumptions;
+use crate::gate::verdict::judge::validate;
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::repository::error::CommandError;
 use crate::repository::inventory::{FileState, Inventory};
@@ -93,8 +91,7 @@ fn generate_manifests(
             "found no Avro, Protobuf or JSON Schema file; name a directory, or run schema-registrar init".into(),
         ));
     }
-    let assumptions = Assumptions { level: Some(Level::None), profile: &CONFLUENT_8_3 };
-    let (mut checked, _) = Judge::new(&revision, None, assumptions).check_offline();
+    let mut checked = validate(&revision);
     skip_own_file_references(&mut checked, &revision, project);
     let findings =
         checked.iter().flat_map(|(_, entry)| &entry.findings).filter(|finding| finding.severity == Severity::Error);

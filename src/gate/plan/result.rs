@@ -1,23 +1,28 @@
-//! Builds the report of `apply`, before or after its writes.
+//! Gives the resources and files of `apply` their results, before or after its writes.
 
 use std::collections::HashSet;
 
 use super::request::Request;
 use crate::codes;
 use crate::gate::diagnostic::Diagnostic;
-use crate::gate::report::Report;
 use crate::gate::verdict::entry::Action;
 use crate::gate::verdict::judge::Judge;
 use crate::gate::verdict::offline::Assumptions;
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::gate::verdict::resets::Resets;
-use crate::gate::verdict::review::without_acknowledged;
+use crate::gate::verdict::result::{UnitResult, without_acknowledged};
 use crate::gate::verdict::{consumer_entries, file_outcomes, generated_files, warnings};
 use crate::reconcile::schema::report::advice::is_about_lookups;
 
 impl Request<'_> {
-    /// Builds the report on the resources that this run writes.
-    pub fn report(&self, checked: &CheckedResources, resets: &Resets, notes: &[String], is_written: bool) -> Report {
+    /// The results for the resources that this run writes.
+    pub fn result(
+        &self,
+        checked: &CheckedResources,
+        resets: &Resets,
+        notes: &[String],
+        is_written: bool,
+    ) -> UnitResult {
         let head = &self.unit.head;
         let options = self.review.options;
         let mut selected: CheckedResources =
@@ -33,19 +38,12 @@ impl Request<'_> {
             file_outcomes::attach_findings(&mut files, self.file_warnings());
         }
         resets.report(head, &mut selected, &mut Vec::new(), is_written);
-        let mut report = Report {
-            entries: selected
-                .into_iter()
-                .map(|(resource, entry)| without_acknowledged(head, &resource, entry))
-                .collect(),
+        UnitResult {
+            checked: without_acknowledged(head, selected),
             files,
             notes: [&self.unit.notes[..], &self.review.input.notes, notes].concat(),
-            fail_on: options.fail_on.clone(),
-            is_verbose: options.verbose,
-            ..Report::default()
-        };
-        report.finish(/* is_apply */ true);
-        report
+            ..UnitResult::default()
+        }
     }
 
     /// Marks the advice on unchanged Schemas that this run has not caused.
