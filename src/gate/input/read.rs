@@ -18,7 +18,6 @@ use super::revisions::{Revisions, open_revisions};
 use super::units::{AllUnitResources, ReviewUnit, UnitBuilder};
 use super::{cross_environment, unrendered};
 use crate::gate::diagnostic::Diagnostic;
-use crate::gate::verdict::entry::ReportEntry;
 use crate::repository::coverage::judged::JudgedTexts;
 use crate::repository::coverage::other_rules::OtherRules;
 use crate::repository::environments::discovery::DiscoveryOptions;
@@ -384,23 +383,23 @@ impl CheckInput {
     }
 
     /// Whether an environment reports on a resource that has disappeared from the remaining files.
-    pub fn is_in_environment(&self, old: &Resource, entry: &ReportEntry) -> bool {
+    pub fn is_in_environment(&self, old: &Resource, subject: Option<&str>) -> bool {
         let was_schema_file_of_former_environment =
             old.is_outside_project() && self.former_files.contains(&old.source.path);
         let mut removed = self.removed_environments.iter().flat_map(|(_, revision)| &revision.schemas);
         was_schema_file_of_former_environment
             || (old.kind == "Schema" && removed.any(|placed| placed.path() == old.source.path))
-            || self.environment_units().any(|unit| unit_reports_on(unit, old, entry))
+            || self.environment_units().any(|unit| unit_reports_on(unit, old, subject))
     }
 }
 
 /// Whether a unit had the file of `old` in the base, or now has a resource with its name or a Schema with its subject.
-fn unit_reports_on(unit: &ReviewUnit, old: &Resource, entry: &ReportEntry) -> bool {
+fn unit_reports_on(unit: &ReviewUnit, old: &Resource, subject: Option<&str>) -> bool {
     let had_file = unit.base.iter().any(|base| base.tip.inventory.files.contains_key(&old.source.path));
     let has_same_name = |new: &Rc<Resource>| new.is_reported() && new.kind == old.kind && new.key.name == old.key.name;
     if had_file || unit.head.inventory.resources.iter().any(has_same_name) {
         return true;
     }
-    let Some(subject) = &entry.subject else { return false };
+    let Some(subject) = subject else { return false };
     old.schema().is_some() && unit.head.schemas_of_subject(subject).next().is_some()
 }

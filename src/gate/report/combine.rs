@@ -5,11 +5,32 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 
 use super::Report;
 use crate::gate::diagnostic::Diagnostic;
+use crate::gate::input::options::Options;
 use crate::gate::verdict::entry::{Action, ReportEntry};
 use crate::gate::verdict::file_entry::{FileEntry, Status};
+use crate::gate::verdict::preflight::CheckedResources;
+use crate::gate::verdict::result::UnitResult;
+
+impl Report {
+    /// Combines the results of a command's units.
+    pub fn of_units(results: Vec<UnitResult>, options: &Options) -> Report {
+        let combined = combine_reports(results.into_iter().map(Report::of_unit).collect());
+        Report { fail_on: options.fail_on.clone(), is_verbose: options.verbose, ..combined }
+    }
+
+    fn of_unit(UnitResult { environment, checked, removed, files, notes }: UnitResult) -> Report {
+        let entries = |all: CheckedResources| all.into_iter().map(|(_, entry)| entry).collect();
+        let mut report =
+            Report { entries: entries(checked), removed: entries(removed), files, notes, ..Report::default() };
+        if let Some(name) = &environment {
+            label_with_environment(&mut report, name);
+        }
+        report
+    }
+}
 
 /// Marks everything in a report as found in this environment.
-pub fn label_with_environment(report: &mut Report, environment: &str) {
+fn label_with_environment(report: &mut Report, environment: &str) {
     for entry in report.entries.iter_mut().chain(&mut report.removed) {
         entry.environments = vec![environment.to_owned()];
         for finding in &mut entry.findings {
@@ -18,7 +39,7 @@ pub fn label_with_environment(report: &mut Report, environment: &str) {
     }
 }
 
-pub fn combine_reports(mut reports: Vec<Report>) -> Report {
+fn combine_reports(mut reports: Vec<Report>) -> Report {
     if reports.len() == 1 {
         return reports.remove(0);
     }

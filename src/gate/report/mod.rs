@@ -8,11 +8,8 @@ use std::collections::HashSet;
 
 use self::coverage::Coverage;
 use crate::gate::diagnostic::Diagnostic;
-use crate::gate::input::options::Options;
 use crate::gate::verdict::entry::{Action, ReportEntry};
 use crate::gate::verdict::file_entry::{FileEntry, Status};
-use crate::gate::verdict::preflight::CheckedResources;
-use crate::gate::verdict::result::UnitResult;
 use crate::repository::error::CommandError;
 
 /// The result of `check`, `plan` or `apply`.
@@ -38,22 +35,6 @@ pub struct Report {
 }
 
 impl Report {
-    /// Combines the results of a command's units.
-    pub fn of_units(results: Vec<UnitResult>, options: &Options) -> Report {
-        let combined = combine::combine_reports(results.into_iter().map(Report::of_unit).collect());
-        Report { fail_on: options.fail_on.clone(), is_verbose: options.verbose, ..combined }
-    }
-
-    fn of_unit(UnitResult { environment, checked, removed, files, notes }: UnitResult) -> Report {
-        let entries = |all: CheckedResources| all.into_iter().map(|(_, entry)| entry).collect();
-        let mut report =
-            Report { entries: entries(checked), removed: entries(removed), files, notes, ..Report::default() };
-        if let Some(name) = &environment {
-            combine::label_with_environment(&mut report, name);
-        }
-        report
-    }
-
     /// The entries, and then the removed resources.
     pub fn all_entries(&self) -> impl Iterator<Item = &ReportEntry> {
         self.entries.iter().chain(&self.removed)

@@ -209,7 +209,7 @@ impl Review<'_> {
         let (mut removed, rename_notes) = warnings::removed_resources(&base.tip, &unit.head, pasts);
         notes.extend(rename_notes);
         if unit.environment.is_none() {
-            removed.retain(|(resource, entry)| !self.input.is_in_environment(resource, entry));
+            removed.retain(|(resource, entry)| !self.input.is_in_environment(resource, entry.subject.as_deref()));
         }
         removed
     }
