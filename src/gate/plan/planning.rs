@@ -18,7 +18,7 @@ use crate::reconcile::dry_run::one_shot::Planned;
 use crate::reconcile::dry_run::prediction::{ExpectedAction, Prediction};
 use crate::reconcile::{ObjectKey, key_of};
 use crate::repository::error::CommandError;
-use crate::repository::past::lineage::HistoryDepth;
+use crate::repository::past::history::HistoryDepth;
 use crate::repository::past::revision::{PlacedSchema, has_same_declaration};
 
 /// `apply` never assumes that a Schema registered its subject's latest version. History has to show it.

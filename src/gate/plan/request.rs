@@ -34,7 +34,7 @@ use crate::reconcile::dry_run::prediction::Prediction;
 use crate::reconcile::env::GivenPolicies;
 use crate::repository::error::CommandError;
 use crate::repository::formats::validate::Validator;
-use crate::repository::past::lineage::HistoryDepth;
+use crate::repository::past::history::HistoryDepth;
 use crate::repository::past::policies::DeclaredPolicies;
 use crate::repository::past::removed_settings::RemovedSetting;
 use crate::repository::resources::resource::Resource;

@@ -23,6 +23,7 @@ pub mod offer;
 pub mod offline;
 pub mod old_warnings;
 pub mod parts;
+mod pasts;
 pub mod policies;
 mod possible;
 pub mod precedents;

@@ -6,15 +6,15 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-use super::lineage::{HistoryDepth, HistorySearch, Version, follow_git_history};
+use super::history::{HistoryDepth, HistorySearch, follow_git_history};
+use super::lineage::Version;
 use super::loader::Loader;
 use super::revision::{PlacedSchema, Revision, RevisionPair};
 use crate::api::Level;
 use crate::repository::error::CommandError;
 use crate::repository::scope::InputScope;
-use crate::repository::tree::Tree;
 use crate::repository::tree::commit::Commit;
-use crate::repository::tree::git;
+use crate::repository::tree::{Tree, git};
 
 /// How many merges are searched for a version that only their other parents have.
 const MAX_MERGES: usize = 10;

@@ -5,6 +5,7 @@ pub mod ancestry;
 pub mod base;
 mod checkout;
 mod dangling;
+pub mod history;
 pub mod levels;
 pub mod lineage;
 pub mod loader;

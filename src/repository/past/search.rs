@@ -6,7 +6,8 @@ use std::cell::LazyCell;
 
 use super::absence::{AbsenceCheck, is_uncommitted};
 use super::base::Base;
-use super::lineage::{self, HistoryDepth, HistorySearch, Version};
+use super::history::{HistoryDepth, HistorySearch, follow_git_history};
+use super::lineage::Version;
 use super::loader::Loader;
 use super::origin::{BaseOrigin, Branch};
 use super::relatives::RelatedSchemas;
@@ -192,7 +193,7 @@ impl Base {
         // Only an environment that is not new can have had its Flux or Argo CD object under another name.
         let was_deployed = pasts.iter().any(|past| !past.predecessors.is_empty());
         let loader = Loader { follows_renamed_deployers: was_deployed, ..self.loader.clone() };
-        lineage::follow_git_history(&mut searches, commit.clone(), hash, &self.tip, &loader)?;
+        follow_git_history(&mut searches, commit.clone(), hash, &self.tip, &loader)?;
         for (index, search) in schema_indexes.into_iter().zip(searches) {
             if !search.versions.is_empty() {
                 // The search finds the newest version first, and `EarlierSubject` starts with the oldest.

@@ -15,7 +15,7 @@ use crate::reconcile::history::{self, History};
 use crate::repository::error::CommandError;
 use crate::repository::inventory::Inventory;
 use crate::repository::inventory::reader::FileClassifier;
-use crate::repository::past::lineage::{self, HistoryDepth, HistorySearch};
+use crate::repository::past::history::{HistoryDepth, HistorySearch, follow_git_history};
 use crate::repository::past::loader::Loader;
 use crate::repository::past::revision::{Revision, RevisionPair};
 use crate::repository::past::search::SHALLOW_CLONE_ERROR;
@@ -158,7 +158,7 @@ fn from_git(arguments: &HistoryArguments) -> Result<SubjectHistory, CommandError
         found => found,
     };
     let mut searches = [HistorySearch::new(placed, start.as_ref(), HistoryDepth::File)];
-    hash.map_or(Ok(()), |hash| lineage::follow_git_history(&mut searches, commit, &hash, &tip, &loader))?;
+    hash.map_or(Ok(()), |hash| follow_git_history(&mut searches, commit, &hash, &tip, &loader))?;
 
     let [HistorySearch { versions, .. }] = searches;
     let newest: Vec<_> = versions.iter().take(arguments.last.into()).rev().cloned().collect();
