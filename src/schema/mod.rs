@@ -8,6 +8,7 @@ pub(crate) mod java_hash_order;
 pub mod json;
 pub(crate) mod json_text;
 pub(crate) mod order;
+pub(crate) mod parses;
 pub mod protobuf;
 mod reference;
 pub(crate) mod sanitize;
@@ -19,7 +20,7 @@ mod version;
 
 #[doc(hidden)]
 pub use crate::released::schema::*;
-pub(crate) use canonical::protobuf::{comment_hides_definitions, needs_normalize};
+pub(crate) use canonical::protobuf::{DeclaredNames, comment_hides_definitions, needs_normalize};
 pub use canonical::{CanonicalForm, Fingerprint};
 pub use detect::is_plainly_another_type;
 pub use reference::{Reading, Reference};

@@ -1,6 +1,7 @@
 //! Compares a local schema with registered versions, by their canonical forms or else by the registry's lookup.
 
 use std::collections::HashMap;
+use std::rc::Rc;
 use std::sync::Arc;
 
 use super::local::{LocalSchema, with_inlined_types};
@@ -8,7 +9,7 @@ use super::outcome::{Likeness, Mismatch};
 use crate::api::{Reason, ReferenceStatus, SchemaReference, SchemaType};
 use crate::compat::diff::{Changes, Content};
 use crate::reconcile::common::naming::record_name;
-use crate::reconcile::history::references::{self, NamedReference, Unresolved, borrowed};
+use crate::reconcile::history::references::{self, NamedReference, Unresolved};
 use crate::reconcile::schema::contract::{self, Difference};
 use crate::reconcile::schema::observe::equality::ContractMatch;
 use crate::reconcile::schema::references::pinned_version;
@@ -18,6 +19,7 @@ use crate::registry::contract::Contract;
 use crate::registry::features::Contracts;
 use crate::registry::settings::Settings;
 use crate::registry::{Candidate, Lookup, RegistryError, Stored, Submission};
+use crate::repository::resources::parsed;
 use crate::schema::order::has_same_order;
 use crate::schema::{CanonicalForm, Subject};
 
@@ -142,7 +144,7 @@ impl<'a> VersionMatcher<'a> {
             return Ok(Match::Found(Likeness::SameToRegistry));
         }
         if self.local.ignores_java_properties
-            && our_form.clone().without_java_properties() == their_form.clone().without_java_properties()
+            && (*our_form).clone().without_java_properties() == (*their_form).clone().without_java_properties()
         {
             return Ok(Match::Found(Likeness::SameButForJava));
         }
@@ -153,10 +155,11 @@ impl<'a> VersionMatcher<'a> {
     }
 
     /// Imported names are resolved among the local shared types, which a matching version must have too.
-    fn form(&self, stored: &Stored) -> Option<CanonicalForm> {
-        let form = CanonicalForm::read(stored.schema_type, &stored.text).ok()?;
-        let shared_types = &self.local.shared_types;
-        Some(if shared_types.is_empty() { form } else { form.linked_with(&borrowed(shared_types)) })
+    fn form(&self, stored: &Stored) -> Option<Rc<CanonicalForm>> {
+        match &self.local.shared_types[..] {
+            [] => parsed::canonical_form(stored.schema_type, &stored.text),
+            shared_types => parsed::linked_form(stored, shared_types),
+        }
     }
 
     /// Asks the registry which version has our text, in the subject and with the references of `theirs`.

@@ -148,7 +148,7 @@ impl InventoryBuilder<'_> {
         let generated_names: HashSet<_> = generated.iter().map(|resource| resource.key.name.as_str()).collect();
         for (project, mut members) in self.group_by_project(files).into_values() {
             if project.avro_types == Some(AvroTypes::Inline) {
-                members = inline_shared_types(&project, &members, &modules.roots);
+                members = inline_shared_types(&project, &members, &modules.roots, &mut self.reader.inlined);
             }
             let has_manifest = |name: &str| match &project.output {
                 Some(output) => self.tree.has_file(&output.join(format!("{name}.yaml"))),

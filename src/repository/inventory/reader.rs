@@ -11,6 +11,7 @@ use sha2::{Digest, Sha256};
 
 use super::classify::{self, FileContent, Hint};
 use super::idl;
+use super::inlining::InlinedTexts;
 use crate::api::SchemaType;
 use crate::repository::formats::file_names::is_candidate;
 use crate::repository::formats::outline::OriginalText;
@@ -43,6 +44,7 @@ pub struct FileClassifier {
     by_content: HashMap<ContentKey, Rc<ClassifiedFile>>,
     /// Compiled Avro IDL files.
     compiled: HashMap<idl::IdlFiles, Result<SchemaBodies, Located>>,
+    pub(super) inlined: InlinedTexts,
 }
 
 /// Where a file's bytes come from, with the other inputs of its classification.

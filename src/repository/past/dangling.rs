@@ -13,7 +13,7 @@ pub fn repair_references(earlier: &Snapshot, later: &Snapshot) -> Option<Snapsho
     let missing = missing_document(earlier)?;
 
     // The later version may have added the missing file.
-    let mut repaired = earlier.clone();
+    let mut repaired = Snapshot::new(earlier.resource.clone(), earlier.stored.clone(), earlier.references.clone());
     let is_added = |name: &str| earlier.references.iter().all(|known| known.name != name);
     // Insert at the front, because references are ordered dependencies first.
     repaired.references.splice(0..0, later.references.iter().filter(|reference| is_added(&reference.name)).cloned());

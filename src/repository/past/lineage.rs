@@ -5,10 +5,8 @@ use std::path::PathBuf;
 use super::dangling;
 use super::revision::PlacedSchema;
 use crate::api::{Override, SchemaType};
-use crate::compat::formats::Unreadable;
-use crate::compat::model::profile::CONFLUENT_8_3;
 use crate::repository::resources::catalog::Snapshot;
-use crate::schema::Reading;
+use crate::repository::resources::parsed::{self, Validity};
 
 /// A version of a subject.
 #[derive(Clone)]
@@ -74,16 +72,11 @@ impl Version {
 
 /// Whether some registry may have accepted a snapshot of `placed`.
 fn may_be_accepted(snapshot: &Snapshot, placed: &PlacedSchema) -> bool {
-    match snapshot.parse(Reading::New, &CONFLUENT_8_3) {
-        Ok(_) => true,
-        // The undefined type may come from a reference whose text only the registry has.
-        Err(Unreadable::Undefined(_)) => placed.catalog.external_reference(snapshot).is_some(),
-        // An older registry may have accepted it, so parse again with the lenient rules for stored schemas.
-        Err(_) => match snapshot.parse(Reading::Stored, &CONFLUENT_8_3) {
-            Ok(_) => true,
-            // A limit of our own parser does not mean that a registry refuses the text.
-            Err(error) => !error.is_refusal(),
-        },
+    match parsed::validity(&snapshot.stored, &snapshot.references) {
+        Validity::MayBeAccepted => true,
+        // The type may come from a reference whose text only the registry has.
+        Validity::LacksType => placed.catalog.external_reference(snapshot).is_some(),
+        Validity::Rejected => false,
     }
 }
 
@@ -93,7 +86,7 @@ fn snapshot_with_later_references(placed: &PlacedSchema, later: &PlacedSchema) -
         return None;
     }
     let snapshot = placed.catalog.snapshot_without_references(&placed.resource)?;
-    Some(Snapshot { references, ..snapshot })
+    Some(Snapshot::new(snapshot.resource, snapshot.stored, references))
 }
 
 /// Lists the files that a Schema and its references are read from.

@@ -2,6 +2,7 @@
 //!
 //! The files' own texts are joined, so that each byte of the result can be traced to its file.
 
+use std::cell::OnceCell;
 use std::collections::{BTreeSet, HashMap, HashSet};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
@@ -16,16 +17,24 @@ use crate::schema::json_text::Json;
 const MAX_DEPTH: usize = 100;
 
 /// A schema with its shared types written out.
+#[derive(Clone)]
 pub struct Inlined {
-    pub body: SchemaBody,
+    pub body: Rc<SchemaBody>,
     /// The other files that it has text from.
     pub inputs: BTreeSet<PathBuf>,
 }
 
-/// The Avro files of a project, each parsed once.
+/// The Avro files of a project, each parsed when it is first needed.
 pub struct Inliner<'a> {
     index: &'a ImportIndex<'a>,
-    files: HashMap<FileKey<'a>, ParsedFile<'a>>,
+    files: HashMap<FileKey<'a>, AvroFile<'a>>,
+}
+
+struct AvroFile<'a> {
+    plain: &'a PlainFile,
+    /// Its name in messages.
+    name: &'a str,
+    parsed: OnceCell<Option<ParsedFile<'a>>>,
 }
 
 type FileKey<'a> = (&'a Path, &'a str, Option<&'a str>);
@@ -39,19 +48,25 @@ struct ParsedFile<'a> {
 impl<'a> Inliner<'a> {
     /// `files` pairs each file with its name in messages.
     pub fn new(files: impl Iterator<Item = (&'a PlainFile, &'a str)>, index: &'a ImportIndex<'a>) -> Inliner<'a> {
-        let mut parsed = HashMap::new();
-        for (plain, name) in files.filter(|(plain, _)| plain.body.schema_type == SchemaType::Avro) {
-            let SchemaBody { text, original, .. } = &*plain.body;
-            let Ok(root) = Json::read(text) else { continue };
-            let source = Rc::new(SchemaFile { name: name.to_owned(), text: text.clone(), original: original.clone() });
-            parsed.insert(plain.key(), ParsedFile { plain, root, source });
-        }
-        Inliner { index, files: parsed }
+        let avro = files.filter(|(plain, _)| plain.body.schema_type == SchemaType::Avro);
+        let files = avro.map(|(plain, name)| (plain.key(), AvroFile { plain, name, parsed: OnceCell::new() }));
+        Inliner { index, files: files.collect() }
+    }
+
+    /// None unless it is Avro, and valid JSON.
+    fn parsed(&self, plain: &'a PlainFile) -> Option<&ParsedFile<'a>> {
+        let file = self.files.get(&plain.key())?;
+        let parse = || {
+            let SchemaBody { text, original, .. } = &*file.plain.body;
+            let source = SchemaFile { name: file.name.to_owned(), text: text.clone(), original: original.clone() };
+            Some(ParsedFile { plain: file.plain, root: Json::read(text).ok()?, source: Rc::new(source) })
+        };
+        file.parsed.get_or_init(parse).as_ref()
     }
 
     /// Returns None if the file uses no type of another file. Unknown names are left for the parser to report.
     pub fn inline(&self, plain: &'a PlainFile) -> Result<Option<Inlined>, String> {
-        let Some(file) = self.files.get(&plain.key()) else { return Ok(None) };
+        let Some(file) = self.parsed(plain) else { return Ok(None) };
         let mut writer = Writer {
             inliner: self,
             text: String::new(),
@@ -69,7 +84,7 @@ impl<'a> Inliner<'a> {
             return Ok(None);
         }
         let body = SchemaBody::new(SchemaType::Avro, &writer.text, Some(OriginalText::Inlined(writer.parts.into())));
-        Ok(Some(Inlined { body, inputs: writer.inputs.into_iter().map(Path::to_owned).collect() }))
+        Ok(Some(Inlined { body: Rc::new(body), inputs: writer.inputs.into_iter().map(Path::to_owned).collect() }))
     }
 
     /// Finds the file that defines a name which `from` uses.
@@ -77,7 +92,7 @@ impl<'a> Inliner<'a> {
         if from.plain.body.defines.contains(name) {
             return Ok(Some(from));
         }
-        Ok(self.index.unique_definer(from.plain, name)?.and_then(|plain| self.files.get(&plain.key())))
+        Ok(self.index.unique_definer(from.plain, name)?.and_then(|plain| self.parsed(plain)))
     }
 }
 
@@ -91,7 +106,7 @@ pub fn inline_texts<'t>(text: &'t str, shared: impl Iterator<Item = &'t str>) ->
     let index = ImportIndex::new(&Vec::from_iter(&files), &[]);
     let main = files.first()?;
     let inlined = Inliner::new(files.iter().map(|file| (file, &*file.name)), &index).inline(main).ok()?;
-    Some(inlined.map_or_else(|| main.body.text.clone(), |inlined| inlined.body.text))
+    Some(inlined.map_or_else(|| main.body.text.clone(), |inlined| inlined.body.text.clone()))
 }
 
 /// The first byte of a file that has been neither copied nor skipped.

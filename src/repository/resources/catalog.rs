@@ -2,12 +2,14 @@
 //!
 //! The CLI looks up here what the operator would get from the API server.
 
+use std::cell::OnceCell;
 use std::collections::{HashMap, HashSet};
 use std::rc::Rc;
 use std::sync::Arc;
 
+use super::parsed;
 use super::resource::{Resource, Role, TypedResource};
-use crate::api::{Schema, SchemaReference, SchemaRegistry};
+use crate::api::{Schema, SchemaReference, SchemaRegistry, SchemaType};
 use crate::compat::formats::{self, Parsed, Unreadable};
 use crate::compat::model::profile::Profile;
 use crate::reconcile::common::input_error::InputError;
@@ -32,6 +34,8 @@ pub struct Snapshot {
     pub stored: Stored,
     /// The direct and indirect references, dependencies first.
     pub references: Vec<NamedReference>,
+    /// Saves looking the texts up again for each comparison.
+    linked_form: OnceCell<Option<Rc<CanonicalForm>>>,
 }
 
 #[derive(Default)]
@@ -161,13 +165,13 @@ impl Catalog {
     pub fn snapshot(&self, resource: &Rc<Resource>, schema: &Schema) -> Result<Snapshot, InputError> {
         let mut references = Vec::new();
         self.collect_references(resource, schema, &mut Vec::new(), &mut HashSet::new(), &mut references)?;
-        Ok(Snapshot { resource: resource.clone(), stored: self.as_stored_version(resource, schema)?, references })
+        Ok(Snapshot::new(resource.clone(), self.as_stored_version(resource, schema)?, references))
     }
 
     /// A Schema's own text, without what it references.
     pub fn snapshot_without_references(&self, resource: &Rc<Resource>) -> Option<Snapshot> {
         let stored = self.as_stored_version(resource, resource.schema()?).ok()?;
-        Some(Snapshot { resource: resource.clone(), stored, references: Vec::new() })
+        Some(Snapshot::new(resource.clone(), stored, Vec::new()))
     }
 
     /// Adds the references of `from` to `all`, dependencies first. `path` has the Schemas that lead here.
@@ -273,13 +277,17 @@ impl Catalog {
 }
 
 impl Snapshot {
+    pub fn new(resource: Rc<Resource>, stored: Stored, references: Vec<NamedReference>) -> Snapshot {
+        Snapshot { resource, stored, references, linked_form: OnceCell::new() }
+    }
+
     pub fn parse(&self, reading: Reading, profile: &Profile) -> Result<Parsed, Unreadable> {
         formats::read(self.stored.schema_type, &self.stored.text, &borrowed(&self.references), reading, profile)
     }
 
     /// The canonical form of the text. None if that does not parse.
     pub fn canonical_form(&self) -> Option<Rc<CanonicalForm>> {
-        let read = || CanonicalForm::read(self.stored.schema_type, &self.stored.text).ok().map(Rc::new);
+        let read = || parsed::canonical_form(self.stored.schema_type, &self.stored.text);
         // Only an inline text is cached on the resource: a ConfigMap's text depends on the catalog.
         let is_inline = self.resource.text_and_references().is_some_and(|body| body.spec.schema_from.is_none());
         if is_inline { self.resource.inline_form.get_or_init(read).clone() } else { read() }
@@ -291,13 +299,15 @@ impl Snapshot {
             return self.stored.schema_type == other.stored.schema_type;
         }
         let (Some(own), Some(others)) = (self.canonical_form(), other.canonical_form()) else { return false };
-        if self.references.is_empty() {
+        if self.references.is_empty() || self.stored.schema_type != SchemaType::Protobuf {
             return own == others;
         }
         // Protobuf can spell an imported type in several ways, so resolve the names before comparing.
-        let linked =
-            |form: Rc<CanonicalForm>, of: &Snapshot| Rc::unwrap_or_clone(form).linked_with(&borrowed(&of.references));
-        linked(own, self) == linked(others, other)
+        self.linked_form() == other.linked_form()
+    }
+
+    fn linked_form(&self) -> &Option<Rc<CanonicalForm>> {
+        self.linked_form.get_or_init(|| parsed::linked_form(&self.stored, &self.references))
     }
 
     pub fn has_same_references(&self, other: &Snapshot) -> bool {
@@ -311,7 +321,7 @@ impl Snapshot {
 }
 
 pub fn is_same_stored_schema(one: &Stored, other: &Stored) -> bool {
-    let form = |stored: &Stored| CanonicalForm::read(stored.schema_type, &stored.text).ok();
+    let form = |stored: &Stored| parsed::canonical_form(stored.schema_type, &stored.text);
     one.schema_type == other.schema_type
         && (one.text == other.text || form(one).is_some_and(|own| Some(own) == form(other)))
 }

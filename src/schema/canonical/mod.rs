@@ -23,6 +23,7 @@ use super::text::{TextError, reject_blank};
 use crate::api::SchemaType;
 use fingerprint::References;
 use json::parse_json;
+use protobuf::DeclaredNames;
 
 pub use fingerprint::Fingerprint;
 
@@ -83,8 +84,16 @@ impl CanonicalForm {
     /// Resolves imported Protobuf type names to the full names that the referenced texts declare. Other names stay as
     /// written. Avro needs no such step, because the enclosing namespace alone determines a name's meaning.
     pub(crate) fn linked_with(self, referenced: &[Reference<'_>]) -> CanonicalForm {
-        let is_protobuf = self.schema_type == SchemaType::Protobuf;
-        let linked = is_protobuf.then(|| protobuf::canonical(&self.text, Some(referenced))).flatten();
+        if self.schema_type != SchemaType::Protobuf {
+            return self;
+        }
+        let imported: Vec<_> = referenced.iter().map(|reference| DeclaredNames::of_text(reference.text)).collect();
+        self.linked_to(&Vec::from_iter(&imported))
+    }
+
+    /// Like [`linked_with`](Self::linked_with), for a Protobuf text whose imports have been read already.
+    pub(crate) fn linked_to(self, imported: &[&DeclaredNames]) -> CanonicalForm {
+        let linked = protobuf::canonical(&self.text, Some(imported));
         CanonicalForm { linked, ..self }
     }
 

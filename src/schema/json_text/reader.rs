@@ -86,6 +86,7 @@ pub(crate) fn skip_layout(text: &str) -> &str {
 
 /// Reads a whole text.
 pub(crate) fn read<'t, T: Tree<'t>>(text: &'t str, syntax: Syntax) -> Result<T, JsonError> {
+    crate::schema::parses::count(text);
     let mut reader = Reader { text, at: 0, syntax };
     // Offsets are stored in 32 bits.
     if u32::try_from(text.len()).is_err() {

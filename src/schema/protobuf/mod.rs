@@ -31,6 +31,7 @@ pub use elements::{
 };
 pub use error::ParseError;
 pub use imports::Import;
+pub(crate) use resolve::Linkage;
 pub(crate) use well_known::is_built_in_file;
 
 /// A Protobuf schema and its references.
@@ -149,6 +150,7 @@ impl Schema {
     }
 
     fn append(&mut self, name: &str, text: &str) -> Result<Vec<Use>, ParseError> {
+        crate::schema::parses::count(text);
         let mut parser = Parser::new(text, self.files.len(), std::mem::take(&mut self.types));
         parser.read()?;
         let with_package = parser.package.len().saturating_mul(parser.types.len());

@@ -91,6 +91,54 @@ impl Names {
     }
 }
 
+/// The types that one file declares, and those that it takes from other files. With these, many texts can be validated
+/// against one import, which is then parsed only once.
+pub(crate) struct Linkage {
+    names: Names,
+    package: Box<str>,
+    /// Each name that the file does not declare itself, with the local name of the message that uses it.
+    needed: Vec<(Box<str>, Box<str>)>,
+}
+
+impl Linkage {
+    /// None if the text does not parse.
+    pub(crate) fn of(text: &str) -> Option<Linkage> {
+        if text.trim().is_empty() {
+            return None;
+        }
+        let (mut schema, other_uses) = Schema::read(text).ok()?;
+        let names = Names::of(&schema, false);
+        names.resolve(&mut schema, &[]).ok()?;
+
+        let mut needed = Vec::new();
+        for used in other_uses {
+            let inside = used.inside.map_or("", |id| &schema.get(id).local_name);
+            needed.push((used.written, inside.into()));
+        }
+        for definition in &mut schema.types {
+            let Body::Message(message) = &mut definition.body else { continue };
+            let members = message.oneofs.iter_mut().flat_map(|oneof| &mut oneof.fields);
+            let types = message.fields.iter_mut().chain(members).filter_map(|field| named_type(&mut field.field_type));
+            for named in types.filter(|named| named.target.is_none()) {
+                needed.push((named.written.clone(), (*definition.local_name).into()));
+            }
+        }
+        Some(Linkage { names, package: schema.main().package.clone(), needed })
+    }
+
+    /// Whether these files together declare every name that they use. If not, only `parse` has the verdict.
+    pub(crate) fn are_complete(files: &[&Linkage]) -> bool {
+        let mut search = Search::default();
+        files.iter().all(|user| {
+            user.needed.iter().all(|(written, inside)| {
+                let is_declared =
+                    files.iter().any(|file| search.find(&file.names, written, &user.package, inside).is_some());
+                is_declared && search.work <= MAX_WORK
+            })
+        })
+    }
+}
+
 /// Returns the named type of a field, or of a map's values, if there is one.
 fn named_type(field_type: &mut FieldType) -> Option<&mut Named> {
     match field_type {

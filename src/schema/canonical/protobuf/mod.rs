@@ -9,10 +9,12 @@ use crate::schema::protobuf::Scalar;
 use crate::schema::protobuf::scanner::{NotClosed, Scanner};
 use crate::schema::text::{MAX_DEPTH, TextError};
 
+pub(crate) use names::DeclaredNames;
 pub(crate) use normalize::canonical;
 
 /// Returns the tokens separated by single spaces. Strings are written with double quotes.
 pub(crate) fn tokens(text: &str) -> Result<String, TextError> {
+    crate::schema::parses::count(text);
     let mut out = String::with_capacity(text.len());
     let mut scanner = Scanner::new(text);
     let mut depth = 0_usize;

@@ -5,40 +5,28 @@ use std::collections::HashSet;
 use super::statements::{Statement, parse};
 use super::tokens;
 use crate::schema::protobuf::{Scalar, is_well_known};
-use crate::schema::reference::Reference;
 
 /// The limit on a scope's length, because every type name in the scope repeats it.
 const MAX_SCOPE_BYTES: usize = 512;
 const MAX_SCOPE_DEPTH: usize = 32;
 
-/// The names that a file can use. Each is stored in full, with a leading dot.
-pub(super) struct Names {
-    /// The file's package as a scope: empty, or with a leading dot.
-    root: String,
+/// The names that one file declares. Each is stored in full, with a leading dot.
+#[derive(Default)]
+pub(crate) struct DeclaredNames {
     types: HashSet<String>,
     extensions: HashSet<String>,
-    /// Whether nothing is known about the file's references.
-    must_guess: bool,
 }
 
-impl Names {
-    /// Collects the names that a file and its references declare. Returns `None` if the file nests too deeply. Skips
-    /// references that do not parse.
-    pub fn of(file: &[Statement], referenced: Option<&[Reference<'_>]>) -> Option<Names> {
-        let (root, must_guess) = (package_scope(file), referenced.is_none());
-        let mut names = Names { root: root.clone(), types: HashSet::new(), extensions: HashSet::new(), must_guess };
-        names.declare(&root, file)?;
-        if must_guess {
-            names.types.extend(enclosing(&root).map(str::to_owned));
+impl DeclaredNames {
+    /// A text that does not parse declares none.
+    pub(crate) fn of_text(text: &str) -> DeclaredNames {
+        let mut names = DeclaredNames::default();
+        if let Ok(tokens) = tokens(text)
+            && let Some(file) = parse(&tokens)
+        {
+            names.declare(&package_scope(&file), &file);
         }
-        for text in referenced.into_iter().flatten().filter_map(|reference| tokens(reference.text).ok()) {
-            parse(&text).and_then(|imported| names.declare(&package_scope(&imported), &imported));
-        }
-        Some(names)
-    }
-
-    pub fn root(&self) -> &str {
-        &self.root
+        names
     }
 
     fn declare(&mut self, scope: &str, statements: &[Statement]) -> Option<()> {
@@ -60,6 +48,38 @@ impl Names {
         }
         Some(())
     }
+}
+
+/// The names that a file can use.
+pub(super) struct Names<'a> {
+    /// The file's package as a scope: empty, or with a leading dot.
+    root: String,
+    own: DeclaredNames,
+    imported: &'a [&'a DeclaredNames],
+    /// Whether nothing is known about the file's references.
+    must_guess: bool,
+}
+
+impl<'a> Names<'a> {
+    /// Returns `None` if the file nests too deeply.
+    pub fn of(file: &[Statement], imported: Option<&'a [&'a DeclaredNames]>) -> Option<Names<'a>> {
+        let root = package_scope(file);
+        let must_guess = imported.is_none();
+        let mut own = DeclaredNames::default();
+        own.declare(&root, file)?;
+        if must_guess {
+            own.types.extend(enclosing(&root).map(str::to_owned));
+        }
+        Some(Names { root, own, imported: imported.unwrap_or_default(), must_guess })
+    }
+
+    fn files(&self) -> impl Iterator<Item = &DeclaredNames> {
+        [&self.own].into_iter().chain(self.imported.iter().copied())
+    }
+
+    pub fn root(&self) -> &str {
+        &self.root
+    }
 
     /// The full name of a type that is used in `scope`. A name that nothing declares is guessed, or left as written.
     pub fn qualified(&self, scope: &str, name: &str) -> String {
@@ -69,7 +89,8 @@ impl Names {
         if self.must_guess {
             return self.guessed(scope, name);
         }
-        let is_declared = |full: &String| self.types.contains(full) || is_well_known(&full[1..]);
+        let is_declared =
+            |full: &String| self.files().any(|file| file.types.contains(full)) || is_well_known(&full[1..]);
         enclosing(scope).map(|outer| format!("{outer}.{name}")).find(is_declared).unwrap_or_else(|| name.to_owned())
     }
 
@@ -77,7 +98,7 @@ impl Names {
     fn guessed(&self, scope: &str, name: &str) -> String {
         let first = name.split('.').next().unwrap_or_default();
         let has_package = first != name && first.starts_with(char::is_lowercase);
-        let found = enclosing(scope).find(|outer| self.types.contains(&format!("{outer}.{first}")));
+        let found = enclosing(scope).find(|outer| self.own.types.contains(&format!("{outer}.{first}")));
         format!("{}.{name}", found.unwrap_or(if has_package { "" } else { &self.root }))
     }
 
@@ -87,7 +108,10 @@ impl Names {
         let extension = written.strip_prefix('(').and_then(|rest| rest.split_once(')')).filter(|_| !self.must_guess);
         let resolved = extension.and_then(|(name, rest)| {
             let mut candidates = enclosing(&self.root).map(|outer| format!("{outer}.{name}"));
-            Some(format!("({}){rest}", candidates.find(|full| self.extensions.contains(full))?))
+            Some(format!(
+                "({}){rest}",
+                candidates.find(|full| self.files().any(|file| file.extensions.contains(full)))?
+            ))
         });
         let package = self.root.strip_prefix('.').unwrap_or_default();
         resolved.as_deref().unwrap_or(written).replace("(.", "(").replace(&format!("({package}."), "(")

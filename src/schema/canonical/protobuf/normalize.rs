@@ -5,24 +5,23 @@
 
 use std::collections::HashMap;
 
-use super::names::Names;
+use super::names::{DeclaredNames, Names};
 use super::options::assignments;
 use super::statements::{Statement, parse};
-use crate::schema::reference::Reference;
 
 /// The canonical text for the output of `tokens`. None if it is malformed or too deeply nested. Imported names are
-/// guessed without `referenced`.
-pub(crate) fn canonical(tokens: &str, referenced: Option<&[Reference<'_>]>) -> Option<String> {
+/// guessed without `imported`.
+pub(crate) fn canonical(tokens: &str, imported: Option<&[&DeclaredNames]>) -> Option<String> {
     let statements = parse(tokens)?;
-    let file = File { names: Names::of(&statements, referenced)? };
+    let file = File { names: Names::of(&statements, imported)? };
     file.block(file.names.root(), &statements, false)
 }
 
-struct File {
-    names: Names,
+struct File<'a> {
+    names: Names<'a>,
 }
 
-impl File {
+impl File<'_> {
     fn block(&self, scope: &str, statements: &[Statement], is_enum: bool) -> Option<String> {
         let maps = self.map_entries(scope, statements);
         let (mut syntax, mut sorted, mut ordered, mut options, mut constants) =
