@@ -20,11 +20,12 @@ play() {
         REGISTRAR_BINARY=$binary REGISTRAR_TRANSCRIPTS=$folder.new \
             cargo test --locked --no-fail-fast --test cluster --test offline -- --include-ignored \
             cli::cases:: cli::apply:: cli::check:: cli::parts:: cli::recommended:: \
-            stress::plan_histories stress::release_histories case_1_alone >"$folder.log" 2>&1 ||
+            stress::plan_histories stress::release_histories --skip debug_log >"$folder.log" 2>&1 ||
             echo "tests failed with $binary; see $folder.log" >&2
         # Ports, scratch folders, commit hashes and the ids of concurrent writes differ from run to run.
-        sed -i -E 's/(127\.0\.0\.1|localhost):[0-9]+/HOST/g; s|/[^ "]*/tmp/[^ /"]+|SCRATCH|g' "$folder.new"/*
+        sed -i -E 's/(127\.0\.0\.1|localhost):[0-9]+/HOST/g; s|/[^ "]*/tmp/[^ /"]+|SCRATCH|g; s/workspace(\.[0-9]+)+/SCRATCH/g' "$folder.new"/*
         sed -i -E 's/\b([0-9a-f]{40}|[0-9a-f]{8})\b/COMMIT/g; s/\b(id"?:?) [0-9]+/\1 N/g' "$folder.new"/*
+        sed -i -E 's/^Usage: [^ ]+/Usage:/' "$folder.new"/*
         mv "$folder.new" "$folder"
     fi
     echo "$folder"
