@@ -2,12 +2,15 @@
 //!
 //! Every second Schema has the recommended settings, and so do the Protobuf files.
 
+#[path = "common/timing.rs"]
+mod timing;
+
 use std::path::Path;
 use std::process::Command;
-use std::time::Instant;
 
 use test_support::harness::workspace::{Workspace, manifest, record};
 use test_support::harness::{Preset, programs};
+use timing::{medians, processor_time, seconds};
 
 const ENVIRONMENTS: usize = 10;
 
@@ -17,30 +20,6 @@ fn write_schema(workspace: &Workspace, directory: &str, number: usize, version: 
     let settings = format!("{settings}compatibility: FULL_TRANSITIVE");
     let text = manifest(&format!("s{number}"), &settings, &record("R", &fields.join(" ")));
     workspace.write(&format!("{directory}/s{number}.yaml"), text);
-}
-
-/// The seconds that a command takes. It must succeed, and print `expected`.
-fn seconds(mut command: Command, expected: &str) -> f64 {
-    let start = Instant::now();
-    let output = command.output().expect("the program starts");
-    let elapsed = start.elapsed().as_secs_f64();
-    let printed = String::from_utf8_lossy(&output.stdout);
-    assert!(
-        output.status.success() && printed.contains(expected),
-        "{printed:.1000}{}",
-        String::from_utf8_lossy(&output.stderr)
-    );
-    elapsed
-}
-
-/// The median of each measurement. They take turns, so that a busy moment slows all of them.
-fn medians<const N: usize>(runs: usize, measurements: [&dyn Fn() -> f64; N]) -> [f64; N] {
-    let rounds: Vec<_> = (0..runs).map(|_| measurements.map(|measure| measure())).collect();
-    std::array::from_fn(|at| {
-        let mut all: Vec<_> = rounds.iter().map(|round| round[at]).collect();
-        all.sort_by(f64::total_cmp);
-        all[runs / 2]
-    })
 }
 
 fn time_check(workspace: &Workspace, base: &str, count: usize) -> f64 {
@@ -104,17 +83,6 @@ fn history() {
     }
     (0..50).for_each(|number| write_schema(&workspace, "new", number, 9));
     time_check(&workspace, "--against-git HEAD", 50);
-}
-
-/// The processor time of a command and of the git processes that it runs, in hundredths of a second.
-fn processor_time(command: Command, expected: &str) -> f64 {
-    let of_children = || {
-        let stat = std::fs::read_to_string("/proc/self/stat").expect("Linux");
-        stat.split(' ').skip(15).take(2).map(|ticks| ticks.parse::<f64>().expect("a number")).sum::<f64>()
-    };
-    let before = of_children();
-    seconds(command, expected);
-    of_children() - before
 }
 
 /// Each commit has edited one of the 20 files that the change edits.

@@ -13,3 +13,6 @@ pub mod init;
 pub mod lookup;
 pub mod operator;
 pub mod usage;
+
+#[cfg(test)]
+mod parse_count_tests;

@@ -6,7 +6,7 @@ mod outcome;
 mod writes;
 
 use self::writes::Writes;
-use crate::gate::history::applied::AppliedHistory;
+use crate::gate::history::applied::EarlierRuns;
 use crate::gate::history::applied_ref::AppliedRef;
 use crate::gate::input::options::Options;
 use crate::gate::input::read::read_input;
@@ -49,7 +49,7 @@ pub fn run(
     let argument_paths = InputScope::new(&options.paths, None)?.paths;
     let named_paths = unit.environment.is_none().then_some(&argument_paths[..]);
     let selection = Selection::of(&unit.head, named_paths);
-    let earlier = AppliedHistory::new(unit, &options, applied_revision);
+    let earlier = EarlierRuns::new(unit, &options, applied_revision);
     let tags = earlier.fetch_tags();
     let review = Review { options: &options, is_plan: true, connect, disk: &disk, input: &input };
 

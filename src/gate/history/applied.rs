@@ -1,7 +1,4 @@
 //! Tells `apply` what was applied before, from git history or from the manifests of `--against`.
-//!
-//! A *line* is the list of one Schema's versions along a chain of commits. The main line leads to HEAD, and each merged
-//! branch has its own.
 
 use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
@@ -18,7 +15,7 @@ use crate::reconcile::other_levels::RepositoryLevels;
 use crate::repository::error::CommandError;
 use crate::repository::formats::source::is_standard_input;
 use crate::repository::past::ancestry::Ancestry;
-use crate::repository::past::history::HistoryDepth;
+use crate::repository::past::history::{HistoryDepth, never_enough};
 use crate::repository::past::levels::assumed_global;
 use crate::repository::past::lineage::Version;
 use crate::repository::past::removed_settings::{RemovedSetting, keep_later_modes, removed_settings};
@@ -28,11 +25,20 @@ use crate::repository::project::Project;
 use crate::repository::resources::resource::Role;
 use crate::repository::tree::git;
 
-/// One line for each Schema that was asked for, in the same order. Each line starts with the newest version.
+/// The versions of each Schema that was asked for, in the same order. Each list starts with the newest version.
 pub type VersionHistories = Vec<Vec<Version>>;
 
-/// The earlier revisions of the input.
-pub struct AppliedHistory<'a> {
+/// A chain of revisions. The main line leads to HEAD, and each merged branch has its own.
+#[derive(Clone)]
+pub enum Line {
+    /// Only the files of `--against`.
+    Directory,
+    /// A commit and its first parents.
+    From(String),
+}
+
+/// What git or `--against` shows of the runs before this one.
+pub struct EarlierRuns<'a> {
     /// The input: `head` is the working tree, and `base` has the files of `--against`.
     unit: &'a ReviewUnit,
     /// The first path of the command.
@@ -64,14 +70,14 @@ pub enum EarlierSubjects {
 const NO_HISTORY: &str = "these files have no git history; name the last applied ones with --against";
 const SHALLOW: &str = "this shallow clone lacks the earlier commits";
 
-impl<'a> AppliedHistory<'a> {
+impl<'a> EarlierRuns<'a> {
     /// `against_git` names the last applied commit.
-    pub fn new(unit: &'a ReviewUnit, options: &Options, against_git: Option<String>) -> AppliedHistory<'a> {
+    pub fn new(unit: &'a ReviewUnit, options: &Options, against_git: Option<String>) -> EarlierRuns<'a> {
         let path = options.paths.first().filter(|path| !is_standard_input(path));
         let path = path.map(|path| paths::absolute(path)).unwrap_or_default();
         let source = if options.against.is_some() { HistorySource::Directory } else { HistorySource::Git(against_git) };
         let (ancestry, applied, applied_hash) = Default::default();
-        AppliedHistory { unit, path, source, ancestry, applied, applied_hash }
+        EarlierRuns { unit, path, source, ancestry, applied, applied_hash }
     }
 
     /// Reads the tags, and completes a shallow clone. Call it before anything else reads history.
@@ -151,27 +157,24 @@ impl<'a> AppliedHistory<'a> {
     }
 
     /// The versions that only the commit has which this checkout is behind.
-    pub fn later_lines(&self, schemas: &[&PlacedSchema]) -> Result<VersionHistories, CommandError> {
+    pub fn later_versions(&self, schemas: &[&PlacedSchema]) -> Result<VersionHistories, CommandError> {
         let (Some((_, hash)), Some(ancestry)) = (self.later_commit()?, self.git_history()) else {
             return Ok(VersionHistories::new());
         };
-        let mut lines = self.lines_from(&hash, schemas)?;
-        let shared_lines = self.lines_from(&ancestry.merge_base(&hash)?, schemas)?;
-        for (line, shared) in lines.iter_mut().zip(shared_lines) {
-            // The line ends with the versions that HEAD has too. Keep only the newer ones.
-            line.truncate(line.len().saturating_sub(shared.len()));
+        let shared = self.versions(&Line::From(ancestry.merge_base(&hash)?), schemas, never_enough)?;
+        let mut later = self.versions(&Line::From(hash), schemas, never_enough)?;
+        for (versions, shared) in later.iter_mut().zip(shared) {
+            // The list ends with the versions that HEAD has too. Keep only the newer ones.
+            versions.truncate(versions.len().saturating_sub(shared.len()));
         }
-        Ok(lines)
+        Ok(later)
     }
 
-    /// Returns the main line of each Schema, or None if the files have no history.
-    pub fn main_lines(&self, schemas: &[&PlacedSchema]) -> Result<Option<VersionHistories>, CommandError> {
+    /// None if the files have no history.
+    pub fn main_line(&self) -> Result<Option<Line>, CommandError> {
         match (&self.source, self.ancestry()) {
-            (HistorySource::Directory, _) => Ok(Some(self.in_base(schemas))),
-            (_, Ok(Some(ancestry))) => {
-                ancestry.versions(&ancestry.head, &self.unit.head, schemas, HistoryDepth::File).map(Some)
-            }
-            (_, Ok(None)) => Ok(None),
+            (HistorySource::Directory, _) => Ok(Some(Line::Directory)),
+            (_, Ok(ancestry)) => Ok(ancestry.map(|ancestry| Line::From(ancestry.head.clone()))),
             (_, Err(why)) => Err(unreadable_history(why)),
         }
     }
@@ -237,13 +240,34 @@ impl<'a> AppliedHistory<'a> {
             .then(|| format!("{SHALLOW}, so removed levels are not reset; run git fetch --unshallow"))
     }
 
-    /// Returns the versions of each Schema from `commit` backwards.
-    pub fn lines_from(&self, commit: &str, schemas: &[&PlacedSchema]) -> Result<VersionHistories, CommandError> {
-        let Some(ancestry) = self.git_history() else { return Ok(VersionHistories::new()) };
-        ancestry.versions(commit, &self.unit.head, schemas, HistoryDepth::File)
+    /// The versions that each Schema's file has along a line, at least until `is_enough` holds for its position in
+    /// `schemas` and its versions.
+    pub fn versions(
+        &self,
+        line: &Line,
+        schemas: &[&PlacedSchema],
+        is_enough: impl Fn(usize, &[Version]) -> bool,
+    ) -> Result<VersionHistories, CommandError> {
+        match (line, self.git_history()) {
+            (Line::Directory, _) => Ok(self.in_base(schemas)),
+            (Line::From(commit), Some(git)) => {
+                git.versions(commit, &self.unit.head, schemas, HistoryDepth::File, is_enough)
+            }
+            (Line::From(_), None) => Ok(VersionHistories::new()),
+        }
     }
 
-    /// Returns the version that `--against` has of each Schema, as a line of at most one version.
+    /// Like [`versions`](Self::versions), for one Schema.
+    pub fn versions_of(
+        &self,
+        line: &Line,
+        placed: &PlacedSchema,
+        is_enough: impl Fn(&[Version]) -> bool,
+    ) -> Result<Vec<Version>, CommandError> {
+        Ok(self.versions(line, &[placed], |_, versions| is_enough(versions))?.pop().unwrap_or_default())
+    }
+
+    /// Returns the version that `--against` has of each Schema, as a list of at most one version.
     fn in_base(&self, schemas: &[&PlacedSchema]) -> VersionHistories {
         let Some(base) = &self.unit.base else { return Vec::new() };
         let pair = RevisionPair { earlier: &base.tip, later: &self.unit.head, later_tree: None };
@@ -318,7 +342,7 @@ impl<'a> AppliedHistory<'a> {
         commit: &str,
         schemas: &[&PlacedSchema],
     ) -> Result<BTreeMap<String, String>, CommandError> {
-        let mut lines = ancestry.versions(commit, &self.unit.head, schemas, HistoryDepth::Latest)?;
+        let mut lines = ancestry.versions(commit, &self.unit.head, schemas, HistoryDepth::Latest, never_enough)?;
         for (placed, line) in schemas.iter().zip(&mut lines) {
             // A commit without registrar.yaml is read with today's file, so it seems to have had today's subjects.
             // Ignore such versions if `commit` does have the file.
@@ -401,6 +425,7 @@ impl<'a> AppliedHistory<'a> {
         &self,
         schemas: &[&PlacedSchema],
         depth: HistoryDepth,
+        is_enough: impl Fn(usize, &[Version]) -> bool,
     ) -> Result<VersionHistories, CommandError> {
         let history = self.git_history();
         let HistorySource::Git(against_git) = &self.source else { return Ok(self.in_base(schemas)) };
@@ -408,7 +433,7 @@ impl<'a> AppliedHistory<'a> {
         let Some(commit) = self.applied_commit(ancestry, against_git.as_deref())? else {
             return Ok(VersionHistories::new());
         };
-        ancestry.versions(&commit, &self.unit.head, schemas, depth)
+        ancestry.versions(&commit, &self.unit.head, schemas, depth, is_enough)
     }
 
     /// Fails if `--against-git` names no revision that shares history with HEAD.

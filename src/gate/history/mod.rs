@@ -1,11 +1,13 @@
 //! What was deployed before, as far as git shows it.
 //!
-//! `applied` reads it for `plan` and `apply`. Without a registry, `check` has to infer it, with `reverts` and `drafts`.
+//! `applied` reads it for `plan` and `apply`, and `pasts` for `check`. Both ask `repository::past::history`. Without a
+//! registry, `check` has to infer which of those texts were registered, with `reverts` and `drafts`.
 
 pub mod applied;
 pub mod applied_ref;
 pub mod commits;
 pub mod drafts;
+pub mod pasts;
 pub mod returns;
 pub mod reverts;
 pub mod tags;

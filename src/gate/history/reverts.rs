@@ -2,22 +2,15 @@
 //!
 //! A reverted version stays in the registry, and may stay its latest one.
 
-use std::collections::{HashMap, HashSet};
-use std::path::PathBuf;
-
 use crate::api::Enforcement;
 use crate::reconcile::consumer::source::ConsumerSchema;
-use crate::repository::error::CommandError;
-use crate::repository::past::base::Base;
 use crate::repository::past::levels::read_only_mode;
-use crate::repository::past::lineage::{Version, input_files};
+use crate::repository::past::lineage::Version;
 use crate::repository::past::revision::{PlacedSchema, is_same_version};
 use crate::repository::resources::catalog::Snapshot;
-use crate::repository::resources::resource::ResourceId;
-use crate::repository::tree::{MAX_MIB, Tree};
 
 /// The number of texts from git history that are compared with each other.
-const MAX_VERSIONS: usize = 50;
+pub const MAX_VERSIONS: usize = 50;
 
 /// The texts in git history that the operator has accepted, oldest first. A text that was reverted to appears again.
 pub struct AcceptedTexts {
@@ -97,7 +90,7 @@ fn has_blocking_policy(placed: &PlacedSchema) -> bool {
 }
 
 /// The newest text that was new when it was committed, if a later commit has returned to an earlier one.
-pub fn reverted(history: &[Version]) -> Option<&Version> {
+fn reverted(history: &[Version]) -> Option<&Version> {
     let is_new = |position: &usize| {
         !history[..*position].iter().any(|earlier| is_same_version(&earlier.snapshot, &history[*position].snapshot))
     };
@@ -105,32 +98,11 @@ pub fn reverted(history: &[Version]) -> Option<&Version> {
     (!is_same_version(&newest.snapshot, &history.last()?.snapshot)).then_some(newest)
 }
 
-/// Those of the `changed` Schemas whose history may have a revert. Only for them is it worth loading earlier revisions.
-pub fn possible_reverts(
-    changed: &[&PlacedSchema],
-    base: &Base,
-    working_tree: &dyn Tree,
-) -> Result<HashSet<ResourceId>, CommandError> {
-    let mut possible = HashSet::new();
-    let mut files = HashMap::new();
-    let mut inputs = Vec::new();
-    for placed in changed {
-        let own = input_files(placed);
-        let text_in = |tree: &dyn Tree, file| tree.text(file, MAX_MIB).and_then(Result::ok);
-        let is_edited = |file| base.tree().and_then(|tree| text_in(tree, file)) != text_in(working_tree, file);
-        match placed.resource.schema() {
-            Some(schema)
-                if placed.resource.source.plain.is_some() && own.iter().map(PathBuf::as_path).any(is_edited) =>
-            {
-                files.extend(own.iter().map(|file| (file.clone(), schema.spec.schema_type)));
-                inputs.push((placed.resource.id, own));
-            }
-            // A manifest holds more than a text, and registrar.yaml can change a Schema too.
-            _ => _ = possible.insert(placed.resource.id),
-        }
+/// The versions that the last one has undone, if it returns to an earlier text.
+pub fn undone_versions(history: &[Version]) -> &[Version] {
+    let Some((last, earlier)) = history.split_last() else { return &[] };
+    match earlier.iter().position(|version| is_same_version(&version.snapshot, &last.snapshot)) {
+        Some(first) => &earlier[first + 1..],
+        None => &[],
     }
-    let repeated = base.repeated_files(&files, working_tree)?;
-    inputs.retain(|(_, own)| own.iter().any(|file| repeated.contains(file)));
-    possible.extend(inputs.into_iter().map(|(id, _)| id));
-    Ok(possible)
 }

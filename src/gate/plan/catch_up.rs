@@ -4,8 +4,9 @@
 
 use std::collections::BTreeMap;
 
-use crate::gate::history::applied::AppliedHistory;
+use crate::gate::history::applied::{EarlierRuns, Line};
 use crate::repository::error::CommandError;
+use crate::repository::past::lineage::Version;
 use crate::repository::past::revision::PlacedSchema;
 use crate::repository::resources::catalog::Snapshot;
 
@@ -30,7 +31,7 @@ pub enum RegistryPosition {
 pub async fn position(
     missing: &[&PlacedSchema],
     registered: &[(&PlacedSchema, Snapshot)],
-    earlier: &AppliedHistory<'_>,
+    earlier: &EarlierRuns<'_>,
     has_subjects: impl AsyncFn(BTreeMap<String, String>) -> Result<bool, CommandError>,
 ) -> Result<RegistryPosition, CommandError> {
     let Some(ancestry) = earlier.git_history() else { return Ok(RegistryPosition::Unknown) };
@@ -55,9 +56,13 @@ pub async fn position(
 
     // A registry that is only behind has no text that is newer than the oldest commit that it lacks.
     let schemas: Vec<_> = registered.iter().map(|(placed, _)| *placed).collect();
-    let histories = earlier.lines_from(&commits[lacking], &schemas)?;
-    for ((placed, latest), history) in registered.iter().zip(histories) {
-        if !history.iter().any(|version| version.snapshot.has_same_text(latest)) {
+    let has_latest = |index: usize, versions: &[Version]| {
+        let (_, latest) = &registered[index];
+        versions.iter().any(|version| version.snapshot.has_same_text(latest))
+    };
+    let histories = earlier.versions(&Line::From(commits[lacking].clone()), &schemas, has_latest)?;
+    for (index, (placed, versions)) in schemas.iter().zip(histories).enumerate() {
+        if !has_latest(index, &versions) {
             return Ok(RegistryPosition::HasLaterText { subject: placed.subject.clone() });
         }
     }

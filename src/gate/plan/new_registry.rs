@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::catch_up::{self, RegistryPosition};
 use crate::api::Reason;
-use crate::gate::history::applied::{AppliedHistory, EarlierSubjects};
+use crate::gate::history::applied::{EarlierRuns, EarlierSubjects};
 use crate::gate::remote::RegistryConnection;
 use crate::reconcile::connection::CHECK_ACCESS;
 use crate::registry::archive::model::id_space;
@@ -45,7 +45,7 @@ pub enum DataLoss {
 pub async fn data_loss(
     subjects: &Subjects<'_>,
     catches_up: bool,
-    earlier: &AppliedHistory<'_>,
+    earlier: &EarlierRuns<'_>,
     remote: &RegistryConnection,
 ) -> Result<DataLoss, CommandError> {
     Ok(match find_signs(subjects, catches_up, earlier, remote).await? {
@@ -59,7 +59,7 @@ pub async fn data_loss(
 async fn find_signs(
     subjects: &Subjects<'_>,
     catches_up: bool,
-    earlier: &AppliedHistory<'_>,
+    earlier: &EarlierRuns<'_>,
     remote: &RegistryConnection,
 ) -> Result<DataLoss, CommandError> {
     use DataLoss::{AssumedBehind, NoSign, Possible};

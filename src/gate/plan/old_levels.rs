@@ -5,7 +5,7 @@
 
 use super::ownership::Ownership;
 use crate::api::{Level, Reason};
-use crate::gate::history::applied::AppliedHistory;
+use crate::gate::history::applied::EarlierRuns;
 use crate::gate::verdict::entry::{Action, ReportEntry};
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::reconcile::settings::LevelChange;
@@ -21,11 +21,7 @@ fn with_loosenings(planned: &mut CheckedResources) -> impl Iterator<Item = (&Res
 }
 
 /// Rejects each change that would loosen a level which a later commit or an applied hotfix no longer loosens.
-pub fn reject(
-    planned: &mut CheckedResources,
-    head: &Revision,
-    earlier: &AppliedHistory<'_>,
-) -> Result<(), CommandError> {
+pub fn reject(planned: &mut CheckedResources, head: &Revision, earlier: &EarlierRuns<'_>) -> Result<(), CommandError> {
     if with_loosenings(planned).next().is_none() {
         return Ok(());
     }
@@ -71,7 +67,7 @@ pub fn reject_beside_foreign_versions(
     planned: &mut CheckedResources,
     head: &Revision,
     ownership: &Ownership,
-    earlier: &AppliedHistory<'_>,
+    earlier: &EarlierRuns<'_>,
 ) -> Result<(), CommandError> {
     for (resource, entry) in with_loosenings(planned) {
         let (Some(subject), Some((_, change))) = (entry.subject.clone(), entry.loosenings.first().cloned()) else {

@@ -8,7 +8,7 @@ use std::collections::{HashMap, HashSet};
 
 use crate::api::{Adoption, DriftPolicy, Follow, ManagedKind, Schema, SchemaReference, SchemaSpec, SchemaStatus};
 use crate::compat::diff::{Changes, Content, listed};
-use crate::gate::history::applied::{AppliedHistory, VersionHistories};
+use crate::gate::history::applied::{EarlierRuns, Line, VersionHistories};
 use crate::gate::history::returns::TimesLatest;
 use crate::gate::remote::RegistryConnection;
 use crate::gate::verdict::live::plan_resources;
@@ -30,8 +30,33 @@ pub struct Record {
     pub status: SchemaStatus,
     /// The version in git that is the latest one in the registry.
     pub registered: Snapshot,
-    /// Whether history has the current text before that revision too, so that registering it again is a revert.
-    pub allows_rollback: bool,
+    /// Where git has that version: its line, and the number of newer versions there.
+    line: Line,
+    age: usize,
+    /// Whether that line is no part of HEAD's history, as for a hotfix.
+    is_on_side_branch: bool,
+}
+
+impl Record {
+    /// Whether history has the current text before the registered one too, so that registering it again is a revert.
+    pub fn allows_rollback(&self, placed: &PlacedSchema, earlier: &EarlierRuns<'_>) -> Result<bool, CommandError> {
+        let Some(current) = placed.snapshot() else { return Ok(false) };
+        let had_current = |versions: &[Version]| {
+            versions.iter().skip(self.age + 1).any(|old| has_same_declaration(&current, &old.snapshot))
+        };
+        if !had_current(&earlier.versions_of(&self.line, placed, had_current)?) {
+            return Ok(false);
+        }
+        let Some(main_line) = earlier.main_line()?.filter(|_| self.is_on_side_branch) else { return Ok(true) };
+
+        // A branch that merely lacks the hotfix must not undo it. It is a revert only if this branch has gone back to
+        // the current text more often than the side branch has.
+        let times_in = |line| {
+            let versions = earlier.versions_of(line, placed, |_| false);
+            versions.map(|versions| TimesLatest::in_history(&versions, &current))
+        };
+        Ok(!times_in(&main_line)?.are_within(times_in(&self.line)?))
+    }
 }
 
 /// What history says about the latest versions of some Schemas' subjects.
@@ -48,46 +73,34 @@ pub struct Ownership {
 }
 
 pub struct OwnershipSearch<'a> {
-    pub earlier: &'a AppliedHistory<'a>,
+    pub earlier: &'a EarlierRuns<'a>,
     /// The input of the plan. Its registry resources are used.
     pub manifests: &'a Manifests,
     pub remote: &'a RegistryConnection,
 }
 
-/// The version in a line of history that is in sync with the registry.
+/// The version in git history that is in sync with the registry.
 struct InSync<'a> {
     placed: &'a PlacedSchema,
-    line: &'a [Version],
-    /// Its position in `line`.
-    age: usize,
+    /// That version, after the newer ones.
+    versions: Vec<Version>,
     status: SchemaStatus,
-}
-
-/// A Schema for which no version in sync has been found yet.
-struct UnmatchedSchema<'a> {
-    placed: &'a PlacedSchema,
-    line: &'a [Version],
-    /// The references of its subject's latest version.
-    references: Vec<StoredReference>,
 }
 
 impl OwnershipSearch<'_> {
     /// Searches the main line of history, the merged branches, an applied side branch, and the commits after HEAD.
     pub async fn find(&self, schemas: &[&PlacedSchema], is_before_merge: bool) -> Result<Ownership, CommandError> {
-        let Some(main_lines) = self.earlier.main_lines(schemas)? else { return Ok(Ownership::default()) };
-        let mut records = self.records(schemas, &main_lines).await?;
+        let Some(main_line) = self.earlier.main_line()? else { return Ok(Ownership::default()) };
+        let mut records = self.records(schemas, &main_line).await?;
 
         for commit in self.earlier.merged_commits(&without_record(schemas, &records))? {
-            let remaining = without_record(schemas, &records);
-            if !remaining.is_empty() {
-                let merged_lines = self.earlier.lines_from(&commit, &remaining)?;
-                records.extend(self.records(&remaining, &merged_lines).await?);
-            }
+            records.extend(self.records(&without_record(schemas, &records), &Line::From(commit)).await?);
         }
 
         let mut warnings = Vec::new();
         if let Some(commit) = self.earlier.applied_side_commit()? {
-            let found = self.records_from_side_branch(&commit, &without_record(schemas, &records)).await?;
+            let mut found = self.records(&without_record(schemas, &records), &Line::From(commit.clone())).await?;
+            found.values_mut().for_each(|record| record.is_on_side_branch = true);
             for placed in schemas {
                 let Some(record) = found.get(&placed.resource.key) else { continue };
                 let Some(dropped) = dropped_elements(&record.registered, placed) else { continue };
@@ -103,102 +116,83 @@ impl OwnershipSearch<'_> {
 
         if is_before_merge && let Some(target) = self.earlier.named_revision() {
             let remaining = without_record(schemas, &records);
-            records.extend(self.records(&remaining, &self.earlier.lines_from(target, &remaining)?).await?);
+            records.extend(self.records(&remaining, &Line::From(target.to_owned())).await?);
             return Ok(Ownership { records, warnings, ..Ownership::default() });
         }
 
-        let later_lines = self.earlier.later_lines(schemas)?;
-        let applied_later = self.newest_in_sync(schemas, &later_lines).await?;
+        let later: HashMap<_, _> =
+            schemas.iter().map(|placed| placed.resource.id).zip(self.earlier.later_versions(schemas)?).collect();
+        let later_of = |placed: &&PlacedSchema| later.get(&placed.resource.id).cloned().unwrap_or_default();
+        let applied_later = self.newest_in_sync(schemas, |open, _| Ok(open.iter().map(later_of).collect())).await?;
         let outdated = applied_later.iter().map(|found| found.placed.resource.key.clone()).collect();
         // The caller fills in `foreign`, which needs the result of its dry run.
         Ok(Ownership { records, outdated, foreign: HashSet::new(), warnings })
     }
 
-    /// Like [`records`](Self::records), for a commit that is no ancestor of HEAD, such as a hotfix.
-    async fn records_from_side_branch(
-        &self,
-        commit: &str,
-        schemas: &[&PlacedSchema],
-    ) -> Result<HashMap<ObjectKey, Record>, CommandError> {
-        let side_lines = self.earlier.lines_from(commit, schemas)?;
-        let main_lines = self.earlier.main_lines(schemas)?.unwrap_or_default();
-        let mut records = self.records(schemas, &side_lines).await?;
-        for ((placed, side_line), main_line) in schemas.iter().zip(&side_lines).zip(&main_lines) {
-            let Some(record) = records.get_mut(&placed.resource.key) else { continue };
-            let Some(current) = placed.snapshot() else { continue };
-            // A branch that merely lacks the hotfix must not undo it. It is a revert only if this branch has gone back
-            // to the current text more often than the side branch has.
-            record.allows_rollback &=
-                !TimesLatest::in_history(main_line, &current).are_within(TimesLatest::in_history(side_line, &current));
-        }
-        Ok(records)
-    }
-
-    /// Rebuilds the status of each Schema whose line of history has its subject's latest version.
+    /// Rebuilds the status of each Schema whose subject's latest version is on a line of history.
     async fn records(
         &self,
         schemas: &[&PlacedSchema],
-        lines: &VersionHistories,
+        line: &Line,
     ) -> Result<HashMap<ObjectKey, Record>, CommandError> {
+        let read =
+            |open: &[&PlacedSchema], count| self.earlier.versions(line, open, |_, versions| versions.len() >= count);
         let mut records = HashMap::new();
-        for InSync { placed, line, age, status } in self.newest_in_sync(schemas, lines).await? {
-            let in_history = TimesLatest::in_history(line, &line[age].snapshot);
-            let in_registry = TimesLatest::in_registry(placed, line, &self.remote.session.connection).await?;
+        for InSync { placed, versions, status } in self.newest_in_sync(schemas, read).await? {
+            let age = versions.len() - 1;
+            let registered = versions[age].snapshot.clone();
+            let in_registry = TimesLatest::in_registry(placed, &versions, &self.remote.session.connection).await?;
+            let explains_registry =
+                |versions: &[Version]| in_registry.are_within(TimesLatest::in_history(versions, &registered));
             // For example, history has A, B and the registry has A, B, A. A commit that we lack has then reverted B.
-            if !in_registry.are_within(in_history) {
-                continue;
+            if explains_registry(&self.earlier.versions_of(line, placed, explains_registry)?) {
+                let record = Record { status, registered, line: line.clone(), age, is_on_side_branch: false };
+                records.insert(placed.resource.key.clone(), record);
             }
-
-            let older = &line[age + 1..];
-            let allows_rollback = placed
-                .snapshot()
-                .is_some_and(|current| older.iter().any(|old| has_same_declaration(&current, &old.snapshot)));
-            records.insert(
-                placed.resource.key.clone(),
-                Record { status, registered: line[age].snapshot.clone(), allows_rollback },
-            );
         }
         Ok(records)
     }
 
-    /// Tries the newest version of every Schema in one dry run, then the one before, and so on.
+    /// Tries the newest version of every Schema in one dry run, then the one before, and so on. `read` returns at least
+    /// the given number of each Schema's versions, if it has that many.
     async fn newest_in_sync<'a>(
         &self,
         schemas: &[&'a PlacedSchema],
-        lines: &'a VersionHistories,
+        read: impl Fn(&[&PlacedSchema], usize) -> Result<VersionHistories, CommandError>,
     ) -> Result<Vec<InSync<'a>>, CommandError> {
-        let mut unmatched = Vec::new();
-        for (placed, line) in schemas.iter().zip(lines).filter(|(_, line)| !line.is_empty()) {
-            let references = self.registered_references(placed, line).await?;
-            unmatched.push(UnmatchedSchema { placed, line, references });
-        }
-
+        let mut open = schemas.to_vec();
+        let mut references = HashMap::new();
         let mut found = Vec::new();
         for age in 0..MAX_EARLIER_VERSIONS {
-            unmatched.retain(|schema| age < schema.line.len());
-            let tried = unmatched
-                .iter()
-                .filter_map(|schema| earlier_schema(schema.placed, &schema.line[age], &schema.references));
-            let mut statuses = self.statuses_if_in_sync(tried.collect()).await?;
-            unmatched.retain(|UnmatchedSchema { placed, line, .. }| {
-                let Some(status) = statuses.remove(&placed.resource.key) else { return true };
-                found.push(InSync { placed, line, age, status });
-                false
-            });
+            if open.is_empty() {
+                break;
+            }
+            let histories = read(&open, age + 1)?;
+            let mut unmatched: Vec<_> = open.drain(..).zip(histories).collect();
+            unmatched.retain(|(_, versions)| age < versions.len());
+
+            let mut tried = Vec::new();
+            for (placed, versions) in &unmatched {
+                let id = placed.resource.id;
+                if !versions[age].snapshot.references.is_empty() && !references.contains_key(&id) {
+                    references.insert(id, self.registered_references(placed).await?);
+                }
+                tried.extend(earlier_schema(placed, &versions[age], references.get(&id).map_or(&[], Vec::as_slice)));
+            }
+            let mut statuses = self.statuses_if_in_sync(tried).await?;
+            for (placed, mut versions) in unmatched {
+                versions.truncate(age + 1);
+                match statuses.remove(&placed.resource.key) {
+                    Some(status) => found.push(InSync { placed, versions, status }),
+                    None => open.push(placed),
+                }
+            }
         }
         Ok(found)
     }
 
-    /// The references of a subject's latest version, if a version in `line` has any.
-    async fn registered_references(
-        &self,
-        placed: &PlacedSchema,
-        line: &[Version],
-    ) -> Result<Vec<StoredReference>, CommandError> {
-        let has_references = line.iter().any(|version| !version.snapshot.references.is_empty());
-        if !has_references {
-            return Ok(Vec::new());
-        }
+    /// The references of a subject's latest version.
+    async fn registered_references(&self, placed: &PlacedSchema) -> Result<Vec<StoredReference>, CommandError> {
         let Ok(subject) = Subject::parse(&placed.subject) else { return Ok(Vec::new()) };
         let latest = self.remote.session.connection.latest(&subject).await?;
         Ok(latest.map(|latest| latest.references).unwrap_or_default())

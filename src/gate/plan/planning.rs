@@ -8,7 +8,7 @@ use std::collections::HashSet;
 use super::ownership::{Ownership, OwnershipSearch};
 use super::permissions::Permissions;
 use crate::api::{Adoption, DriftPolicy, ManagedKind, Reason, Schema};
-use crate::gate::history::applied::AppliedHistory;
+use crate::gate::history::applied::EarlierRuns;
 use crate::gate::history::returns::has_contract;
 use crate::gate::remote::RegistryConnection;
 use crate::gate::verdict::live::{plan_resources, plan_unsettled};
@@ -18,7 +18,8 @@ use crate::reconcile::dry_run::one_shot::Planned;
 use crate::reconcile::dry_run::prediction::{ExpectedAction, Prediction};
 use crate::reconcile::{ObjectKey, key_of};
 use crate::repository::error::CommandError;
-use crate::repository::past::history::HistoryDepth;
+use crate::repository::past::history::{HistoryDepth, never_enough};
+use crate::repository::past::lineage::Version;
 use crate::repository::past::revision::{PlacedSchema, has_same_declaration};
 
 /// `apply` never assumes that a Schema registered its subject's latest version. History has to show it.
@@ -29,7 +30,7 @@ pub struct Planner<'a> {
     pub is_before_merge: bool,
     /// The Schemas to write.
     pub schemas: &'a [&'a PlacedSchema],
-    pub earlier: &'a AppliedHistory<'a>,
+    pub earlier: &'a EarlierRuns<'a>,
     pub remote: &'a RegistryConnection,
 }
 
@@ -104,11 +105,18 @@ impl Planner<'_> {
             return Ok(());
         }
 
+        let current: Vec<_> = ignoring.iter().map(|placed| placed.snapshot()).collect();
+        let age_of_current = |index: usize, versions: &[Version]| {
+            let current = current[index].as_ref()?;
+            versions.iter().position(|version| has_same_declaration(&version.snapshot, current))
+        };
+        let is_found = |index, versions: &[Version]| age_of_current(index, versions).is_some();
+        let histories = self.earlier.last_applied(&ignoring, HistoryDepth::Subject, is_found)?;
+
         let mut reverted = HashSet::new();
-        for (placed, line) in ignoring.iter().zip(self.earlier.last_applied(&ignoring, HistoryDepth::Subject)?) {
-            let Some(current) = placed.snapshot() else { continue };
-            // `line` starts with the last applied version, so a match further back is a revert.
-            let age = line.iter().position(|version| has_same_declaration(&version.snapshot, &current));
+        for (index, (placed, versions)) in ignoring.iter().zip(histories).enumerate() {
+            // The list starts with the last applied version, so a match further back is a revert.
+            let age = age_of_current(index, &versions);
             if age.is_some_and(|age| age > 0) {
                 reverted.insert(&placed.resource.key);
             }
@@ -139,9 +147,15 @@ impl Planner<'_> {
 
         loop {
             planned = self.plan_again(manifests, planned, edited).await?;
+            let mut unproven = HashSet::new();
+            for placed in edited {
+                if self.is_unproven_rollback(placed, ownership, &planned)? {
+                    unproven.insert(&placed.resource.key);
+                }
+            }
             let mut is_final = true;
             for schema in &mut manifests.schemas {
-                if schema.status.is_some() && is_unproven_rollback(&key_of(schema), ownership, &planned) {
+                if schema.status.is_some() && unproven.contains(&key_of(schema)) {
                     // A Schema without a status never rolls its subject back.
                     schema.status = None;
                     is_final = false;
@@ -151,6 +165,19 @@ impl Planner<'_> {
                 return Ok(planned);
             }
         }
+    }
+
+    /// Whether the plan rolls a subject back, although history shows no revert or the checkout is behind.
+    fn is_unproven_rollback(
+        &self,
+        placed: &PlacedSchema,
+        ownership: &Ownership,
+        planned: &Planned,
+    ) -> Result<bool, CommandError> {
+        let key = &placed.resource.key;
+        let Some(record) = ownership.records.get(key) else { return Ok(false) };
+        let is_rollback = prediction_of(planned, key).is_some_and(|prediction| prediction.is_rollback);
+        Ok(is_rollback && (ownership.outdated.contains(key) || !record.allows_rollback(placed, self.earlier)?))
     }
 
     /// Gives the policies the last applied text of each subject that the registry lacks, so that they can tell old
@@ -173,7 +200,7 @@ impl Planner<'_> {
             return Ok(false);
         }
 
-        let lines = self.earlier.last_applied(&schemas, HistoryDepth::Latest)?;
+        let lines = self.earlier.last_applied(&schemas, HistoryDepth::Latest, never_enough)?;
         for (placed, line) in schemas.iter().zip(&lines) {
             if let Some(given) = manifests.policies.get_mut(&placed.resource.key) {
                 given.previous_version_in_git = policies::previous_version_in_git(placed, line.first());
@@ -246,13 +273,6 @@ fn has_no_verdict(placed: &PlacedSchema, planned: &Planned) -> bool {
 
 fn violates_a_policy(placed: &PlacedSchema, planned: &Planned) -> bool {
     prediction_of(planned, &placed.resource.key).is_some_and(|prediction| !prediction.policies.violations.is_empty())
-}
-
-/// Whether the plan rolls a subject back, although history shows no revert or the checkout is behind.
-fn is_unproven_rollback(key: &ObjectKey, ownership: &Ownership, planned: &Planned) -> bool {
-    let Some(record) = ownership.records.get(key) else { return false };
-    let is_rollback = prediction_of(planned, key).is_some_and(|prediction| prediction.is_rollback);
-    is_rollback && (!record.allows_rollback || ownership.outdated.contains(key))
 }
 
 /// A reference may spell its subject with or without the context.

@@ -13,7 +13,7 @@ use super::{Plan, refusals};
 use crate::api::Reason;
 use crate::codes::{APPLY_WOULD_REFUSE, is_command_line_warning};
 use crate::gate::diagnostic::Severity;
-use crate::gate::history::applied::AppliedHistory;
+use crate::gate::history::applied::EarlierRuns;
 use crate::gate::input::units::ReviewUnit;
 use crate::gate::remote::block_on;
 use crate::gate::verdict::entry::{Action, ReportEntry};
@@ -34,7 +34,7 @@ pub fn add(review: &Review<'_>, unit: &ReviewUnit, checked: &mut CheckedResource
     if !is_applicable || !review.options.asks_a_registry(review.is_plan) {
         return Ok(());
     }
-    let earlier = &AppliedHistory::new(unit, review.options, review.options.against_git.clone());
+    let earlier = &EarlierRuns::new(unit, review.options, review.options.against_git.clone());
     let tags = earlier.fetch_tags();
     let tags = tags.as_ref();
     let projects = unit.head.inventory.projects.all();
@@ -121,7 +121,7 @@ fn add_steps(plan: &Plan, has_releases: bool, checked: &mut CheckedResources) {
 }
 
 /// Lists the write of `globalCompatibility`, for which the input has no resource.
-fn add_global_level(plan: &Plan, unit: &ReviewUnit, earlier: &AppliedHistory<'_>, checked: &mut CheckedResources) {
+fn add_global_level(plan: &Plan, unit: &ReviewUnit, earlier: &EarlierRuns<'_>, checked: &mut CheckedResources) {
     let is_in_input = |resource: &Resource| unit.head.inventory.resources.iter().any(|own| own.id == resource.id);
     for (resource, entry) in &plan.checked {
         if resource.registry().is_some() && entry.action == Action::Update && !is_in_input(resource) {

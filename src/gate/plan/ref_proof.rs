@@ -10,7 +10,7 @@ use futures::{StreamExt, TryStreamExt, stream};
 use super::refusals::refuse;
 use super::selection::Selection;
 use crate::compat::diff::listed;
-use crate::gate::history::applied::AppliedHistory;
+use crate::gate::history::applied::EarlierRuns;
 use crate::gate::history::applied_ref::AppliedRef;
 use crate::gate::matching::local::local_schema;
 use crate::gate::matching::outcome::Missing;
@@ -37,7 +37,7 @@ pub struct RefCheck<'a> {
     /// None for a rendered environment, which is applied whole.
     pub named_paths: Option<&'a [PathBuf]>,
     pub selection: &'a Selection,
-    pub earlier: &'a AppliedHistory<'a>,
+    pub earlier: &'a EarlierRuns<'a>,
 }
 
 /// What the registry has of the recorded commit, by subject.

@@ -12,7 +12,7 @@ use super::releases::{ReleasePlanner, Releases};
 use super::selection::Selection;
 use super::{Plan, Steps, global, levels, old_levels, predicted, refusals, stepwise, unnamed};
 use crate::api::Reason;
-use crate::gate::history::applied::AppliedHistory;
+use crate::gate::history::applied::EarlierRuns;
 use crate::gate::history::tags::Tags;
 use crate::gate::input::units::ReviewUnit;
 use crate::gate::remote::RegistryConnection;
@@ -34,7 +34,7 @@ use crate::reconcile::dry_run::prediction::Prediction;
 use crate::reconcile::env::GivenPolicies;
 use crate::repository::error::CommandError;
 use crate::repository::formats::validate::Validator;
-use crate::repository::past::history::HistoryDepth;
+use crate::repository::past::history::{HistoryDepth, never_enough};
 use crate::repository::past::policies::DeclaredPolicies;
 use crate::repository::past::removed_settings::RemovedSetting;
 use crate::repository::resources::resource::Resource;
@@ -50,7 +50,7 @@ pub struct Request<'a> {
     pub unit: &'a ReviewUnit,
     pub selection: &'a Selection,
     /// The history that shows what was applied before.
-    pub earlier: &'a AppliedHistory<'a>,
+    pub earlier: &'a EarlierRuns<'a>,
     /// None if no project has `releases`.
     pub tags: Option<&'a Tags>,
 }
@@ -201,7 +201,9 @@ impl Request<'_> {
         if schemas.is_empty() {
             return Ok(());
         }
-        for (placed, versions) in schemas.iter().zip(self.earlier.last_applied(&schemas, HistoryDepth::File)?) {
+        for (placed, versions) in
+            schemas.iter().zip(self.earlier.last_applied(&schemas, HistoryDepth::File, never_enough)?)
+        {
             let Some(entry) = created.get_mut(&placed.resource.id) else { continue };
             for old in versions.iter().flat_map(|version| [&version.placed, &version.as_first_committed]) {
                 moved_files::reject_if_it_left_its_rule(old, placed, head, entry);

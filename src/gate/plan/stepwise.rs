@@ -6,7 +6,7 @@ use std::collections::HashMap;
 
 use super::ownership::Ownership;
 use crate::compat::model::profile::Profile;
-use crate::gate::history::applied::AppliedHistory;
+use crate::gate::history::applied::EarlierRuns;
 use crate::gate::verdict::offline::{Assumptions, passes_after};
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::repository::error::CommandError;
@@ -18,7 +18,7 @@ const MAX_STEPS: usize = 50;
 
 pub fn name_first_commits(
     mut schemas: Vec<&PlacedSchema>,
-    earlier: &AppliedHistory<'_>,
+    earlier: &EarlierRuns<'_>,
     profile: &'static Profile,
     can_make_latest: bool,
     ownership: &Ownership,
@@ -32,10 +32,19 @@ pub fn name_first_commits(
     if schemas.is_empty() {
         return Ok(());
     }
-    for (placed, line) in schemas.iter().zip(earlier.main_lines(&schemas)?.unwrap_or_default()) {
-        let Some(entry) = rejected.get_mut(&placed.resource.id) else { continue };
+    let Some(main_line) = earlier.main_line()? else { return Ok(()) };
+    let age_of_registered = |placed: &PlacedSchema, versions: &[Version]| {
         let registered = &ownership.records[&placed.resource.key].registered;
-        let age = line.iter().take(MAX_STEPS).position(|version| has_same_declaration(&version.snapshot, registered));
+        versions.iter().take(MAX_STEPS).position(|version| has_same_declaration(&version.snapshot, registered))
+    };
+    // Where a revert cannot become the latest version, the older texts show which steps are reverts.
+    let is_enough = |index: usize, versions: &[Version]| match age_of_registered(schemas[index], versions) {
+        Some(age) => can_make_latest || age == 0,
+        None => versions.len() >= MAX_STEPS,
+    };
+    for (placed, line) in schemas.iter().zip(earlier.versions(&main_line, &schemas, is_enough)?) {
+        let Some(entry) = rejected.get_mut(&placed.resource.id) else { continue };
+        let age = age_of_registered(placed, &line);
         let assumptions = Assumptions { level: entry.broken_level, profile };
         let Some(age) = age else { continue };
         let mut skipped = line[..age].to_vec();

@@ -15,7 +15,7 @@ use super::details::EntryDetails;
 use super::entry::{Action, ReportEntry};
 use super::immutable::{self, Edit};
 use super::live::{self, BaseResources};
-use super::offline::{self, Assumptions};
+use super::offline::{self, Assumptions, SchemaReview};
 use super::policies::{self, OfflineReview};
 use super::precedents::{UnchangedSchemas, content_of};
 use super::preflight::{self, CheckedResources};
@@ -25,6 +25,7 @@ use crate::api::{Level, Reason};
 use crate::codes;
 use crate::compat::model::profile::CONFLUENT_8_3;
 use crate::gate::counterexample::SearchBudget;
+use crate::gate::history::pasts::whole_past;
 use crate::gate::progress::progress_bar;
 use crate::gate::remote::RegistryConnection;
 use crate::policy::PolicyScope;
@@ -33,7 +34,7 @@ use crate::reconcile::connection::CHECK_ACCESS;
 use crate::reconcile::env::GivenPolicies;
 use crate::repository::error::CommandError;
 use crate::repository::formats::validate::Validator;
-use crate::repository::past::lineage::Version;
+use crate::repository::past::base::Base;
 use crate::repository::past::merge::ResourceMatcher;
 use crate::repository::past::revision::{PlacedSchema, Revision};
 use crate::repository::past::schema_past::SchemaPast;
@@ -44,8 +45,8 @@ use crate::repository::resources::sets::DeploymentSet;
 
 pub struct Judge<'a> {
     head: &'a Revision,
-    /// The base revision, and the past of each Schema in `head`.
-    base: Option<(&'a Revision, &'a [SchemaPast])>,
+    /// The base, and the past of each Schema in `head`.
+    base: Option<(&'a Base, &'a [SchemaPast])>,
     assumptions: Assumptions,
     /// Whether generated manifests show that the operator deploys `head`.
     is_for_operator: bool,
@@ -68,11 +69,7 @@ pub fn validate(revision: &Revision) -> CheckedResources {
 }
 
 impl<'a> Judge<'a> {
-    pub fn new(
-        head: &'a Revision,
-        base: Option<(&'a Revision, &'a [SchemaPast])>,
-        assumptions: Assumptions,
-    ) -> Judge<'a> {
+    pub fn new(head: &'a Revision, base: Option<(&'a Base, &'a [SchemaPast])>, assumptions: Assumptions) -> Judge<'a> {
         let positions = head.schemas.iter().enumerate().map(|(index, placed)| (placed.resource.id, index)).collect();
         let validator = Validator::new();
         let searches = SearchBudget::default();
@@ -187,7 +184,7 @@ impl<'a> Judge<'a> {
 
     fn earlier_catalog(&self) -> Option<&'a Catalog> {
         let (base, _) = self.base?;
-        Some(&base.sets.first()?.catalog)
+        Some(&base.tip.sets.first()?.catalog)
     }
 
     /// Checks a set without a registry. Policies run on a second thread, because they compare each change once more.
@@ -295,8 +292,12 @@ impl<'a> Judge<'a> {
             Some(catalog) => preflight::check_resources(&mut self.validator, catalog, &catalog.resources),
             None => CheckedResources::new(),
         };
-        let older_texts = self.texts_in_history(&set.catalog);
-        let base = base_catalog.as_ref().map(|catalog| BaseResources { catalog, checked: &checked_base, older_texts });
+        let base = self.base.zip(base_catalog.as_ref()).map(|((base, _), catalog)| BaseResources {
+            base,
+            catalog,
+            checked: &checked_base,
+            possible_reverts: self.possible_reverts(&set.catalog),
+        });
         let policies = self.given_policies(&set.catalog);
         notes.extend(live::review_against_registry(&set.catalog, &mut checked, base, policies, remote).await?);
 
@@ -311,7 +312,7 @@ impl<'a> Judge<'a> {
                 entry,
                 is_plan,
                 remote.session.connection.absence_may_be_a_denial(),
-            );
+            )?;
         }
 
         let own_ids: HashSet<_> = set.own.iter().map(|resource| resource.id).collect();
@@ -319,12 +320,19 @@ impl<'a> Judge<'a> {
         Ok(checked)
     }
 
-    fn texts_in_history(&self, catalog: &Catalog) -> HashMap<ObjectKey, &'a [Version]> {
-        let texts = |resource: &Rc<Resource>| {
-            let (_base, older) = self.past_of(resource)?.versions().split_last()?;
-            Some((resource.key.clone(), older))
+    fn possible_reverts(&self, catalog: &Catalog) -> HashMap<ObjectKey, (&'a PlacedSchema, &'a SchemaPast)> {
+        let of_schema = |resource: &Rc<Resource>| {
+            let placed = self.placed_schema(resource)?;
+            let past = self.past_of(resource)?;
+            self.may_involve_revert(placed, past).then(|| (resource.key.clone(), (placed, past)))
         };
-        catalog.of_kind("Schema").filter_map(texts).collect()
+        catalog.of_kind("Schema").filter_map(of_schema).collect()
+    }
+
+    /// Whether only git history can show that a change of the base's text is a revert, or follows one.
+    fn may_involve_revert(&self, placed: &PlacedSchema, past: &SchemaPast) -> bool {
+        let review = || SchemaReview::new(placed, past, self.assumptions);
+        !past.versions().is_empty() && review().is_some_and(|review| review.may_involve_revert())
     }
 
     /// Collects the policies of each Schema, in the form that the reconciler takes.
@@ -355,17 +363,21 @@ impl<'a> Judge<'a> {
         entry: &mut ReportEntry,
         is_plan: bool,
         may_be_hidden: bool,
-    ) {
-        let Some(placed) = self.placed_schema(resource) else { return };
-        let Some(past) = self.past_of(resource) else { return };
+    ) -> Result<(), CommandError> {
+        let (Some(placed), Some(past), Some((base, _))) =
+            (self.placed_schema(resource), self.past_of(resource), self.base)
+        else {
+            return Ok(());
+        };
         if entry.action != Action::Create || past.versions().is_empty() {
-            return;
+            return Ok(());
         }
 
+        let past = if self.may_involve_revert(placed, past) { &whole_past(base, placed, past)? } else { past };
         let mut compared = preflight::empty_entry(&placed.catalog, resource);
         offline::review_schema(placed, Some(past), self.assumptions, &mut compared, &mut self.searches);
         if !compared.is_incompatible && !may_be_hidden {
-            return;
+            return Ok(());
         }
         let mut message = if compared.is_incompatible {
             format!(
@@ -383,12 +395,13 @@ impl<'a> Judge<'a> {
             *entry = compared;
         }
         entry.warn(codes::SUBJECT_NOT_REGISTERED, message, resource.document.locate_field("/spec/subject"));
+        Ok(())
     }
 
     /// Builds a catalog of the base: the predecessors of a set's Schemas, the context, and all other kinds.
     fn base_catalog(&self, set: &DeploymentSet) -> Option<Catalog> {
         let (base, _) = self.base?;
-        let main = base.sets.first()?;
+        let main = base.tip.sets.first()?;
 
         let mut resources = Vec::new();
         for resource in &set.catalog.resources {
@@ -417,8 +430,8 @@ impl<'a> Judge<'a> {
             }
         }
         let Some((base, _)) = self.base else { return checked };
-        let before = ResourceMatcher::new(&base.inventory.resources);
-        let catalogs = base.catalogs_by_resource();
+        let before = ResourceMatcher::new(&base.tip.inventory.resources);
+        let catalogs = base.tip.catalogs_by_resource();
         for (resource, entry) in checked.iter_mut().filter(|(resource, _)| resource.source.role != Role::Incidental) {
             let Some(old) = before.counterpart_of(resource).cloned() else { continue };
             match immutable::judge((&set.catalog, resource), (catalogs[&old.id], &old)) {

@@ -17,6 +17,7 @@ use crate::api::{
 };
 use crate::codes::{self, SUBJECT_NOT_MANAGED};
 use crate::gate::counterexample::SearchBudget;
+use crate::gate::history::pasts::whole_past;
 use crate::gate::input::locations::{location_in_text, location_of_reason};
 use crate::gate::matching::registered::matching_versions;
 use crate::gate::progress::progress_bar;
@@ -38,7 +39,10 @@ use crate::reconcile::settings::global;
 use crate::reconcile::settings::tracker::Tracker;
 use crate::registry::Stored;
 use crate::repository::error::CommandError;
+use crate::repository::past::base::Base;
 use crate::repository::past::lineage;
+use crate::repository::past::revision::PlacedSchema;
+use crate::repository::past::schema_past::SchemaPast;
 use crate::repository::resources::catalog::Catalog;
 use crate::repository::resources::resource::{Resource, Role};
 use crate::schema::{CanonicalForm, Subject, Version};
@@ -47,10 +51,11 @@ const OWNERSHIP_ASSUMED: &str = "assumed that each Schema registered its subject
 
 /// The earlier revision of each resource.
 pub struct BaseResources<'a> {
+    pub base: &'a Base,
     pub catalog: &'a Catalog,
     pub checked: &'a CheckedResources,
-    /// The texts that each Schema had before the base, as far as git history was read.
-    pub older_texts: HashMap<ObjectKey, &'a [lineage::Version]>,
+    /// The changed Schemas whose text in the base may be a revert.
+    pub possible_reverts: HashMap<ObjectKey, (&'a PlacedSchema, &'a SchemaPast)>,
 }
 
 /// Checks resources against a registry, and returns the notes for the report.
@@ -242,7 +247,13 @@ async fn add_statuses_from_base(
     for schema in input.schemas.iter_mut().filter(|schema| schema.status.is_none()) {
         let key = key_of(schema);
         schema.status = statuses.remove(&key).flatten();
-        if let (Some(status), Some(older_texts)) = (&mut schema.status, base.older_texts.get(&key)) {
+        if let Some(status) = &mut schema.status
+            && let Some((placed, past)) = base.possible_reverts.get(&key)
+            && status.version_in_use().is_some_and(|(version, _)| status.latest_version > Some(version))
+        {
+            // Only git knows that the registry's latest version is a reverted one of ours, and not another client's.
+            let past = whole_past(base.base, placed, past)?;
+            let older_texts = past.versions().split_last().map_or(&[][..], |(_base, older)| older);
             record_revert(status, older_texts, remote).await?;
         }
     }
@@ -257,7 +268,7 @@ async fn record_revert(
 ) -> Result<(), CommandError> {
     let Some(Ok(subject)) = status.subject.as_deref().map(Subject::parse) else { return Ok(()) };
     let Some((version, id)) = status.version_in_use() else { return Ok(()) };
-    if older_texts.is_empty() || status.latest_version <= Some(version) {
+    if older_texts.is_empty() {
         return Ok(());
     }
     let Some(latest) = remote.session.connection.latest(&subject).await? else { return Ok(()) };

@@ -253,11 +253,17 @@ impl<'a> SchemaReview<'a> {
         details.add_advice(advice);
     }
 
-    /// Replays git history, if the change is rejected, is a revert, or follows one.
+    /// Replays git history, if the change is a revert, or passes although it conflicts with a reverted text.
     fn accepted_texts(&self, answer: Answer) -> Option<AcceptedTexts> {
         let history = self.earlier_versions();
         let is_revert = || history.iter().any(|earlier| is_same_version(&earlier.snapshot, &self.snapshot));
-        let is_needed = || answer == Answer::Incompatible || is_revert() || reverts::reverted(history).is_some();
+        let conflicts_with = |undone: &Version| {
+            matches!(self.compatibility_with(std::slice::from_ref(undone), None), Compatibility::Incompatible { .. })
+        };
+        let is_needed = || {
+            is_revert()
+                || (answer == Answer::Compatible && reverts::undone_versions(history).iter().any(conflicts_with))
+        };
         if !self.may_involve_revert() || !is_needed() {
             return None;
         }

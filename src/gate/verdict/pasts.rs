@@ -7,12 +7,11 @@ use super::offline::SchemaReview;
 use super::policies::{self, Policies};
 use super::precedents;
 use super::review::Review;
-use crate::api::ReadyWhen;
-use crate::gate::history::reverts::possible_reverts;
+use crate::gate::history;
+use crate::gate::history::pasts::Need;
 use crate::gate::input::units::ReviewUnit;
 use crate::policy::{PolicyScope, PolicySet};
 use crate::repository::error::CommandError;
-use crate::repository::past::history::HistoryDepth;
 use crate::repository::past::policies::DeclaredPolicies;
 use crate::repository::past::revision::{PlacedSchema, Revision};
 use crate::repository::past::schema_past::SchemaPast;
@@ -34,37 +33,18 @@ impl Review<'_> {
         let mut policy_scopes = self.policy_scopes(unit, &pasts)?;
         notes.extend(base.note.clone());
 
-        let has_full_history = LazyCell::new(|| base.has_full_history());
+        // A registry has the earlier versions itself.
         if !self.asks_a_registry() {
             // With `--cluster`, the statuses show which texts a policy has rejected.
             let deployed = unit.deployed.as_ref().unwrap_or(base);
             notes.extend(add_rejections(head, &deployed.tip, &mut policy_scopes));
 
-            let scope_by_id: HashMap<_, _> =
-                head.schemas.iter().map(|placed| placed.resource.id).zip(&policy_scopes).collect();
-            let may_involve_revert = |(placed, past): &(&PlacedSchema, &SchemaPast)| {
-                placed.resource.schema().is_some_and(|schema| schema.spec.ready_when == Some(ReadyWhen::Registered))
-                    && SchemaReview::new(placed, past, self.assumptions()).is_some_and(|review| !review.is_unchanged())
-            };
-            let mut changed: Vec<_> =
-                head.schemas.iter().zip(&pasts).filter(may_involve_revert).map(|(placed, _)| placed).collect();
-            // History could only excuse a revert, so a shallow clone still gets a verdict.
-            changed.retain(|_| *has_full_history);
-            let reverts = possible_reverts(&changed, base, self.disk)?;
-            let history_notes = base.add_history(head, &mut pasts, |placed, past| {
-                let scope = scope_by_id.get(&placed.resource.id).copied();
-                let needs_all = reverts.contains(&placed.resource.id)
-                    || self.needs_history(placed, past, scope, || *has_full_history);
-                Some(if needs_all { HistoryDepth::Subject } else { HistoryDepth::Latest })
-            })?;
-            notes.extend(history_notes);
-        } else {
-            // Only git knows that the registry's latest version is a reverted one of ours, and not another client's.
-            base.add_history(head, &mut pasts, |placed, past| {
-                let review = SchemaReview::new(placed, past, self.assumptions())?;
-                let is_wanted = !past.versions().is_empty() && review.may_involve_revert() && *has_full_history;
-                is_wanted.then_some(HistoryDepth::Subject)
-            })?;
+            let has_full_history = LazyCell::new(|| base.has_full_history());
+            let mut needs = Vec::new();
+            for ((placed, past), scope) in head.schemas.iter().zip(&pasts).zip(&policy_scopes) {
+                needs.push(self.need_of(placed, past, scope, || *has_full_history));
+            }
+            notes.extend(history::pasts::extend(base, &head.schemas, &mut pasts, needs, self.disk)?);
         }
         if let Some(deployed) = &unit.deployed {
             deployed.fill_missing_pasts(head, self.disk, &mut pasts)?;
@@ -84,19 +64,26 @@ impl Review<'_> {
         Ok(policy_scopes)
     }
 
-    /// Whether a level or a policy compares a Schema with versions that are older than the base.
-    fn needs_history(
+    /// The versions that a Schema's level, its policies and its `readyWhen` need.
+    fn need_of(
         &self,
         placed: &PlacedSchema,
         past: &SchemaPast,
-        scope: Option<&PolicyScope>,
+        scope: &PolicyScope,
         has_full_history: impl Fn() -> bool,
-    ) -> bool {
-        let Some(review) = SchemaReview::new(placed, past, self.assumptions()) else { return false };
-        let Some(scope) = scope.filter(|scope| scope.has_policies()) else { return review.needs_history(|| false) };
-        let may_be_revert =
+    ) -> Need {
+        let Some(review) = SchemaReview::new(placed, past, self.assumptions()) else { return Need::Latest };
+        // History could only excuse a revert, so a shallow clone still gets a verdict.
+        let may_have_precedent =
             || !review.is_unchanged() && precedents::is_needed(placed, past, scope) && has_full_history();
-        review.needs_history(|| policies::needs_history(placed, scope) || may_be_revert())
+        let for_policies = || scope.has_policies() && (policies::needs_history(placed, scope) || may_have_precedent());
+        if review.needs_history(for_policies) {
+            Need::All
+        } else if review.may_involve_revert() && has_full_history() {
+            Need::Reverts
+        } else {
+            Need::Latest
+        }
     }
 }
 

@@ -14,7 +14,7 @@ use super::result::{UnitResult, without_acknowledged};
 use super::unread::withhold_verdicts;
 use super::{already_invalid, deployment, file_outcomes, generated_files, old_warnings, undeclared, warnings};
 use crate::gate::diagnostic::Diagnostic;
-use crate::gate::history::applied::AppliedHistory;
+use crate::gate::history::applied::EarlierRuns;
 use crate::gate::input::options::Options;
 use crate::gate::input::read::CheckInput;
 use crate::gate::input::units::ReviewUnit;
@@ -96,7 +96,7 @@ impl Review<'_> {
         let mut notes = unit.notes.clone();
         let (pasts, policy_scopes) = self.pasts_and_policies(unit, &mut notes)?;
 
-        let base_with_pasts = base.map(|base| (&base.tip, pasts.as_slice()));
+        let base_with_pasts = base.map(|base| (base, pasts.as_slice()));
         let mut judge = Judge::new(head, base_with_pasts, self.assumptions()).with_policies(&policy_scopes);
         let (resets, (mut checked, verdict_notes)) = if self.asks_a_registry() {
             block_on(async {
@@ -189,7 +189,7 @@ impl Review<'_> {
             return Ok(Vec::new());
         }
         if self.is_plan {
-            return AppliedHistory::new(unit, self.options, self.options.against_git.clone()).removed_settings(&others);
+            return EarlierRuns::new(unit, self.options, self.options.against_git.clone()).removed_settings(&others);
         }
         let base = Vec::from_iter(unit.base.as_ref().map(|base| &base.tip));
         let removed = removed_settings(&base, &[], &unit.head, &|subject| others.may_declare_level_of(subject));

@@ -3,17 +3,22 @@
 //! A [`Revision`] has the resources of one commit, and a [`PlacedSchema`] is one of its Schemas with the resolved
 //! subject.
 
-use std::collections::BTreeSet;
+use std::cell::RefCell;
+use std::collections::{BTreeSet, HashMap};
 use std::path::{Path, PathBuf};
+use std::rc::Rc;
 
-use super::history::{HistoryDepth, HistorySearch, follow_git_history};
+use super::history::{GitHistory, HistoryDepth, HistorySearch};
 use super::lineage::Version;
 use super::loader::Loader;
+use super::returns::{ReturnSearch, ReturnSearches};
 use super::revision::{PlacedSchema, Revision, RevisionPair};
 use crate::api::Level;
 use crate::repository::error::CommandError;
+use crate::repository::resources::resource::ResourceId;
 use crate::repository::scope::InputScope;
 use crate::repository::tree::commit::Commit;
+use crate::repository::tree::disk::Disk;
 use crate::repository::tree::{Tree, git};
 
 /// How many merges are searched for a version that only their other parents have.
@@ -42,6 +47,16 @@ pub struct Ancestry {
     pub head: String,
     pub is_shallow: bool,
     loader: Loader,
+    /// The commits from which versions have been read, by their hashes.
+    starts: RefCell<HashMap<String, Rc<HistoryStart>>>,
+}
+
+/// A commit, and what has been read from there backwards.
+struct HistoryStart {
+    commit: Commit,
+    tip: Revision,
+    /// By the Schema of the working tree.
+    searches: RefCell<HashMap<(ResourceId, HistoryDepth), HistorySearch>>,
 }
 
 impl Ancestry {
@@ -53,7 +68,7 @@ impl Ancestry {
         let top = git::repository_root(path)?;
         let Some(head) = git::resolve_revision(&top, "HEAD")? else { return Ok(None) };
         let loader = Loader { cluster: None, follows_renamed_deployers: true, ..loader.clone() };
-        Ok(Some(Ancestry { is_shallow: git::is_shallow(&top), top, head, loader }))
+        Ok(Some(Ancestry { is_shallow: git::is_shallow(&top), top, head, loader, starts: RefCell::default() }))
     }
 
     /// The first parent of HEAD. None for the first commit, or if a shallow clone lacks it.
@@ -225,27 +240,51 @@ impl Ancestry {
         Ok(merges.lines().flat_map(|line| line.split(' ').skip(2)).map(str::to_owned).collect())
     }
 
+    fn start(&self, hash: &str) -> Result<Rc<HistoryStart>, CommandError> {
+        if let Some(known) = self.starts.borrow().get(hash) {
+            return Ok(known.clone());
+        }
+        let commit = Commit::open(&self.top, Some(hash))?;
+        let start = Rc::new(HistoryStart { tip: self.loader.load(&commit)?, commit, searches: RefCell::default() });
+        self.starts.borrow_mut().insert(hash.to_owned(), start.clone());
+        Ok(start)
+    }
+
     /// The versions of each Schema in a commit and its first parents, newest first.
+    ///
+    /// A Schema's list is read until `is_enough` holds for its position and its versions, and a later call continues it.
+    /// So a list may be longer than is asked for.
     pub fn versions(
         &self,
         hash: &str,
         working_tree: &Revision,
         schemas: &[&PlacedSchema],
         depth: HistoryDepth,
+        is_enough: impl Fn(usize, &[Version]) -> bool,
     ) -> Result<Vec<Vec<Version>>, CommandError> {
-        let commit = Commit::open(&self.top, Some(hash))?;
-        let tip = self.loader.load(&commit)?;
-        let pair = RevisionPair { earlier: &tip, later: working_tree, later_tree: None };
-        let follows_moves = depth == HistoryDepth::File;
-        let relatives = pair.relatives(schemas, |_| follows_moves);
+        let start = self.start(hash)?;
+        let mut known = start.searches.borrow_mut();
+        let key = |placed: &PlacedSchema| (placed.resource.id, depth);
 
-        let mut searches: Vec<_> = schemas
-            .iter()
-            .zip(&relatives)
-            .map(|(placed, found)| HistorySearch::new(placed, found.predecessors.first(), depth))
-            .collect();
-        follow_git_history(&mut searches, commit, hash, &tip, &self.loader)?;
-        Ok(searches.into_iter().map(|search| search.versions).collect())
+        let new: Vec<_> = schemas.iter().copied().filter(|placed| !known.contains_key(&key(placed))).collect();
+        let pair = RevisionPair { earlier: &start.tip, later: working_tree, later_tree: None };
+        for (placed, found) in new.iter().zip(pair.relatives(&new, |_| depth == HistoryDepth::File)) {
+            known.insert(key(placed), HistorySearch::new(placed, found.predecessors.first(), depth));
+        }
+
+        let mut searches: Vec<_> = schemas.iter().filter_map(|placed| known.remove(&key(placed))).collect();
+        GitHistory { hash, commit: &start.commit, tip: &start.tip, loader: &self.loader }
+            .extend(&mut searches, is_enough)?;
+        let versions = searches.iter().map(|search| search.versions.clone()).collect();
+        known.extend(schemas.iter().map(|placed| key(placed)).zip(searches));
+        Ok(versions)
+    }
+
+    /// Whether HEAD's history may have had a recent text of each Schema before.
+    pub fn may_have_returned(&self, searches: Vec<ReturnSearch>) -> Result<Vec<bool>, CommandError> {
+        let start = self.start(&self.head)?;
+        let history = GitHistory { hash: &self.head, commit: &start.commit, tip: &start.tip, loader: &self.loader };
+        history.may_have_returned(ReturnSearches::new(searches, Disk::WHOLE))
     }
 
     /// The version that one commit has of each Schema, even under another path or subject.
@@ -262,7 +301,7 @@ impl Ancestry {
 
     /// Whether some Schema has a text that HEAD does not have.
     pub fn has_uncommitted_schemas(&self, working_tree: &Revision) -> Result<bool, CommandError> {
-        let committed = self.revision(&self.head)?;
+        let committed = &self.start(&self.head)?.tip;
         let text = |placed: &PlacedSchema| placed.snapshot().map(|snapshot| snapshot.stored.text.replace('\r', ""));
         let is_committed =
             |placed: &PlacedSchema| committed.schemas_of_subject(&placed.subject).any(|old| text(old) == text(placed));

@@ -1,15 +1,18 @@
 //! Follows Schemas back through git history, across moves, broken commits and deletions.
 //!
-//! Each Schema has a [`HistorySearch`], and all searches share one pass over `git log`. Loading a revision is costly,
-//! so it is done only for the commits that may touch a followed Schema.
+//! Each Schema has a [`HistorySearch`], whose list of versions grows only as far as a caller asks. The searches of one
+//! question share a pass over `git log`. Loading a revision is costly, so it is done only for the commits that may touch
+//! a followed Schema.
 //!
 //! A search is identified by its position in the slice of searches.
 
 use std::collections::{BTreeSet, HashMap, HashSet};
+use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 
 use super::lineage::{Version, input_files};
 use super::loader::Loader;
+use super::returns::ReturnSearches;
 use super::revision::{PlacedSchema, Revision, RevisionPair, is_new_version};
 use crate::api::{DeletionPolicy, Level, Override};
 use crate::repository::error::CommandError;
@@ -21,7 +24,12 @@ use crate::repository::tree::commit::Commit;
 use crate::repository::tree::git::{ChangedPath, Log, LogEntry};
 use crate::repository::tree::{MAX_MIB, Tree};
 
-#[derive(Clone, Copy, PartialEq, Eq)]
+/// The value of `is_enough` for a question that needs every version.
+pub fn never_enough(_: usize, _: &[Version]) -> bool {
+    false
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub enum HistoryDepth {
     /// Load only the latest version of the subject.
     Latest,
@@ -37,7 +45,9 @@ pub struct HistorySearch {
     current: PlacedSchema,
     depth: HistoryDepth,
     position: SearchPosition,
-    /// The versions found so far, newest first.
+    /// How many commits it has passed, so that a later question continues there.
+    passed_commits: usize,
+    /// The versions found so far, newest first. Unless the search has ended, the last one has no commit and no label yet.
     pub versions: Vec<Version>,
 }
 
@@ -55,8 +65,13 @@ enum SearchPosition {
 impl HistorySearch {
     /// Starts a search. `found` is the Schema in the commit where the search starts.
     pub fn new(wanted: &PlacedSchema, found: Option<&PlacedSchema>, depth: HistoryDepth) -> HistorySearch {
-        let mut search =
-            HistorySearch { current: wanted.clone(), depth, position: SearchPosition::Absent, versions: Vec::new() };
+        let mut search = HistorySearch {
+            current: wanted.clone(),
+            depth,
+            position: SearchPosition::Absent,
+            passed_commits: 0,
+            versions: Vec::new(),
+        };
         if let Some(placed) = found {
             search.visit_commit(placed);
         }
@@ -140,9 +155,10 @@ fn identifying_words(placed: &PlacedSchema) -> impl Iterator<Item = &str> {
 }
 
 impl SearchIndex {
-    fn of_searches(searches: &[HistorySearch]) -> SearchIndex {
+    fn of_searches(searches: &[HistorySearch], open: &BTreeSet<usize>) -> SearchIndex {
         let mut index = SearchIndex::default();
-        for (search_id, HistorySearch { current, position, .. }) in searches.iter().enumerate() {
+        for &search_id in open {
+            let HistorySearch { current, position, .. } = &searches[search_id];
             match position {
                 SearchPosition::Valid(inputs) => {
                     index.watch(inputs, search_id);
@@ -170,10 +186,6 @@ impl SearchIndex {
         for path in watched {
             self.by_path.entry(path.to_owned()).or_default().push(search_id);
         }
-    }
-
-    fn is_empty(&self) -> bool {
-        self.valid.is_empty() && self.invalid.is_empty() && self.absent_by_word.is_empty()
     }
 
     /// The searches that a change may affect. `parent` already has the files as they were before the change.
@@ -227,40 +239,93 @@ impl SearchIndex {
     }
 }
 
-/// Fills in the versions of each search. `commit` has the files of `hash`, and `tip` was loaded from them.
-pub fn follow_git_history(
-    searches: &mut [HistorySearch],
-    mut commit: Commit,
-    hash: &str,
-    tip: &Revision,
-    loader: &Loader,
-) -> Result<(), CommandError> {
-    let mut log = Log::open(&commit.top, hash, &[])?;
-    let mut index = SearchIndex::of_searches(searches);
-    // `commit` and `parent` move back together, by undoing the changes of each log entry.
-    let mut parent = commit.clone();
-    let mut revision = Some(tip);
-    while let Some(entry) = log.next_commit()? {
-        if index.is_empty() {
-            break;
+/// A commit and its first parents.
+pub struct GitHistory<'a> {
+    pub hash: &'a str,
+    /// The files of that commit.
+    pub commit: &'a Commit,
+    /// The resources that `loader` has read from those files.
+    pub tip: &'a Revision,
+    pub loader: &'a Loader,
+}
+
+impl GitHistory<'_> {
+    /// Adds older versions to each search, until it has no more or `is_enough` holds for its position and its versions.
+    pub fn extend(
+        &self,
+        searches: &mut [HistorySearch],
+        is_enough: impl Fn(usize, &[Version]) -> bool,
+    ) -> Result<(), CommandError> {
+        let is_open = |search_id: usize, search: &HistorySearch| {
+            search.position != SearchPosition::Finished && !is_enough(search_id, &search.versions)
+        };
+        let mut open: BTreeSet<_> = (0..searches.len()).filter(|id| is_open(*id, &searches[*id])).collect();
+        let Some(passed_by_all) = open.iter().map(|id| searches[*id].passed_commits).min() else { return Ok(()) };
+
+        let mut index = SearchIndex::of_searches(searches, &open);
+        self.walk(|step| {
+            if step.number < passed_by_all {
+                return Ok(ControlFlow::Continue(()));
+            }
+            let changes = step.entry.changes.iter();
+            let mut affected: BTreeSet<_> =
+                changes.flat_map(|change| index.affected_searches(change, step.parent, self.loader)).collect();
+            affected.retain(|id| searches[*id].passed_commits <= step.number);
+            if !affected.is_empty() {
+                step.advance(searches, &affected)?;
+                open.retain(|id| !affected.contains(id) || is_open(*id, &searches[*id]));
+                index = SearchIndex::of_searches(searches, &open);
+            }
+            Ok(if open.is_empty() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) })
+        })?;
+
+        // These have reached the first commit.
+        for search_id in open {
+            searches[search_id].position = SearchPosition::Finished;
         }
-        parent.revert_to_parent(&entry.changes);
-        let affected: BTreeSet<_> =
-            entry.changes.iter().flat_map(|change| index.affected_searches(change, &parent, loader)).collect();
-        if !affected.is_empty() {
-            let step = Step { entry: &entry, commit: &commit, revision, parent: &parent, loader };
-            step.advance(searches, affected)?;
-            index = SearchIndex::of_searches(searches);
-        }
-        commit.revert_to_parent(&entry.changes);
-        // `tip` describes only the first commit of the log.
-        revision = None;
+        Ok(())
     }
-    Ok(())
+
+    /// Whether each Schema may have had one of its recent texts before. This reads only its files, and loads no revision.
+    pub fn may_have_returned(&self, mut returns: ReturnSearches<'_>) -> Result<Vec<bool>, CommandError> {
+        returns.start_at(self.commit);
+        if !returns.are_decided() {
+            self.walk(|step| {
+                returns.visit(step.entry, step.commit, step.parent);
+                Ok(if returns.are_decided() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) })
+            })?;
+        }
+        Ok(returns.into_answers())
+    }
+
+    /// Visits the commits, newest first.
+    fn walk(
+        &self,
+        mut visit: impl FnMut(&Step<'_>) -> Result<ControlFlow<()>, CommandError>,
+    ) -> Result<(), CommandError> {
+        let mut log = Log::open(&self.commit.top, self.hash)?;
+        // `commit` and `parent` move back together, by undoing the changes of each log entry.
+        let mut commit = self.commit.clone();
+        let mut parent = self.commit.clone();
+        let mut number = 0;
+        while let Some(entry) = log.next_commit()? {
+            parent.revert_to_parent(&entry.changes);
+            let revision = (number == 0).then_some(self.tip);
+            let step = Step { number, entry: &entry, commit: &commit, revision, parent: &parent, loader: self.loader };
+            if visit(&step)?.is_break() {
+                break;
+            }
+            commit.revert_to_parent(&entry.changes);
+            number += 1;
+        }
+        Ok(())
+    }
 }
 
 /// The step from a commit to its first parent.
 struct Step<'a> {
+    /// The number of newer commits.
+    number: usize,
     entry: &'a LogEntry,
     commit: &'a Commit,
     /// The resources of `commit`, if they are already loaded. They are only needed to find a Schema that has moved.
@@ -271,15 +336,27 @@ struct Step<'a> {
 
 impl Step<'_> {
     /// Moves the affected searches to the parent commit.
-    fn advance(&self, searches: &mut [HistorySearch], affected: BTreeSet<usize>) -> Result<(), CommandError> {
-        let earlier = self.loader.load(self.parent)?;
-        let mut pending = Vec::new();
-        for search_id in affected {
+    fn advance(&self, searches: &mut [HistorySearch], affected: &BTreeSet<usize>) -> Result<(), CommandError> {
+        let mut continuing = Vec::new();
+        for &search_id in affected {
             let search = &mut searches[search_id];
+            search.passed_commits = self.number + 1;
             search.attribute_to_commit(self.entry);
             if search.depth == HistoryDepth::Latest && !search.versions.is_empty() {
                 search.position = SearchPosition::Finished;
-            } else if search.position != SearchPosition::Absent
+            } else {
+                continuing.push(search_id);
+            }
+        }
+        if continuing.is_empty() {
+            return Ok(());
+        }
+
+        let earlier = self.loader.load(self.parent)?;
+        let mut pending = Vec::new();
+        for search_id in continuing {
+            let search = &mut searches[search_id];
+            if search.position != SearchPosition::Absent
                 && let Some(placed) = earlier.counterpart_in_same_file(&search.current)
             {
                 search.visit_commit(placed);

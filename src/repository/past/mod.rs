@@ -15,7 +15,7 @@ pub mod policies;
 mod relatives;
 pub mod removed_schemas;
 pub mod removed_settings;
-mod repeated_files;
+pub mod returns;
 pub mod revision;
 pub mod schema_past;
 pub mod search;

@@ -4,6 +4,7 @@ use super::lineage::Version;
 use super::revision::PlacedSchema;
 
 /// The earlier versions of a subject. It has no default, because "new" needs proof.
+#[derive(Clone)]
 pub enum EarlierSubject {
     /// At least one version, oldest first.
     Versions(Vec<Version>),
@@ -13,6 +14,7 @@ pub enum EarlierSubject {
     Unknown(String),
 }
 
+#[derive(Clone)]
 pub struct SchemaPast {
     pub past: EarlierSubject,
     /// Further candidates for the latest version, if the base declares the subject several times.

@@ -1,14 +1,11 @@
-//! Finds the past of each Schema: its latest version in the base, and where needed the older ones in git history.
+//! Finds the past of each Schema: its latest version in the base.
 //!
 //! Lists of pasts and of relatives have the order of `head.schemas`.
 
-use std::cell::LazyCell;
-
 use super::absence::{AbsenceCheck, is_uncommitted};
 use super::base::Base;
-use super::history::{HistoryDepth, HistorySearch, follow_git_history};
+use super::history::GitHistory;
 use super::lineage::Version;
-use super::loader::Loader;
 use super::origin::{BaseOrigin, Branch};
 use super::relatives::RelatedSchemas;
 use super::removed_schemas::RemovedSchemas;
@@ -17,18 +14,8 @@ use super::schema_past::{EarlierSubject, SchemaPast};
 use crate::repository::error::CommandError;
 use crate::repository::paths;
 use crate::repository::resources::deployed;
-use crate::repository::resources::resource::Role;
 use crate::repository::tree::disk::Disk;
 use crate::repository::tree::git;
-
-pub const SHALLOW_CLONE_ERROR: &str =
-    "this shallow clone lacks the earlier versions; run git fetch --unshallow, or check out with depth 0";
-
-const SHALLOW_CLONE_NOTE: &str =
-    "this shallow clone cannot show whether a new subject existed before; check out with depth 0";
-
-const CLUSTER_NOTE: &str =
-    "the cluster has only the latest version of a subject; check a transitive level with --registry or --against-git";
 
 impl Base {
     /// The past of each Schema in `head`. One that the base lacks may be in `removed_schemas`, or anywhere else in the
@@ -141,66 +128,14 @@ impl Base {
         matches!(&self.origin, BaseOrigin::Git(branch) if !git::is_shallow(&branch.tip.top))
     }
 
-    /// Adds versions from git history: all of a subject's, or only the last one of a Schema that the base lacks.
-    /// Returns a note if the history is incomplete.
-    pub fn add_history(
-        &self,
-        head: &Revision,
-        pasts: &mut [SchemaPast],
-        depth_of: impl Fn(&PlacedSchema, &SchemaPast) -> Option<HistoryDepth>,
-    ) -> Result<Option<String>, CommandError> {
-        if matches!(self.origin, BaseOrigin::Cluster) {
-            let mut schemas = head.schemas.iter().zip(&*pasts);
-            if schemas.any(|(placed, past)| {
-                !past.versions().is_empty() && depth_of(placed, past) == Some(HistoryDepth::Subject)
-            }) {
-                return Ok(Some(CLUSTER_NOTE.to_owned()));
-            }
-        }
-        let BaseOrigin::Git(Branch { tip: commit, hash: Some(hash), .. }) = &self.origin else { return Ok(None) };
-        if self.failure.is_some() {
-            return Ok(None);
-        }
+    pub fn is_cluster(&self) -> bool {
+        matches!(self.origin, BaseOrigin::Cluster)
+    }
 
-        let is_shallow = LazyCell::new(|| git::is_shallow(&commit.top));
-        let mut searches = Vec::new();
-        let mut schema_indexes = Vec::new();
-        for (index, (placed, past)) in head.schemas.iter().zip(&*pasts).enumerate() {
-            let Some(depth) = depth_of(placed, past) else { continue };
-            if !needs_history(placed, past, depth) {
-                continue;
-            }
-            // An invalid Schema is rejected anyway, and needs no history. But validating it (`declared_by`) costs more
-            // than following a Schema that the base has, so only the others are validated first.
-            let is_cheap_to_follow = !past.versions().is_empty() && !*is_shallow;
-            if is_cheap_to_follow || Version::declared_by(placed, placed, "").is_some() {
-                searches.push(HistorySearch::new(placed, past.predecessors.first(), depth));
-                schema_indexes.push(index);
-            }
-        }
-        if searches.is_empty() {
-            return Ok(None);
-        }
-
-        // A Schema that the base has certainly has a history, so a shallow clone is an error. A new one gets a note.
-        let is_in_base = |&index: &usize| {
-            !pasts[index].predecessors.is_empty() || self.tip.inventory.has_failed(head.schemas[index].path())
-        };
-        if *is_shallow && schema_indexes.iter().any(is_in_base) {
-            return Err(CommandError::Git(SHALLOW_CLONE_ERROR.into()));
-        }
-
-        // Only an environment that is not new can have had its Flux or Argo CD object under another name.
-        let was_deployed = pasts.iter().any(|past| !past.predecessors.is_empty());
-        let loader = Loader { follows_renamed_deployers: was_deployed, ..self.loader.clone() };
-        follow_git_history(&mut searches, commit.clone(), hash, &self.tip, &loader)?;
-        for (index, search) in schema_indexes.into_iter().zip(searches) {
-            if !search.versions.is_empty() {
-                // The search finds the newest version first, and `EarlierSubject` starts with the oldest.
-                pasts[index].past = EarlierSubject::Versions(search.versions.into_iter().rev().collect());
-            }
-        }
-        if *is_shallow { Ok(Some(SHALLOW_CLONE_NOTE.to_owned())) } else { Ok(None) }
+    /// The commits that lead to the base. None unless it is a commit that could be read.
+    pub fn history(&self) -> Option<GitHistory<'_>> {
+        let BaseOrigin::Git(Branch { tip: commit, hash: Some(hash), .. }) = &self.origin else { return None };
+        self.failure.is_none().then_some(GitHistory { hash, commit, tip: &self.tip, loader: &self.loader })
     }
 }
 
@@ -216,14 +151,4 @@ fn past_of_outdated_text(old: &PlacedSchema) -> Option<EarlierSubject> {
     // The operator has read the subject, and found no version.
     let is_new = status.is_some_and(|status| status.latest_version.is_none() && status.compatibility.is_some());
     Some(if is_new { EarlierSubject::Absent } else { EarlierSubject::Unknown(why_unknown) })
-}
-
-/// Whether git history has to be searched for more versions than the base has.
-fn needs_history(placed: &PlacedSchema, past: &SchemaPast, depth: HistoryDepth) -> bool {
-    if !past.versions().is_empty() {
-        return depth == HistoryDepth::Subject;
-    }
-    // The Schema may have been valid before it was deleted or broken. The exception is a stray schema file beside
-    // manifests that is invalid in the base, and may never have been meant for a registry.
-    placed.resource.source.role != Role::Incidental || past.predecessors.is_empty()
 }

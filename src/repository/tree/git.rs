@@ -227,13 +227,9 @@ pub struct Log {
 }
 
 impl Log {
-    /// With `names`, it has only the commits that change a file whose path ends so, but with all their changes.
-    pub fn open(top: &Path, commit: &str, names: &[&str]) -> Result<Log, CommandError> {
-        let flags = "log --first-parent -m --root --raw --full-diff --no-abbrev --no-renames \
-                     --ignore-submodules=none -z";
-        let mut arguments: Vec<_> = flags.split(' ').chain(["--format=%x01%H %as %s", commit, "--"]).collect();
-        let patterns: Vec<_> = names.iter().map(|name| format!("*{}", name.replace(['[', '\\'], "?"))).collect();
-        arguments.extend(patterns.iter().map(String::as_str));
+    pub fn open(top: &Path, commit: &str) -> Result<Log, CommandError> {
+        let flags = "log --first-parent -m --root --raw --no-abbrev --no-renames --ignore-submodules=none -z";
+        let arguments: Vec<_> = flags.split(' ').chain(["--format=%x01%H %as %s", commit, "--"]).collect();
         let (process, _, output) = GitProcess::start(top, &arguments).map_err(git_error)?;
         Ok(Log { top: top.to_owned(), fields: output.split(0).peekable(), process })
     }

@@ -293,6 +293,13 @@ fn the_only_function_pointers_of_the_gate_are_a_table_of_private_rules() {
 }
 
 #[test]
+fn one_function_walks_the_commits_of_a_subject() {
+    assert_eq!(modules_with("", "Log::open("), ["repository::past::history"]);
+    let source = std::fs::read_to_string(&modules()["repository::past::history"].file).expect("a source file");
+    assert_eq!(source.matches("Log::open(").count(), 1);
+}
+
+#[test]
 fn import_cycles_are_exactly_the_accepted_ones() {
     let all = modules();
     let direct = imports(all);

@@ -9,7 +9,7 @@ use crate::registry::archive::model::matches_any;
 use crate::repository::error::CommandError;
 use crate::repository::inventory::FileState;
 use crate::repository::past::ancestry::Ancestry;
-use crate::repository::past::history::HistoryDepth;
+use crate::repository::past::history::{HistoryDepth, never_enough};
 use crate::repository::past::lineage::Version;
 use crate::repository::past::loader::Loader;
 use crate::repository::past::revision::{PlacedSchema, is_new_version};
@@ -75,6 +75,8 @@ fn histories(
     Ok(match Ancestry::open(path, &loader)? {
         None => Err("these files have no git history"),
         Some(ancestry) if ancestry.is_shallow => Err("this shallow clone lacks the earlier versions"),
-        Some(ancestry) => Ok(ancestry.versions(&ancestry.head, &input.revision, schemas, HistoryDepth::Subject)?),
+        Some(ancestry) => {
+            Ok(ancestry.versions(&ancestry.head, &input.revision, schemas, HistoryDepth::Subject, never_enough)?)
+        }
     })
 }

@@ -11,14 +11,14 @@ use crate::cli::output::{self, Format, files};
 use crate::cli::values;
 use crate::compat::assess::Versions;
 use crate::compat::model::profile::{CONFLUENT_8_3, Profile};
+use crate::gate::history::pasts::SHALLOW_CLONE_ERROR;
 use crate::reconcile::history::{self, History};
 use crate::repository::error::CommandError;
 use crate::repository::inventory::Inventory;
 use crate::repository::inventory::reader::FileClassifier;
-use crate::repository::past::history::{HistoryDepth, HistorySearch, follow_git_history};
+use crate::repository::past::history::{GitHistory, HistoryDepth, HistorySearch, never_enough};
 use crate::repository::past::loader::Loader;
 use crate::repository::past::revision::{Revision, RevisionPair};
-use crate::repository::past::search::SHALLOW_CLONE_ERROR;
 use crate::repository::paths;
 use crate::repository::scope::InputScope;
 use crate::repository::tree::commit::Commit;
@@ -158,7 +158,9 @@ fn from_git(arguments: &HistoryArguments) -> Result<SubjectHistory, CommandError
         found => found,
     };
     let mut searches = [HistorySearch::new(placed, start.as_ref(), HistoryDepth::File)];
-    hash.map_or(Ok(()), |hash| follow_git_history(&mut searches, commit, &hash, &tip, &loader))?;
+    if let Some(hash) = &hash {
+        GitHistory { hash, commit: &commit, tip: &tip, loader: &loader }.extend(&mut searches, never_enough)?;
+    }
 
     let [HistorySearch { versions, .. }] = searches;
     let newest: Vec<_> = versions.iter().take(arguments.last.into()).rev().cloned().collect();

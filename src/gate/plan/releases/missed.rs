@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 use super::report::ReleaseReport;
 use super::steps::Omission;
 use super::timeline::{Timeline, TimelineReader};
-use crate::gate::history::applied::AppliedHistory;
+use crate::gate::history::applied::EarlierRuns;
 use crate::gate::history::tags::Release;
 use crate::gate::matching::registered::{live_versions, matching_versions};
 use crate::gate::plan::selection::Selection;
@@ -20,7 +20,7 @@ const MAX_RELEASES: usize = 20;
 pub fn new_releases<'a>(
     schemas: &[(&PlacedSchema, &'a [Release])],
     written: &HashSet<&String>,
-    earlier: &AppliedHistory<'_>,
+    earlier: &EarlierRuns<'_>,
     reader: &TimelineReader<'_>,
 ) -> Result<Vec<&'a Release>, CommandError> {
     let mut lists: Vec<_> = schemas.iter().map(|(_, releases)| *releases).collect();

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 
 use super::order::{Edit, HEAD, SubjectHistory};
 use crate::api::{Follow, Override};
+use crate::gate::history::applied::VersionHistories;
 use crate::gate::history::commits::CommitGraph;
 use crate::gate::history::tags::Release;
 use crate::gate::matching::registered::{live_versions, matching_versions};
@@ -11,8 +12,9 @@ use crate::reconcile::Connection;
 use crate::registry::Stored;
 use crate::repository::error::CommandError;
 use crate::repository::past::ancestry::Ancestry;
-use crate::repository::past::history::HistoryDepth;
+use crate::repository::past::history::{HistoryDepth, never_enough};
 use crate::repository::past::lineage::Version;
+use crate::repository::past::returns::ReturnSearch;
 use crate::repository::past::revision::{PlacedSchema, Revision, has_same_declaration, is_new_version};
 use crate::repository::resources::catalog::Snapshot;
 use crate::schema::Subject;
@@ -28,6 +30,8 @@ pub struct Timeline<'a> {
     /// Whether the latest version is a release of a merged branch, and no revert to it.
     pub is_at_merged_release: bool,
     registered: Vec<Stored>,
+    /// The numbers of the registered versions that have a text, by the commit that introduced it.
+    matches: HashMap<String, Vec<i64>>,
 }
 
 pub struct TimelineReader<'a> {
@@ -58,6 +62,7 @@ impl TimelineReader<'_> {
                 history,
                 is_at_merged_release: false,
                 registered,
+                matches: HashMap::new(),
             };
             if timeline.look_up(HEAD, self.connection).await? == 0 {
                 timelines.push(timeline);
@@ -67,8 +72,7 @@ impl TimelineReader<'_> {
             return Ok(timelines);
         }
 
-        let heads: Vec<_> = timelines.iter().map(|timeline| timeline.head).collect();
-        let lines = self.ancestry.versions(&self.ancestry.head, self.working_tree, &heads, HistoryDepth::File)?;
+        let lines = self.main_lines(&mut timelines).await?;
         for (timeline, line) in timelines.iter_mut().zip(lines) {
             timeline.add_main_line(line, self.graph);
             for edit in timeline.history.main_line.clone().into_iter().rev() {
@@ -81,6 +85,64 @@ impl TimelineReader<'_> {
         self.add_merged_releases(&mut timelines).await?;
         add_shared_types_of_overrides(&mut timelines);
         Ok(timelines)
+    }
+
+    fn versions(
+        &self,
+        heads: &[&PlacedSchema],
+        is_enough: impl Fn(usize, &[Version]) -> bool,
+    ) -> Result<VersionHistories, CommandError> {
+        self.ancestry.versions(&self.ancestry.head, self.working_tree, heads, HistoryDepth::File, is_enough)
+    }
+
+    /// Reads each main line back to its newest text that the registry has, and to every release that came after that.
+    /// A line that is cut off ends with a version that has no commit.
+    async fn main_lines(&self, timelines: &mut [Timeline<'_>]) -> Result<VersionHistories, CommandError> {
+        let mut lines = vec![Vec::new(); timelines.len()];
+        let mut live_commits = vec![None; timelines.len()];
+        let mut cut_off = Vec::new();
+        let mut open = Vec::from_iter(0..timelines.len());
+        let mut age = 0;
+        while !open.is_empty() {
+            // Only the next older version shows which commit has introduced this one.
+            let heads: Vec<_> = open.iter().map(|index| timelines[*index].head).collect();
+            let read = self.versions(&heads, |_, line| line.len() > age + 1)?;
+            for (index, mut line) in std::mem::take(&mut open).into_iter().zip(read) {
+                if line.len() <= age + 1 {
+                    lines[index] = line;
+                    continue;
+                }
+                let timeline = &mut timelines[index];
+                let commit = self.graph.position(&line[age].commit);
+                if live_commits[index].is_none() && timeline.is_registered(&line[age], self.connection).await? {
+                    live_commits[index] = commit;
+                }
+                if commit.is_some_and(|commit| timeline.needs_nothing_before(commit, live_commits[index], self.graph)) {
+                    line.truncate(age + 2);
+                    line[age + 1].commit.clear();
+                    lines[index] = line;
+                    cut_off.push(index);
+                } else {
+                    open.push(index);
+                }
+            }
+            age += 1;
+        }
+
+        // If a text that was read has been there before, the older part shows which releases were reverted.
+        cut_off.retain(|index| {
+            timelines[*index].history.has_versions
+                || !timelines[*index].has_only_present_text(&lines[*index], self.graph)
+        });
+        let searches = cut_off.iter().map(|index| timelines[*index].return_search(&lines[*index])).collect();
+        let answers = self.ancestry.may_have_returned(searches)?;
+        let returned: Vec<_> =
+            cut_off.into_iter().zip(answers).filter_map(|(index, answer)| answer.then_some(index)).collect();
+        let heads: Vec<_> = returned.iter().map(|index| timelines[*index].head).collect();
+        for (index, line) in returned.into_iter().zip(self.versions(&heads, never_enough)?) {
+            lines[index] = line;
+        }
+        Ok(lines)
     }
 
     /// Without `follow: Always`, one text has had several shared types. Those of its first release count.
@@ -185,19 +247,43 @@ impl Timeline<'_> {
         })
     }
 
+    /// Whether the versions before the one from `commit` are older than every release that the registry may lack.
+    /// `live_commit` has introduced the newest registered text.
+    fn needs_nothing_before(&self, commit: usize, live_commit: Option<usize>, graph: &CommitGraph) -> bool {
+        if self.history.has_versions && live_commit.is_none() {
+            return false;
+        }
+        let is_superseded = |release: &Release| live_commit.is_some_and(|live| graph.contains(live, release.position));
+        self.releases.iter().all(|release| is_superseded(release) || graph.contains(release.position, commit))
+    }
+
+    /// Whether every release has HEAD's text. `line` is cut off.
+    fn has_only_present_text(&self, line: &[Version], graph: &CommitGraph) -> bool {
+        let is_on_main_line = |release: &Release| graph.is_first_parent(release.position);
+        matches!(line, [only, _older] if self.number_of(&only.snapshot) == Some(HEAD))
+            && self.releases.iter().all(is_on_main_line)
+    }
+
+    /// Asks whether the texts of a `line` that is cut off have been there before.
+    fn return_search(&self, line: &[Version]) -> ReturnSearch {
+        let read: Vec<_> = line.iter().filter(|version| !version.commit.is_empty()).collect();
+        let recent: Vec<_> = [self.head].into_iter().chain(read.iter().map(|version| &version.placed)).collect();
+        ReturnSearch::new(&recent, read.last().map(|oldest| oldest.commit.as_str()), usize::MAX)
+    }
+
     /// `line` starts with the newest version.
     fn add_main_line(&mut self, line: Vec<Version>, graph: &CommitGraph) {
-        let mut previous: Option<(Edit, &Version)> = None;
+        let mut previous: Option<&Version> = None;
         for version in line.iter().rev() {
+            let request = previous.replace(version).and_then(|previous| version.own_override(previous));
             let Some(commit) = graph.position(&version.commit) else { continue };
             let edit = Edit { commit, text: self.add_text(version.clone()) };
-            self.history.main_line.push(edit);
-            if let Some((replaced, previous)) = previous.replace((edit, version))
-                && let Some(request) = version.own_override(previous)
-            {
+            if let Some(request) = request {
                 self.overrides.insert(edit.text, request.clone());
-                self.history.around_overrides.extend([replaced, edit]);
+                let replaced = self.history.main_line.last().copied();
+                self.history.around_overrides.extend(replaced.into_iter().chain([edit]));
             }
+            self.history.main_line.push(edit);
         }
         for release in self.releases.iter().filter(|release| graph.is_first_parent(release.position)) {
             self.history.released.extend(self.edit_at(release.position).map(|edit| (edit, release.tag.clone())));
@@ -208,14 +294,37 @@ impl Timeline<'_> {
         self.history.main_line.iter().copied().rfind(|edit| edit.commit <= first_parent)
     }
 
+    /// Whether the registry has a version of the main line. It is known to lack HEAD's text.
+    async fn is_registered(&mut self, version: &Version, connection: &Connection) -> Result<bool, CommandError> {
+        if self.registered.is_empty() || self.number_of(&version.snapshot) == Some(HEAD) {
+            return Ok(false);
+        }
+        Ok(!self.matching_versions(version, connection).await?.is_empty())
+    }
+
+    async fn matching_versions(
+        &mut self,
+        version: &Version,
+        connection: &Connection,
+    ) -> Result<Vec<i64>, CommandError> {
+        if let Some(known) = self.matches.get(&version.commit) {
+            return Ok(known.clone());
+        }
+        let found = matching_versions(&version.placed, &self.subject, &self.registered, connection).await?;
+        if !version.commit.is_empty() {
+            self.matches.insert(version.commit.clone(), found.clone());
+        }
+        Ok(found)
+    }
+
     /// Records whether the registry has a text, and returns how often.
     async fn look_up(&mut self, text: usize, connection: &Connection) -> Result<usize, CommandError> {
-        let Some(latest) = self.registered.last() else { return Ok(0) };
-        let found = matching_versions(&self.texts[text].placed, &self.subject, &self.registered, connection).await?;
+        let Some(latest) = self.registered.last().map(|latest| latest.version.number()) else { return Ok(0) };
+        let found = self.matching_versions(&self.texts[text].clone(), connection).await?;
         if !found.is_empty() {
             self.history.live.insert(text);
         }
-        if found.contains(&latest.version.number()) {
+        if found.contains(&latest) {
             self.history.latest.get_or_insert(text);
         }
         Ok(found.len())

@@ -1,0 +1,129 @@
+//! Measures what the keys that read git history add to the processor time of `check` and `apply`.
+//!
+//! Nine Protobuf files share a large import. Each commit edits one of them, and every twentieth edits the import. The
+//! eleventh commit is a revert, and 40 of the commits have a tag. The registry is the emulated Confluent.
+
+#[path = "common/timing.rs"]
+mod timing;
+
+use test_support::fake::{Fake, Flavour};
+use test_support::harness::workspace::Workspace;
+use timing::{medians, processor_time};
+use tokio::runtime::Runtime;
+
+const FILES: usize = 9;
+const TAGS: usize = 40;
+const REVERT: usize = 10;
+/// The import has about 90 KiB.
+const IMPORTED_MESSAGES: usize = 400;
+/// The clock counts hundredths of a second, so each measurement adds up several runs.
+const RUNS: usize = 5;
+
+struct Repository {
+    workspace: Workspace,
+    /// The number of fields that have been added to each file.
+    fields: [usize; FILES],
+}
+
+fn message(name: &str, first_field: &str, fields: usize) -> String {
+    let fields: String = (0..fields).map(|field| format!("  string field{field} = {};\n", field + 2)).collect();
+    format!("message {name} {{\n  {first_field} = 1;\n{fields}}}\n")
+}
+
+impl Repository {
+    fn new(key: &str, commits: usize) -> Repository {
+        let mut repository = Repository { workspace: Workspace::new(), fields: [0; FILES] };
+        repository.workspace.write("registrar.yaml", format!("include: [proto]\nnormalize: [PROTOBUF]\n{key}\n"));
+        repository.write_import(0);
+        (0..FILES).for_each(|file| repository.write(file));
+        for commit in 0..commits {
+            if commit == REVERT {
+                repository.workspace.git("revert --no-commit HEAD");
+                repository.fields[(commit - 1) % FILES] -= 1;
+            } else if commit % 20 == 19 {
+                repository.write_import(1 + commit / 20);
+            } else if commit > 0 {
+                repository.edit(commit % FILES);
+            }
+            repository.workspace.commit();
+            if (commit + 1) % (commits / TAGS) == 0 {
+                repository.workspace.git(&format!("tag v1.{commit}"));
+            }
+        }
+        repository
+    }
+
+    fn write_import(&self, added: usize) {
+        let messages = (0..IMPORTED_MESSAGES + added).map(|number| message(&format!("Shared{number}"), "int64 id", 9));
+        let text = format!("syntax = \"proto3\";\npackage shop;\n{}", messages.collect::<String>());
+        self.workspace.write("proto/shop/shared.proto", text);
+    }
+
+    fn write(&self, file: usize) {
+        let event = message(&format!("Event{file}"), "Shared1 shared", 10 + self.fields[file]);
+        let text = format!("syntax = \"proto3\";\npackage shop;\nimport \"shop/shared.proto\";\n{event}");
+        self.workspace.write(&format!("proto/events{file}-value.proto"), text);
+    }
+
+    fn edit(&mut self, file: usize) {
+        self.fields[file] += 1;
+        self.write(file);
+    }
+
+    /// The seconds of processor time of one run. `prepare` comes before each.
+    fn time(&self, line: &str, expected: &str, prepare: impl Fn()) -> f64 {
+        let run = |_| {
+            prepare();
+            processor_time(self.workspace.command(line), expected)
+        };
+        (0..RUNS).map(run).sum::<f64>() / RUNS as f64 / 100.0
+    }
+}
+
+/// The seconds of a check of one edit in the file that had the revert, with each key.
+fn check<const N: usize>(keys: [&str; N], commits: usize) -> [f64; N] {
+    let measurements = keys.map(|key| {
+        let mut repository = Repository::new(key, commits);
+        repository.edit(0);
+        move || repository.time("check --against-git HEAD", "1 changed", || {})
+    });
+    medians(5, measurements.each_ref().map(|measure| measure as &dyn Fn() -> f64))
+}
+
+/// The seconds of an `apply` without and with `releases`. The registry has every release but the newest.
+fn apply(commits: usize, runtime: &Runtime) -> [f64; 2] {
+    let registry = runtime.block_on(Fake::start(Flavour::Confluent));
+    let line = format!("apply --registry {} --timeout 120", registry.url());
+    let mut repositories = ["", "releases: 'v*'"].map(|key| Repository::new(key, commits));
+    processor_time(repositories[1].workspace.command(&format!("{line} --new-registry")), "registered");
+    let before = registry.backup();
+    for repository in &mut repositories {
+        repository.edit(0);
+        repository.workspace.commit();
+        repository.workspace.git("tag v2.0");
+        repository.edit(0);
+        repository.workspace.commit();
+    }
+    let time = |at: usize, expected| repositories[at].time(&line, expected, || registry.restore(before.clone()));
+    medians(5, [&|| time(0, "1 changed"), &|| time(1, "release v2.0: version")])
+}
+
+fn print(command: &str, key: &str, [without, with]: [f64; 2], [long_without, long_with]: [f64; 2]) {
+    println!(
+        "{command}, 80 commits: {without:.3} s, and {with:.3} s with {key}, ratio {:.2}; 800 commits: {long_without:.3} s \
+         and {long_with:.3} s, which is {:.2} times as long",
+        with / without,
+        long_with / with
+    );
+}
+
+fn main() {
+    let [short, long] = [80, 800].map(|commits| check(["", "readyWhen: Registered"], commits));
+    print("check", "readyWhen", short, long);
+
+    let runtime = Runtime::new().expect("a runtime");
+    print("apply", "releases", apply(80, &runtime), apply(800, &runtime));
+
+    let [[short], [long]] = [80, 800].map(|commits| check(["compatibility: BACKWARD_TRANSITIVE"], commits));
+    println!("check at a transitive level: {short:.3} s; ratio for 10 times the commits {:.1}", long / short);
+}

@@ -1,0 +1,153 @@
+//! Adds the versions before the base to the pasts of Schemas, as far as their verdicts need them.
+
+use std::cell::LazyCell;
+
+use super::reverts::MAX_VERSIONS;
+use crate::repository::error::CommandError;
+use crate::repository::past::base::Base;
+use crate::repository::past::history::{GitHistory, HistoryDepth, HistorySearch, never_enough};
+use crate::repository::past::lineage::Version;
+use crate::repository::past::loader::Loader;
+use crate::repository::past::returns::{ReturnSearch, ReturnSearches};
+use crate::repository::past::revision::PlacedSchema;
+use crate::repository::past::schema_past::{EarlierSubject, SchemaPast};
+use crate::repository::resources::resource::Role;
+use crate::repository::tree::{Tree, git};
+
+pub const SHALLOW_CLONE_ERROR: &str =
+    "this shallow clone lacks the earlier versions; run git fetch --unshallow, or check out with depth 0";
+
+const SHALLOW_CLONE_NOTE: &str =
+    "this shallow clone cannot show whether a new subject existed before; check out with depth 0";
+
+const CLUSTER_NOTE: &str =
+    "the cluster has only the latest version of a subject; check a transitive level with --registry or --against-git";
+
+/// The versions that a verdict needs.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Need {
+    /// The base has that one, unless the Schema was deleted or broken there.
+    Latest,
+    /// The newest [`MAX_VERSIONS`], but only if the change is a revert or follows one.
+    Reverts,
+    All,
+}
+
+/// Extends the past of each Schema by what it needs. Returns a note if the history is incomplete.
+pub fn extend(
+    base: &Base,
+    schemas: &[PlacedSchema],
+    pasts: &mut [SchemaPast],
+    mut needs: Vec<Need>,
+    working_tree: &dyn Tree,
+) -> Result<Option<String>, CommandError> {
+    if base.is_cluster() {
+        let lacks_versions =
+            pasts.iter().zip(&needs).any(|(past, need)| !past.versions().is_empty() && *need == Need::All);
+        return Ok(lacks_versions.then(|| CLUSTER_NOTE.to_owned()));
+    }
+    let Some(history) = base.history() else { return Ok(None) };
+    rule_out_reverts(&history, schemas, pasts, &mut needs, working_tree)?;
+
+    let is_shallow = LazyCell::new(|| git::is_shallow(&history.commit.top));
+    let mut followed = Vec::new();
+    for (index, (placed, past)) in schemas.iter().zip(&*pasts).enumerate() {
+        // An invalid Schema is rejected anyway, and needs no history. But validating it (`declared_by`) costs more
+        // than following a Schema that the base has, so only the others are validated first.
+        let is_cheap_to_follow = || !past.versions().is_empty() && !*is_shallow;
+        if lacks_versions(placed, past, needs[index])
+            && (is_cheap_to_follow() || Version::declared_by(placed, placed, "").is_some())
+        {
+            followed.push(index);
+        }
+    }
+    if followed.is_empty() {
+        return Ok(None);
+    }
+
+    // A Schema that the base has certainly has a history, so a shallow clone is an error. A new one gets a note.
+    let is_in_base =
+        |&index: &usize| !pasts[index].predecessors.is_empty() || base.tip.inventory.has_failed(schemas[index].path());
+    if *is_shallow && followed.iter().any(is_in_base) {
+        return Err(CommandError::Git(SHALLOW_CLONE_ERROR.into()));
+    }
+
+    let search_of = |&index: &usize| {
+        let depth = if needs[index] == Need::Latest { HistoryDepth::Latest } else { HistoryDepth::Subject };
+        HistorySearch::new(&schemas[index], pasts[index].predecessors.first(), depth)
+    };
+    let mut searches: Vec<_> = followed.iter().map(search_of).collect();
+    // Only an environment that is not new can have had its Flux or Argo CD object under another name.
+    let was_deployed = pasts.iter().any(|past| !past.predecessors.is_empty());
+    let loader = &Loader { follows_renamed_deployers: was_deployed, ..history.loader.clone() };
+    GitHistory { loader, ..history }.extend(&mut searches, |search_id, versions| {
+        needs[followed[search_id]] == Need::Reverts && versions.len() > MAX_VERSIONS
+    })?;
+
+    for (index, search) in followed.into_iter().zip(searches) {
+        let mut versions = search.versions;
+        if needs[index] == Need::Reverts {
+            versions.truncate(MAX_VERSIONS);
+        }
+        set_versions(&mut pasts[index], versions);
+    }
+    Ok(is_shallow.then(|| SHALLOW_CLONE_NOTE.to_owned()))
+}
+
+/// The past of a Schema that the base has, with all its versions in git. A shallow clone adds none.
+pub fn whole_past(base: &Base, placed: &PlacedSchema, past: &SchemaPast) -> Result<SchemaPast, CommandError> {
+    let mut whole = past.clone();
+    if let Some(history) = base.history()
+        && base.has_full_history()
+    {
+        let mut search = HistorySearch::new(placed, past.predecessors.first(), HistoryDepth::Subject);
+        let loader = &Loader { follows_renamed_deployers: true, ..history.loader.clone() };
+        GitHistory { loader, ..history }.extend(std::slice::from_mut(&mut search), never_enough)?;
+        set_versions(&mut whole, search.versions);
+    }
+    Ok(whole)
+}
+
+fn set_versions(past: &mut SchemaPast, newest_first: Vec<Version>) {
+    if !newest_first.is_empty() {
+        past.past = EarlierSubject::Versions(newest_first.into_iter().rev().collect());
+    }
+}
+
+/// Lowers the need of each Schema whose files show that neither the change nor the base is a revert.
+fn rule_out_reverts(
+    history: &GitHistory<'_>,
+    schemas: &[PlacedSchema],
+    pasts: &[SchemaPast],
+    needs: &mut [Need],
+    working_tree: &dyn Tree,
+) -> Result<(), CommandError> {
+    let mut indexes = Vec::new();
+    let mut searches = Vec::new();
+    for (index, (placed, past)) in schemas.iter().zip(pasts).enumerate() {
+        let Some(latest) = past.versions().last().filter(|_| needs[index] == Need::Reverts) else { continue };
+        let search = ReturnSearch::new(&[placed, &latest.placed], None, MAX_VERSIONS);
+        // Otherwise registrar.yaml has changed the Schema, and that edit may be the revert.
+        if search.has_edited_file(history.commit, working_tree) {
+            indexes.push(index);
+            searches.push(search);
+        }
+    }
+    let answers = history.may_have_returned(ReturnSearches::new(searches, working_tree))?;
+    for (index, may_have_returned) in indexes.into_iter().zip(answers) {
+        if !may_have_returned {
+            needs[index] = Need::Latest;
+        }
+    }
+    Ok(())
+}
+
+/// Whether git history has to be searched for more versions than the base has.
+fn lacks_versions(placed: &PlacedSchema, past: &SchemaPast, need: Need) -> bool {
+    if !past.versions().is_empty() {
+        return need != Need::Latest;
+    }
+    // The Schema may have been valid before it was deleted or broken. The exception is a stray schema file beside
+    // manifests that is invalid in the base, and may never have been meant for a registry.
+    placed.resource.source.role != Role::Incidental || past.predecessors.is_empty()
+}
