@@ -300,6 +300,12 @@ fn one_function_walks_the_commits_of_a_subject() {
 }
 
 #[test]
+fn one_file_warns_of_what_apply_would_refuse() {
+    let exceptions = ["gate::plan::predicted", "gate::plan::preview", "gate::verdict::warnings"];
+    assert_eq!(modules_with("", "APPLY_WOULD_REFUSE"), [&["codes::table"][..], &exceptions].concat());
+}
+
+#[test]
 fn import_cycles_are_exactly_the_accepted_ones() {
     let all = modules();
     let direct = imports(all);
