@@ -10,13 +10,13 @@ use crate::gate::history::applied::EarlierRuns;
 use crate::gate::history::applied_ref::AppliedRef;
 use crate::gate::input::options::Options;
 use crate::gate::input::read::read_input;
-use crate::gate::plan::Plan;
 use crate::gate::plan::decision::Decision;
+use crate::gate::plan::errors::{refusal, refuse};
 use crate::gate::plan::permissions::Permissions;
 use crate::gate::plan::ref_proof::RefCheck;
-use crate::gate::plan::refusals::{self, refusal, refuse};
 use crate::gate::plan::request::Request;
-use crate::gate::plan::selection::Selection;
+use crate::gate::plan::selection::{Selection, only_unit};
+use crate::gate::plan::{Plan, refusals, unrendered};
 use crate::gate::remote::{Connect, block_on};
 use crate::gate::report::Report;
 use crate::gate::verdict::entry::Action;
@@ -45,7 +45,7 @@ pub fn run(
     let disk = Disk::excluding_path(options.against.as_deref().map(paths::absolute));
     let asks_a_registry = true;
     let input = read_input(&options, &disk, asks_a_registry, /* is_plan */ true)?;
-    let unit = refusals::only_unit(&input.units)?;
+    let unit = only_unit(&input.units)?;
     let argument_paths = InputScope::new(&options.paths, None)?.paths;
     let named_paths = unit.environment.is_none().then_some(&argument_paths[..]);
     let selection = Selection::of(&unit.head, named_paths);
@@ -71,7 +71,7 @@ pub fn run(
 
     let mut reasons = refusals::of_resources(&selection);
     if unit.environment.is_none() {
-        reasons.extend(refusals::of_unrendered_files(&unit.head.inventory, &selection, &argument_paths, &disk));
+        reasons.extend(unrendered::of_unrendered_files(&unit.head.inventory, &selection, &argument_paths, &disk));
     }
     refuse(reasons)?;
 

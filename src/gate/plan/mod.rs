@@ -4,6 +4,7 @@
 
 mod catch_up;
 pub mod decision;
+pub mod errors;
 mod global;
 pub mod levels;
 mod new_registry;
@@ -16,11 +17,13 @@ pub mod preview;
 pub mod ref_proof;
 pub mod refusals;
 pub mod releases;
+mod remedies;
 pub mod request;
 mod result;
 pub mod selection;
 mod stepwise;
 mod unnamed;
+pub mod unrendered;
 
 use self::decision::Decision;
 use self::levels::PlannedLevels;

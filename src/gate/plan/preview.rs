@@ -8,7 +8,7 @@ use std::rc::Rc;
 use super::decision::Decision;
 use super::permissions::Permissions;
 use super::request::Request;
-use super::selection::Selection;
+use super::selection::{Selection, only_unit};
 use super::{Plan, refusals};
 use crate::api::Reason;
 use crate::codes::{APPLY_WOULD_REFUSE, is_command_line_warning};
@@ -30,7 +30,7 @@ use crate::repository::scope::InputScope;
 /// Plans `unit` as `apply --global` would, and adds the differences to `checked`.
 pub fn add(review: &Review<'_>, unit: &ReviewUnit, checked: &mut CheckedResources) -> Result<(), CommandError> {
     // `apply` takes one unit, and never an environment that may not be deployed.
-    let is_applicable = refusals::only_unit(&review.input.units).is_ok_and(|only| std::ptr::eq(only, unit));
+    let is_applicable = only_unit(&review.input.units).is_ok_and(|only| std::ptr::eq(only, unit));
     if !is_applicable || !review.options.asks_a_registry(review.is_plan) {
         return Ok(());
     }

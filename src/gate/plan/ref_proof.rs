@@ -7,7 +7,7 @@ use std::path::PathBuf;
 
 use futures::{StreamExt, TryStreamExt, stream};
 
-use super::refusals::refuse;
+use super::errors::refuse;
 use super::selection::Selection;
 use crate::compat::diff::listed;
 use crate::gate::history::applied::EarlierRuns;

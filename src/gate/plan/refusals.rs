@@ -2,26 +2,17 @@
 //!
 //! Examples are resources for several registries, a variable without a value, and a template that was not rendered.
 
-use std::collections::{BTreeSet, HashSet};
-use std::path::PathBuf;
+use std::collections::BTreeSet;
 
 use super::selection::Selection;
 use crate::api::{ManagedKind, Management, Role as RegistryRole, SchemaRegistry};
 use crate::codes;
 use crate::gate::diagnostic::Diagnostic;
-use crate::gate::input::units::ReviewUnit;
 use crate::gate::verdict::entry::{Action, ReportEntry};
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::reconcile::is_paused;
-use crate::repository::environments::discovery::DiscoveryOptions;
-use crate::repository::environments::unchecked::transforming_files;
-use crate::repository::error::CommandError;
-use crate::repository::inventory::{FileState, Inventory};
 use crate::repository::paths;
-use crate::repository::renderers::cached_tree::CachedTree;
-use crate::repository::renderers::selection::inputs_of;
 use crate::repository::resources::resource::{Resource, Role};
-use crate::repository::tree::disk::Disk;
 
 /// The fields of a registry resource that `apply` uses. The flags replace the others.
 const REGISTRY_FIELDS: [&str; 10] = [
@@ -36,45 +27,6 @@ const REGISTRY_FIELDS: [&str; 10] = [
     "verdict",
     "implementation",
 ];
-
-/// The most refusals that are printed.
-const MAX_LISTED: usize = 10;
-
-const RENDER: &str = "add --render, or pipe the rendered manifests into apply -";
-
-/// Fails with one line for each reason.
-pub fn refuse(reasons: impl IntoIterator<Item = String>) -> Result<(), CommandError> {
-    let reasons = Vec::from_iter(reasons);
-    if reasons.is_empty() { Ok(()) } else { Err(refusal(reasons)) }
-}
-
-pub fn refusal(mut lines: Vec<String>) -> CommandError {
-    let mut seen = HashSet::new();
-    lines.retain(|line| seen.insert(line.clone()));
-    let more = lines.len().saturating_sub(MAX_LISTED);
-    lines.truncate(MAX_LISTED);
-    lines.push(if more == 0 { "nothing was written".into() } else { format!("and {more} more; nothing was written") });
-    CommandError::Several(lines.into_iter().map(CommandError::Usage).collect())
-}
-
-/// Returns the one review unit that declares resources. Fails if there are several.
-pub fn only_unit(units: &[ReviewUnit]) -> Result<&ReviewUnit, CommandError> {
-    let is_declared = |resource: &Resource| resource.is_reported() && resource.source.role != Role::Incidental;
-    let with_resources: Vec<_> = units
-        .iter()
-        .filter(|unit| unit.head.inventory.resources.iter().any(|resource| is_declared(resource)))
-        .collect();
-    match with_resources[..] {
-        [] => units.first().ok_or_else(|| CommandError::Usage("found nothing to apply; check the paths".into())),
-        [unit] => Ok(unit),
-        _ => {
-            let name = with_resources.iter().find_map(|unit| unit.environment.as_deref()).unwrap_or_default();
-            Err(CommandError::Usage(format!(
-                "the paths have environment {name:?} and resources outside it; add --environment, or name only their paths"
-            )))
-        }
-    }
-}
 
 /// Returns the reasons that can be seen in the resources, without asking the registry.
 pub fn of_resources(selection: &Selection) -> Vec<String> {
@@ -172,35 +124,6 @@ fn decides_a_write(resource: &Resource, pointer: &str) -> bool {
         }
         _ => false,
     }
-}
-
-/// Returns a reason for each template or patch in the input, or else for the files that change it on deployment.
-pub fn of_unrendered_files(
-    inventory: &Inventory,
-    selection: &Selection,
-    argument_paths: &[PathBuf],
-    disk: &Disk,
-) -> Vec<String> {
-    let incomplete = inventory.files.values().filter_map(|file| match file.state {
-        FileState::Incomplete(why) => Some(format!("{}: {why}; {RENDER}", file.name)),
-        _ => None,
-    });
-    let mut reasons: Vec<_> = incomplete.collect();
-    if reasons.is_empty() && selection.written().any(|resource| resource.source.overlay.is_some()) {
-        let files = CachedTree::new(disk);
-        let is_earlier_revision = false;
-        let found =
-            DiscoveryOptions::new(disk, argument_paths, Vec::new(), Vec::new()).find(&files, None, is_earlier_revision);
-        for environment in found.selected.iter().chain(&found.possible) {
-            let is_named = argument_paths.iter().any(|path| paths::one_contains_the_other(path, environment.root()));
-            let transforming = transforming_files(environment, &inputs_of(environment, &files), &files);
-            if is_named && let Some(file) = transforming.first() {
-                let file = paths::display(file);
-                reasons.push(format!("{file} changes the resources when they are deployed; {RENDER}"));
-            }
-        }
-    }
-    reasons
 }
 
 /// Returns a reason for each part of an environment that could not be rendered as its deployer would.

@@ -10,8 +10,7 @@ use super::planning::Planner;
 use super::ref_proof::{RefCheck, RefProof};
 use super::releases::{ReleasePlanner, Releases};
 use super::selection::Selection;
-use super::{Plan, Steps, global, levels, old_levels, predicted, refusals, stepwise, unnamed};
-use crate::api::Reason;
+use super::{Plan, Steps, global, levels, old_levels, refusals, remedies, stepwise, unnamed};
 use crate::gate::history::applied::EarlierRuns;
 use crate::gate::history::tags::Tags;
 use crate::gate::input::units::ReviewUnit;
@@ -29,8 +28,7 @@ use crate::gate::verdict::unread::withhold_verdicts;
 use crate::gate::verdict::{live, moved_files};
 use crate::policy::PolicySet;
 use crate::reconcile::dry_run::manifests::Manifests;
-use crate::reconcile::dry_run::one_shot::{Planned, Predictions};
-use crate::reconcile::dry_run::prediction::Prediction;
+use crate::reconcile::dry_run::one_shot::Planned;
 use crate::reconcile::env::GivenPolicies;
 use crate::repository::error::CommandError;
 use crate::repository::formats::validate::Validator;
@@ -72,7 +70,7 @@ impl Request<'_> {
 
         let (mut planned, ownership, releases) = self.dry_run(&mut manifests, &withheld, &remote).await?;
         withheld.add_rejections(&manifests, &mut planned, &remote).await?;
-        reword_adoption_problems(&mut planned.predictions, |reason| earlier.remedy(reason));
+        remedies::reword_adoption_problems(&mut planned.predictions, |reason| earlier.remedy(reason));
         live::report_predictions(catalog, &mut checked, &planned.predictions);
         // This comes first, because lost versions may be the cause of the other problems.
         let proof = match &self.ref_check {
@@ -148,7 +146,7 @@ impl Request<'_> {
     ) -> Result<(), CommandError> {
         let head = &self.unit.head;
         self.reject_moved_files(checked)?;
-        predicted::ask_for_levels_of_overrides(head, checked, /* is_live */ true);
+        remedies::ask_for_levels_of_overrides(head, checked, /* is_live */ true);
         unnamed::leave_out_inlined_records(checked, planned);
         if !self.permissions.adopt && !self.is_before_merge {
             old_levels::reject(checked, head, self.earlier)?;
@@ -246,14 +244,5 @@ impl Request<'_> {
             }
         }
         new_registry::data_loss(&subjects, self.permissions.catch_up, self.earlier, remote).await
-    }
-}
-
-/// Replaces the operator's remedies, which name `spec.adoption` and new resources, with those of the command line.
-fn reword_adoption_problems(predictions: &mut Predictions, remedy: impl Fn(Reason) -> String) {
-    for Prediction { verdict, adoption_problem, .. } in predictions.values_mut() {
-        if let Some(problem) = adoption_problem {
-            verdict.message = format!("{}; {}{}", problem.cause, remedy(verdict.reason), problem.command);
-        }
     }
 }

@@ -7,7 +7,9 @@ use std::rc::Rc;
 use serde_json::json;
 
 use crate::api::SchemaRegistry;
+use crate::gate::input::units::ReviewUnit;
 use crate::reconcile::{ObjectKey, is_paused};
+use crate::repository::error::CommandError;
 use crate::repository::formats::document::Document;
 use crate::repository::inventory::FileState;
 use crate::repository::past::revision::{PlacedSchema, Revision};
@@ -60,6 +62,25 @@ impl Selection {
 
     pub fn schemas<'a>(&self, head: &'a Revision) -> Vec<&'a PlacedSchema> {
         head.schemas.iter().filter(|placed| self.writes(&placed.resource)).collect()
+    }
+}
+
+/// Returns the one review unit that declares resources. Fails if there are several.
+pub fn only_unit(units: &[ReviewUnit]) -> Result<&ReviewUnit, CommandError> {
+    let is_declared = |resource: &Resource| resource.is_reported() && resource.source.role != Role::Incidental;
+    let with_resources: Vec<_> = units
+        .iter()
+        .filter(|unit| unit.head.inventory.resources.iter().any(|resource| is_declared(resource)))
+        .collect();
+    match with_resources[..] {
+        [] => units.first().ok_or_else(|| CommandError::Usage("found nothing to apply; check the paths".into())),
+        [unit] => Ok(unit),
+        _ => {
+            let name = with_resources.iter().find_map(|unit| unit.environment.as_deref()).unwrap_or_default();
+            Err(CommandError::Usage(format!(
+                "the paths have environment {name:?} and resources outside it; add --environment, or name only their paths"
+            )))
+        }
     }
 }
 
