@@ -6,7 +6,7 @@ use crate::compat::diff::listed;
 use crate::gate::input::dropped_output;
 use crate::gate::input::options::Options;
 use crate::gate::input::read::read_input;
-use crate::gate::plan::{predicted, preview};
+use crate::gate::plan::{preview, warnings};
 use crate::gate::remote::Connect;
 use crate::gate::report::Report;
 use crate::gate::verdict::file_outcomes;
@@ -64,17 +64,9 @@ fn results_of_units(review: &Review<'_>) -> Result<Vec<UnitResult>, CommandError
     let mut continued = HashSet::new();
     for unit in &review.input.units {
         let mut judged = review.judge(unit)?;
-        if unit.environment.is_none() && review.options.cluster.is_none() {
-            let base = unit.base.as_ref().map(|base| &base.tip);
-            judged.notes.extend(predicted::add_warnings(
-                &unit.head,
-                base,
-                &mut judged.checked,
-                review.asks_a_registry(),
-            ));
-        }
+        let warned = warnings::of_verdicts(review, &mut judged);
         if review.is_plan {
-            preview::add(review, unit, &mut judged.checked)?;
+            preview::add(review, unit, &mut judged.checked, warned)?;
         }
         continued.extend(judged.continued_schemas());
         results.push(review.complete(judged)?);

@@ -10,13 +10,13 @@ use crate::gate::history::applied::EarlierRuns;
 use crate::gate::history::applied_ref::AppliedRef;
 use crate::gate::input::options::Options;
 use crate::gate::input::read::read_input;
-use crate::gate::plan::decision::Decision;
 use crate::gate::plan::errors::{refusal, refuse};
 use crate::gate::plan::permissions::Permissions;
 use crate::gate::plan::ref_proof::RefCheck;
+use crate::gate::plan::refusals::{Facts, Refusal, refusals};
 use crate::gate::plan::request::Request;
 use crate::gate::plan::selection::{Selection, only_unit};
-use crate::gate::plan::{Plan, refusals, unrendered};
+use crate::gate::plan::{Plan, unrendered};
 use crate::gate::remote::{Connect, block_on};
 use crate::gate::report::Report;
 use crate::gate::verdict::entry::Action;
@@ -69,11 +69,12 @@ pub fn run(
         return Ok(Report { closing_notes: vec![note], ..Report::default() });
     }
 
-    let mut reasons = refusals::of_resources(&selection);
-    if unit.environment.is_none() {
-        reasons.extend(unrendered::of_unrendered_files(&unit.head.inventory, &selection, &argument_paths, &disk));
-    }
-    refuse(reasons)?;
+    let unrendered_files = match unit.environment {
+        Some(_) => &Vec::new(),
+        None => &unrendered::find(&unit.head.inventory, &selection, &argument_paths, &disk),
+    };
+    let of_files = refusals(&Facts { unrendered_files, ..Facts::of_files(&unit.head, &selection) });
+    refuse(of_files.iter().filter_map(Refusal::line))?;
 
     earlier.require_named_revision()?;
     ref_check.iter().try_for_each(RefCheck::require_committed)?;
@@ -91,19 +92,20 @@ pub fn run(
 }
 
 async fn carry_out(plan: Plan, request: &Request<'_>) -> Result<Report, CommandError> {
-    let Plan { decision, result, mut checked, notes, steps } = plan;
-    let weaker_levels = || Vec::from_iter(outcome::warning_of_weaker_levels(request, &steps.planned));
-    let warnings = match decision {
-        Decision::Refuse(reasons) => return Err(refusal([reasons, weaker_levels()].concat())),
-        Decision::Reject => {
-            let mut report = report_of(result, request);
-            report.closing_notes.push("nothing was written".to_owned());
-            report.notes.extend(steps.resets.note_if_not_written());
-            report.warnings = weaker_levels();
-            return Ok(report);
+    let Plan { refusals, warnings, result, mut checked, notes, steps } = plan;
+    if !refusals.is_empty() {
+        let weaker_levels = Vec::from_iter(outcome::warning_of_weaker_levels(request, &steps.planned));
+        // A dependency or a release that is left out may be the cause of a rejection, so such lines replace the report.
+        let lines: Vec<_> = refusals.iter().filter_map(Refusal::line).collect();
+        if !lines.is_empty() {
+            return Err(refusal([lines, weaker_levels].concat()));
         }
-        Decision::Write { warnings } => warnings,
-    };
+        let mut report = report_of(result, request);
+        report.closing_notes.push("nothing was written".to_owned());
+        report.notes.extend(steps.resets.note_if_not_written());
+        report.warnings = weaker_levels;
+        return Ok(report);
+    }
 
     let before = outcome::seen_by_plan(&steps.planned.schemas);
     let mut writes = Writes::default();

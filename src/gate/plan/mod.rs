@@ -1,9 +1,8 @@
 //! The plan of a pipeline: `plan` shows it, and `apply` carries it out. Reads only.
 //!
-//! `request` collects the registry's answers and git's history, and `decision` says whether anything may be written.
+//! `request` collects the registry's answers and git's history, and `refusals` lists why nothing may be written.
 
 mod catch_up;
-pub mod decision;
 pub mod errors;
 mod global;
 pub mod levels;
@@ -12,7 +11,6 @@ mod old_levels;
 mod ownership;
 pub mod permissions;
 mod planning;
-pub mod predicted;
 pub mod preview;
 pub mod ref_proof;
 pub mod refusals;
@@ -24,9 +22,10 @@ pub mod selection;
 mod stepwise;
 mod unnamed;
 pub mod unrendered;
+pub mod warnings;
 
-use self::decision::Decision;
 use self::levels::PlannedLevels;
+use self::refusals::Refusal;
 use self::releases::Releases;
 use crate::gate::remote::RegistryConnection;
 use crate::gate::verdict::preflight::CheckedResources;
@@ -36,7 +35,10 @@ use crate::reconcile::dry_run::manifests::Manifests;
 use crate::reconcile::dry_run::one_shot::Planned;
 
 pub struct Plan {
-    pub decision: Decision,
+    /// Nothing is written unless this is empty.
+    pub refusals: Vec<Refusal>,
+    /// What the writes would undo or assume.
+    pub warnings: Vec<String>,
     /// The result of a run that writes nothing.
     pub result: UnitResult,
     pub checked: CheckedResources,

@@ -5,13 +5,14 @@
 use std::collections::{HashMap, HashSet};
 use std::rc::Rc;
 
-use super::decision::Decision;
+use super::Plan;
 use super::permissions::Permissions;
+use super::refusals::{Facts, refusals};
 use super::request::Request;
 use super::selection::{Selection, only_unit};
-use super::{Plan, refusals};
+use super::warnings::{self, Warned};
 use crate::api::Reason;
-use crate::codes::{APPLY_WOULD_REFUSE, is_command_line_warning};
+use crate::codes::is_command_line_warning;
 use crate::gate::diagnostic::Severity;
 use crate::gate::history::applied::EarlierRuns;
 use crate::gate::input::units::ReviewUnit;
@@ -28,7 +29,12 @@ use crate::repository::resources::resource::{Resource, Usage};
 use crate::repository::scope::InputScope;
 
 /// Plans `unit` as `apply --global` would, and adds the differences to `checked`.
-pub fn add(review: &Review<'_>, unit: &ReviewUnit, checked: &mut CheckedResources) -> Result<(), CommandError> {
+pub fn add(
+    review: &Review<'_>,
+    unit: &ReviewUnit,
+    checked: &mut CheckedResources,
+    warned: Warned,
+) -> Result<(), CommandError> {
     // `apply` takes one unit, and never an environment that may not be deployed.
     let is_applicable = only_unit(&review.input.units).is_ok_and(|only| std::ptr::eq(only, unit));
     if !is_applicable || !review.options.asks_a_registry(review.is_plan) {
@@ -48,8 +54,8 @@ pub fn add(review: &Review<'_>, unit: &ReviewUnit, checked: &mut CheckedResource
     }
     let paths = InputScope::new(&review.options.paths, None)?.paths;
     let selection = &Selection::of(&unit.head, unit.environment.is_none().then_some(&paths[..]));
-    // `predicted` reports these, because they need no registry.
-    if !refusals::of_resources(selection).is_empty() {
+    // `apply` would stop before its dry run.
+    if !refusals(&Facts::of_files(&unit.head, selection)).is_empty() {
         return Ok(());
     }
 
@@ -60,7 +66,7 @@ pub fn add(review: &Review<'_>, unit: &ReviewUnit, checked: &mut CheckedResource
         Ok(plan) => plan,
         Err(error) if tags.is_some() => return Err(error),
         Err(error) => {
-            warn_of_run(checked, "apply could not be planned, so it may fail", &[error.to_string()]);
+            warnings::of_failed_dry_run(&error, checked);
             return Ok(());
         }
     };
@@ -75,7 +81,7 @@ pub fn add(review: &Review<'_>, unit: &ReviewUnit, checked: &mut CheckedResource
     add_global_level(&plan, unit, earlier, checked);
     // The pipeline's own checkout may have the history that this one lacks.
     if earlier.is_complete() || tags.is_some() {
-        add_refusals(&plan, checked);
+        warned.add_dry_run(&plan.refusals, checked);
     }
     Ok(())
 }
@@ -146,37 +152,4 @@ fn has_other_global_level(applied: &Revision, head: &Revision) -> bool {
     // A commit without registrar.yaml is read with today's.
     let is_new = |project: &Rc<Project>| applied.inventory.projects.all().iter().any(|old| Rc::ptr_eq(old, project));
     declared_in(applied, None) != declared_in(head, None) || head.inventory.projects.all().iter().any(is_new)
-}
-
-fn add_refusals(plan: &Plan, checked: &mut CheckedResources) {
-    let of_pipeline: HashMap<_, _> = plan.checked.iter().map(|(resource, entry)| (resource.id, entry)).collect();
-    for (resource, entry) in checked.iter_mut().filter(|(resource, _)| resource.consumer().is_none()) {
-        let findings = of_pipeline.get(&resource.id).map_or(&[][..], |own| &own.findings);
-        if let Some(error) = findings.iter().find(|finding| finding.severity == Severity::Error)
-            && !entry.has_error()
-            && !has_warning(entry)
-        {
-            let message = format!("apply would refuse this: {}", error.message_with_hint());
-            entry.warn_tentatively(APPLY_WOULD_REFUSE, message, error.location.clone());
-        }
-    }
-    if let Decision::Refuse(reasons) = &plan.decision
-        && !checked.iter().any(|(_, entry)| has_warning(entry))
-    {
-        warn_of_run(checked, "apply would refuse to run", reasons);
-    }
-}
-
-fn has_warning(entry: &ReportEntry) -> bool {
-    entry.findings.iter().any(|finding| finding.code == APPLY_WOULD_REFUSE)
-}
-
-/// These reasons concern the whole run, so they go on the first resource that it would write.
-fn warn_of_run(checked: &mut CheckedResources, result: &str, reasons: &[String]) {
-    let first = checked.iter_mut().min_by_key(|(_, entry)| !matches!(entry.action, Action::Create | Action::Update));
-    let Some((resource, entry)) = first else { return };
-    for why in reasons {
-        let message = format!("{result}: {why}");
-        entry.warn_tentatively(APPLY_WOULD_REFUSE, message, resource.document.locate_field("/spec"));
-    }
 }

@@ -2,15 +2,15 @@
 
 use std::collections::HashMap;
 
-use super::decision::{Findings, decide};
 use super::new_registry::{self, DataLoss, Subjects};
 use super::ownership::Ownership;
 use super::permissions::Permissions;
 use super::planning::Planner;
 use super::ref_proof::{RefCheck, RefProof};
+use super::refusals::{DryRun, Facts, RunProblem, Verdicts, refusals};
 use super::releases::{ReleasePlanner, Releases};
 use super::selection::Selection;
-use super::{Plan, Steps, global, levels, old_levels, refusals, remedies, stepwise, unnamed};
+use super::{Plan, Steps, global, levels, old_levels, remedies, stepwise, unnamed};
 use crate::gate::history::applied::EarlierRuns;
 use crate::gate::history::tags::Tags;
 use crate::gate::input::units::ReviewUnit;
@@ -93,8 +93,6 @@ impl Request<'_> {
                 _ => releases.report.warn_of_omissions(resource, entry),
             }
         }
-        let mut incomplete_input = refusals::of_unwritten(selection, &checked);
-        incomplete_input.extend(unnamed::refusals(selection, &checked));
         withhold_verdicts(&self.review.input.other_rules.unreadable, head, &mut checked);
 
         let mut notes = Vec::from_iter(withheld.note());
@@ -103,27 +101,38 @@ impl Request<'_> {
         notes.extend(earlier.note_on_resets());
         let result = self.result(&checked, &resets, &notes, /* is_written */ false);
 
-        let warnings = ownership.warnings.iter().map(|(_, warning)| warning.clone()).chain(proof.warnings()).collect();
-        let has_failure = result.fails(&self.review.options.fail_on);
-        let mut findings = Findings {
-            incomplete_input,
-            has_failure,
+        let mut warnings: Vec<_> = ownership.warnings.iter().map(|(_, warning)| warning.clone()).collect();
+        warnings.extend(proof.warnings());
+        let mut unknown_releases = releases.gap.clone();
+        // A disposable registry has no producers of earlier releases.
+        if let Some(why) = unknown_releases.take_if(|_| permissions.accepts_older_versions) {
+            warnings.push(RunProblem::UnknownReleases(why).to_string());
+        }
+        let mut run = DryRun {
+            checked: &checked,
+            result: &result,
+            fail_on: &self.review.options.fail_on,
+            unknown_releases,
             unchecked_parts: Vec::new(),
-            data_loss: DataLoss::NoSign,
-            warnings,
-            unknown_releases: releases.gap.clone(),
-            is_disposable: permissions.accepts_older_versions,
+            data_loss: None,
         };
-        // These cost further requests, and matter only to a run that would write.
-        if findings.incomplete_input.is_empty() && !has_failure {
-            findings.unchecked_parts =
-                refusals::of_unchecked_parts(&unchecked_parts(self.review, std::slice::from_ref(&result))?);
+        let refusals_of = |run: &DryRun<'_>| {
+            refusals(&Facts { verdicts: Verdicts::OfApply(run), ..Facts::of_files(head, selection) })
+        };
+        // These facts cost further requests, and matter only to a run that would write.
+        if refusals_of(&run).is_empty() {
+            run.unchecked_parts = unchecked_parts(self.review, std::slice::from_ref(&result))?;
             if !permissions.new_registry {
-                findings.data_loss = self.data_loss(&checked, &ownership, &proof, &remote).await?;
+                match self.data_loss(&checked, &ownership, &proof, &remote).await? {
+                    DataLoss::NoSign => {}
+                    DataLoss::Possible(why) => run.data_loss = Some(why),
+                    DataLoss::AssumedBehind(warning) => warnings.push(warning),
+                }
             }
         }
+        let refusals = refusals_of(&run);
         let steps = Steps { remote, resets, levels, releases, manifests, planned };
-        Ok(Plan { decision: decide(findings), result, checked, notes, steps })
+        Ok(Plan { refusals, warnings, result, checked, notes, steps })
     }
 
     async fn plan_resets(&self, remote: &mut RegistryConnection) -> Result<Resets, CommandError> {
@@ -146,7 +155,7 @@ impl Request<'_> {
     ) -> Result<(), CommandError> {
         let head = &self.unit.head;
         self.reject_moved_files(checked)?;
-        remedies::ask_for_levels_of_overrides(head, checked, /* is_live */ true);
+        remedies::add_levels_to_offers(head, checked, /* is_live */ true);
         unnamed::leave_out_inlined_records(checked, planned);
         if !self.permissions.adopt && !self.is_before_merge {
             old_levels::reject(checked, head, self.earlier)?;

@@ -41,25 +41,27 @@ pub fn leave_out_inlined_records(checked: &mut CheckedResources, planned: &mut P
     });
 }
 
-/// Returns a reason to refuse each new subject that no rule or template names.
-pub fn refusals(selection: &Selection, planned: &CheckedResources) -> Vec<String> {
-    let referenced = reference_names(selection);
-    let mut reasons = Vec::new();
-    for (resource, entry) in planned {
-        if let Some(why) = refusal(selection, &referenced, resource, entry) {
-            reasons.push(format!("{}: {why}", entry.file));
-        }
-    }
-    reasons
+#[derive(Debug, thiserror::Error)]
+pub enum SubjectProblem {
+    #[error(
+        "nothing names its subject, and serializers would not look for {0:?}; rename the file to TOPIC-value, or give \
+         it a subject in registrar.yaml"
+    )]
+    NotNamed(String),
+    #[error(
+        "its subject {0:?} would depend on the path that you name; name the directory of the schemas, or run \
+         schema-registrar init"
+    )]
+    DependsOnPath(String),
 }
 
-/// Says why `apply` must not create this resource's subject. None if it may.
-pub fn refusal(
+/// None unless the change creates a subject that no rule or template names.
+pub fn problem_of_change(
     selection: &Selection,
     referenced: &ReferenceNames<'_>,
     resource: &Resource,
     entry: &ReportEntry,
-) -> Option<String> {
+) -> Option<SubjectProblem> {
     if !creates_subject(selection, resource, entry) {
         return None;
     }
@@ -77,23 +79,17 @@ pub fn has_refused_file(revision: &Revision) -> bool {
     })
 }
 
-fn problem_with_subject(referenced: &ReferenceNames<'_>, resource: &Resource, subject: &str) -> Option<String> {
+fn problem_with_subject(referenced: &ReferenceNames<'_>, resource: &Resource, subject: &str) -> Option<SubjectProblem> {
     if !resource.source.is_unnamed() {
         return None;
     }
     let Some(names) = referenced.get(&resource.key.name) else {
-        return Some(format!(
-            "nothing names its subject, and serializers would not look for {subject:?}; rename the file to \
-             TOPIC-value, or give it a subject in registrar.yaml"
-        ));
+        return Some(SubjectProblem::NotNamed(subject.to_owned()));
     };
 
     // Clients find a referenced schema through its referrer, so its subject only has to stay the same.
     if resource.is_outside_project() && subject.contains('/') && !names.contains(&subject) {
-        return Some(format!(
-            "its subject {subject:?} would depend on the path that you name; name the directory of the schemas, or \
-             run schema-registrar init"
-        ));
+        return Some(SubjectProblem::DependsOnPath(subject.to_owned()));
     }
     None
 }

@@ -11,21 +11,27 @@ use crate::repository::renderers::cached_tree::CachedTree;
 use crate::repository::renderers::selection::inputs_of;
 use crate::repository::tree::disk::Disk;
 
-const RENDER: &str = "add --render, or pipe the rendered manifests into apply -";
+#[derive(Clone, Debug, PartialEq, thiserror::Error)]
+pub enum UnrenderedFile {
+    #[error("{file}: {why}")]
+    TemplateOrPatch { file: String, why: &'static str },
+    #[error("{0} changes the resources when they are deployed")]
+    ChangesResources(String),
+}
 
-/// Returns a reason for each template or patch in the input, or else for the files that change it on deployment.
-pub fn of_unrendered_files(
+/// The templates and patches in the input, or else the files that change it on deployment.
+pub fn find(
     inventory: &Inventory,
     selection: &Selection,
     argument_paths: &[PathBuf],
     disk: &Disk,
-) -> Vec<String> {
+) -> Vec<UnrenderedFile> {
     let incomplete = inventory.files.values().filter_map(|file| match file.state {
-        FileState::Incomplete(why) => Some(format!("{}: {why}; {RENDER}", file.name)),
+        FileState::Incomplete(why) => Some(UnrenderedFile::TemplateOrPatch { file: file.name.clone(), why }),
         _ => None,
     });
-    let mut reasons: Vec<_> = incomplete.collect();
-    if reasons.is_empty() && selection.written().any(|resource| resource.source.overlay.is_some()) {
+    let mut unrendered: Vec<_> = incomplete.collect();
+    if unrendered.is_empty() && selection.written().any(|resource| resource.source.overlay.is_some()) {
         let files = CachedTree::new(disk);
         let is_earlier_revision = false;
         let found =
@@ -34,10 +40,9 @@ pub fn of_unrendered_files(
             let is_named = argument_paths.iter().any(|path| paths::one_contains_the_other(path, environment.root()));
             let transforming = transforming_files(environment, &inputs_of(environment, &files), &files);
             if is_named && let Some(file) = transforming.first() {
-                let file = paths::display(file);
-                reasons.push(format!("{file} changes the resources when they are deployed; {RENDER}"));
+                unrendered.push(UnrenderedFile::ChangesResources(paths::display(file)));
             }
         }
     }
-    reasons
+    unrendered
 }

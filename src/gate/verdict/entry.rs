@@ -24,7 +24,7 @@ pub struct OverrideOffer {
 }
 
 /// One line of YAML, and where it belongs.
-#[derive(Clone, Serialize)]
+#[derive(Clone, Debug, Serialize)]
 pub struct Edit {
     pub instruction: String,
     pub block: String,
@@ -165,6 +165,11 @@ impl ReportEntry {
     pub fn reject(&mut self, code: impl ToString, message: impl ToString, location: Location) {
         self.action = Action::Rejected;
         self.findings.push(Diagnostic::error(code, message, location));
+    }
+
+    /// Whether it is a Schema whose change passes.
+    pub fn writes_a_version(&self) -> bool {
+        self.kind == "Schema" && matches!(self.action, Action::Create | Action::Update)
     }
 
     pub fn has_error(&self) -> bool {

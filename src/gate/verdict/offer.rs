@@ -12,8 +12,8 @@ use crate::compat::assess::Versions;
 use crate::reconcile::history::references::borrowed;
 use crate::reconcile::schema::contract;
 use crate::reconcile::schema::evaluate::ComparisonInput;
-use crate::repository::past::levels::config_resources;
-use crate::repository::past::revision::PlacedSchema;
+use crate::repository::past::levels::{config_resources, declared_level};
+use crate::repository::past::revision::{PlacedSchema, Revision};
 use crate::repository::paths;
 use crate::repository::project::Project;
 use crate::repository::resources::catalog::Snapshot;
@@ -140,9 +140,19 @@ fn project_file_name(project: &Project) -> String {
     if project.file.as_os_str().is_empty() { "registrar.yaml".to_owned() } else { paths::display(&project.file) }
 }
 
+/// The line that `apply` needs beside an override for this change. None if the change breaks no level, or that is
+/// declared. `is_live` says whether a registry has given the verdict.
+///
+/// An override lowers the level for a moment. After a crash, `apply` can restore only a level that is declared.
+pub fn missing_level(head: &Revision, resource: &Resource, entry: &ReportEntry, is_live: bool) -> Option<Edit> {
+    let level = entry.broken_level?;
+    let is_declared = head.schemas_of_subject(entry.subject.as_ref()?).any(|placed| declared_level(placed).is_some());
+    (!is_declared).then(|| level_to_declare(resource, is_live.then_some(level)))
+}
+
 /// The line that declares a subject's level. Without a registry it is unknown, and a guess could loosen it. So the line
 /// has a placeholder, which no command accepts.
-pub fn level_to_declare(resource: &Resource, level: Option<Level>) -> Edit {
+fn level_to_declare(resource: &Resource, level: Option<Level>) -> Edit {
     let what = match level {
         Some(_) => "also declare the level that the subject has in the registry",
         None => "also declare the level that the subject has in the registry, which check --registry prints here",

@@ -39,7 +39,6 @@ pub fn add_schema_warnings(
     if let Some(old) = past.predecessors.first() {
         warn_of_retained_policy(old, placed, entry);
     }
-    warn_of_read_only_subject(placed, entry);
     warn_of_unknown_level(placed, entry);
     deployment::warn_of_assumed_level(placed, past, assumptions, entry);
     deployment::warn_of_substituted_text(&placed.resource, entry);
@@ -82,18 +81,6 @@ fn declares_level_alike(old: &PlacedSchema, new: &PlacedSchema) -> bool {
     level_in_spec(old) == level_in_spec(new)
         && old.project_level == new.project_level
         && levels::subject_configs_for(old).len() == levels::subject_configs_for(new).len()
-}
-
-fn warn_of_read_only_subject(placed: &PlacedSchema, entry: &mut ReportEntry) {
-    if matches!(entry.action, Action::Create | Action::Update)
-        && let Some((resource, mode)) = levels::read_only_mode(placed)
-    {
-        let message = format!(
-            "{} declares the mode {mode}, so apply and the operator would refuse this change; set mode: READWRITE there",
-            resource.document.file_name()
-        );
-        entry.warn(codes::APPLY_WOULD_REFUSE, message, placed.resource.document.locate_field("/spec/schema"));
-    }
 }
 
 /// Warns of the loosenings that the registry has shown. That replaces a warning that was based on the files alone.

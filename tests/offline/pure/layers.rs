@@ -301,8 +301,7 @@ fn one_function_walks_the_commits_of_a_subject() {
 
 #[test]
 fn one_file_warns_of_what_apply_would_refuse() {
-    let exceptions = ["gate::plan::predicted", "gate::plan::preview", "gate::verdict::warnings"];
-    assert_eq!(modules_with("", "APPLY_WOULD_REFUSE"), [&["codes::table"][..], &exceptions].concat());
+    assert_eq!(modules_with("", "APPLY_WOULD_REFUSE"), ["codes::table", "gate::plan::warnings"]);
 }
 
 #[test]
