@@ -304,6 +304,15 @@ fn one_file_warns_of_what_apply_would_refuse() {
     assert_eq!(modules_with("", "APPLY_WOULD_REFUSE"), ["codes::table", "gate::plan::warnings"]);
 }
 
+/// `plan` takes a verdict from the operator's view or from the pipeline's, and never compares their findings.
+#[test]
+fn plan_merges_no_reports_by_their_codes() {
+    let exceptions = ["gate::plan::preview"];
+    for module in ["gate::plan::preview", "gate::plan::warnings", "gate::check"] {
+        assert!(modules_with(module, ".code").is_empty() || exceptions.contains(&module), "{module}");
+    }
+}
+
 #[test]
 fn import_cycles_are_exactly_the_accepted_ones() {
     let all = modules();

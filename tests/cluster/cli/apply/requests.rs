@@ -1,5 +1,8 @@
-//! `apply` needs few requests for each schema, also with a level.
+//! `apply` needs few requests for each schema, also with a level, and `plan` hardly more.
 
+use rstest::rstest;
+use test_support::fake::Flavour;
+use test_support::harness::Preset;
 use test_support::harness::workspace::record;
 
 use super::{A, B, C, Setting};
@@ -27,4 +30,38 @@ async fn new_schema_takes_nine_requests_and_an_unchanged_one_two() {
     apply(SCHEMAS, B).await;
     let one_edit = apply(1, C).await;
     assert!(one_edit.len() <= 2 * SCHEMAS + 65, "{}: {one_edit:#?}", one_edit.len());
+}
+
+#[rstest]
+#[case::defaults(Flavour::Confluent, Preset::Defaults, "", "")]
+#[case::pull_request(Flavour::Confluent, Preset::Recommended, "compatibility: FULL", "--against-git HEAD~1")]
+#[case::release(Flavour::Karapace, Preset::Recommended, "releases: 'v*'", "--against-git HEAD~2")]
+#[tokio::test]
+async fn plan_reads_the_registry_once(
+    #[case] flavour: Flavour,
+    #[case] preset: Preset,
+    #[case] key: &str,
+    #[case] base: &str,
+) {
+    let setting = Setting::on(flavour).await;
+    setting.workspace.write("registrar.yaml", preset.project_file(&format!("include: [schemas]\n{key}\n")));
+    for number in 0..SCHEMAS {
+        setting.workspace.write(&format!("schemas/s{number}-value.avsc"), record(&format!("S{number}"), A));
+    }
+    setting.commit_orders(A);
+    setting.apply("--new-registry", 0, "registered").await;
+    setting.commit_orders(B);
+    if key.starts_with("releases") {
+        setting.workspace.git("tag v1.0");
+        setting.commit_orders(C);
+    }
+
+    setting.fake.clear_log();
+    setting.plan(base, 3, "1 changed").await;
+    let of_plan = setting.fake.routes();
+    setting.fake.clear_log();
+    setting.apply(base, 0, "1 changed").await;
+    let of_apply = setting.fake.routes().len();
+
+    assert!(10 * of_plan.len() <= 30 * of_apply, "{} against {of_apply}: {of_plan:#?}", of_plan.len());
 }
