@@ -19,6 +19,7 @@ use crate::reconcile::connection::{CHECK_ACCESS, CLOUD_RATE};
 use crate::reconcile::dry_run::loaded;
 use crate::reconcile::dry_run::manifests::{MemoryStore, store};
 use crate::reconcile::{Connection, Env, RunSettings, Writer};
+use crate::registry::answers::Answers;
 use crate::registry::credentials::{self, CredentialData, Secrets};
 use crate::registry::{BaseUrl, Implementation, Priority};
 use crate::repository::cluster::ClusterReader;
@@ -194,11 +195,27 @@ impl RegistryFlags {
 
     /// The writer refuses every write, except those of a restore under `Management::Full`.
     pub async fn connect_as(&self, management: Management) -> Result<(RegistryConnection, Writer), CommandError> {
+        self.open(management, None).await
+    }
+
+    /// Connects for a command that only reads. A request that `answers` has is not sent again.
+    pub async fn connect_with_answers(
+        &self,
+        answers: Option<Arc<Answers>>,
+    ) -> Result<RegistryConnection, CommandError> {
+        Ok(self.open(Management::Observe, answers).await?.0)
+    }
+
+    async fn open(
+        &self,
+        management: Management,
+        answers: Option<Arc<Answers>>,
+    ) -> Result<(RegistryConnection, Writer), CommandError> {
         let (resource, secrets) = self.resource_and_secrets(management)?;
         let objects = Arc::new(MemoryStore::default());
         store(&objects.registries, resource.clone());
         let run = RunSettings { restores_backups: true, ..RunSettings::DRY_RUN };
-        let env = Arc::new(Env { run, ..loaded::environment(objects, secrets.clone()) });
+        let env = Arc::new(Env { run, ..loaded::environment(objects, secrets.clone(), answers.clone()) });
         let open = Session::open(&env, env.connect(&resource)?, Priority::Change);
         let opened = tokio::time::timeout(Duration::from_secs(self.timeout.into()), open).await;
         let uses_oauth2 = resource.spec.auth.as_ref().is_some_and(|auth| auth.oauth2.is_some());
@@ -213,7 +230,9 @@ impl RegistryFlags {
             ))
         };
         match opened.map_err(late)? {
-            Ok((session, writer)) => Ok((RegistryConnection { session, secrets, levels: Default::default() }, writer)),
+            Ok((session, writer)) => {
+                Ok((RegistryConnection { session, secrets, levels: Default::default(), answers }, writer))
+            }
             Err(failure) if uses_oauth2 && failure.reason == Reason::RegistryUnauthorized => {
                 Err(CommandError::OAuth2(failure))
             }

@@ -63,11 +63,13 @@ fn results_of_units(review: &Review<'_>) -> Result<Vec<UnitResult>, CommandError
     let mut results = Vec::new();
     let mut continued = HashSet::new();
     for unit in &review.input.units {
-        let mut judged = review.judge(unit)?;
-        let warned = warnings::of_verdicts(review, &mut judged);
-        if review.is_plan {
-            preview::add(review, unit, &mut judged.checked, warned)?;
-        }
+        let judged = if review.is_plan {
+            preview::judge(review, unit)?
+        } else {
+            let mut judged = review.judge(unit)?;
+            warnings::of_verdicts(review, &mut judged);
+            judged
+        };
         continued.extend(judged.continued_schemas());
         results.push(review.complete(judged)?);
     }

@@ -6,6 +6,7 @@ use futures::future::LocalBoxFuture;
 
 use crate::reconcile::Session;
 use crate::reconcile::other_levels::RepositoryLevels;
+use crate::registry::answers::Answers;
 use crate::registry::credentials::Secrets;
 use crate::repository::error::CommandError;
 
@@ -26,6 +27,8 @@ pub struct RegistryConnection {
     pub secrets: Secrets,
     /// What the rest of the repository says about levels. Every plan and write takes it into account.
     pub levels: Arc<RepositoryLevels>,
+    /// Set for `plan`, whose dry runs all use the same answers.
+    pub answers: Option<Arc<Answers>>,
 }
 
 pub fn block_on<T>(work: impl Future<Output = Result<T, CommandError>>) -> Result<T, CommandError> {

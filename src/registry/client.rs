@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use prometheus_client::metrics::histogram::Histogram;
 
+use super::answers::Answers;
 use super::auth::{Channel, Credentials};
 use super::base_url::BaseUrl;
 use super::calls::{CallCounts, Endpoint, Outcome};
@@ -103,6 +104,8 @@ pub(super) struct Inner {
     /// Whether the listing of a registry that has no pages has exceeded the size limit.
     pub is_listing_too_large: std::sync::atomic::AtomicBool,
     pub gate: std::sync::OnceLock<WriteGate>,
+    /// Set only for a command that never writes.
+    pub answers: std::sync::OnceLock<Arc<Answers>>,
     latency: Histogram,
     pub counts: Arc<CallCounts>,
     pub endpoint_counts: std::sync::Mutex<HashMap<(Endpoint, Outcome), u64>>,
@@ -130,6 +133,7 @@ impl Client {
             options,
             active_url: AtomicUsize::new(0),
             gate: Default::default(),
+            answers: Default::default(),
             latency: Histogram::new([0.005, 0.025, 0.1, 0.25, 1.0, 2.5, 10.0]),
             channel: RwLock::default(),
             explanations: RwLock::default(),
@@ -235,6 +239,11 @@ impl Client {
     /// Makes every further write depend on a gate.
     pub(crate) fn require(&self, gate: WriteGate) {
         let _ = self.inner.gate.set(gate);
+    }
+
+    /// Sends a read only if `answers` lacks it. No write may follow, because it would not change them.
+    pub(crate) fn share_answers(&self, answers: Arc<Answers>) {
+        let _ = self.inner.answers.set(answers);
     }
 
     /// The duration of requests, in seconds.

@@ -3,6 +3,7 @@
 //! Responses are untrusted until they have been converted into the types here.
 
 pub(crate) mod admin;
+pub(crate) mod answers;
 pub(crate) mod archive;
 pub(crate) mod auth;
 mod base_url;

@@ -17,7 +17,7 @@ use crate::schema::Subject;
 const MAX_MEDIA_TYPE: usize = 80;
 
 /// A fully read response.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct Reply {
     pub host: String,
     pub route: Route,

@@ -10,6 +10,7 @@ use tokio::time::Instant;
 use tracing::debug;
 use url::Url;
 
+use super::answers::Question;
 use super::auth::Channel;
 use super::base_url::{BaseUrl, segment};
 use super::calls::{Endpoint, Outcome, Route};
@@ -72,6 +73,12 @@ enum Body {
 impl Call {
     fn endpoint(&self) -> Endpoint {
         self.endpoint.unwrap_or(Endpoint(self.route.method(), self.route.template()))
+    }
+
+    fn as_question(&self, channel: &Channel) -> Question {
+        let headers = channel.headers.iter().map(|(name, value)| (name.to_string(), value.as_bytes().to_vec()));
+        let body = self.body.as_ref().map(|(Body::Json(bytes) | Body::Zip { bytes, .. })| bytes.clone());
+        Question { method: self.endpoint().0, url: self.urls[0].clone(), headers: headers.collect(), body }
     }
 }
 
@@ -150,11 +157,23 @@ impl Client {
 
     /// Returns a response for any HTTP status; the caller interprets it.
     async fn send(&self, call: Call) -> Result<Reply, RegistryError> {
+        let Some(answers) = self.inner.answers.get().filter(|_| !call.route.is_write()) else {
+            return self.send_with_retries(&call).await;
+        };
+        let question = call.as_question(&*self.channel()?);
+        let reply = match answers.get(&question) {
+            Some(known) => known,
+            None => answers.keep(question, Box::pin(self.send_with_retries(&call)).await?),
+        };
+        Ok(Reply { route: call.route, ..reply })
+    }
+
+    async fn send_with_retries(&self, call: &Call) -> Result<Reply, RegistryError> {
         let mut retries = if call.route.method() == "GET" { RETRIES } else { 0 };
 
         let mut rate_limit_retries = self.inner.options.rate_limit_retries;
         loop {
-            let result = self.send_authenticated(&call).await;
+            let result = self.send_authenticated(call).await;
             if rate_limit_retries > 0 && self.waits_for_rate_limit(&result) {
                 // The request was not processed, and the bucket delays the next attempt.
                 rate_limit_retries -= 1;

@@ -1,6 +1,7 @@
 //! The flags and the output of `check` and `plan`.
 
 use std::path::PathBuf;
+use std::sync::Arc;
 
 use crate::api::Level;
 use crate::cli::connect::{ClusterFlags, RegistryFlags};
@@ -94,7 +95,10 @@ impl CheckArguments {
 }
 
 pub fn run(arguments: &CheckArguments, is_plan: bool) -> Result<u8, CommandError> {
-    let report = check::run(&arguments.options(), is_plan, &async || arguments.connection.connect().await)?;
+    // `plan` shows the operator's view and the pipeline's, which must rest on the same state.
+    let answers = is_plan.then(Arc::default);
+    let connect = async || arguments.connection.connect_with_answers(answers.clone()).await;
+    let report = check::run(&arguments.options(), is_plan, &connect)?;
     output::print(&render_report(&report, arguments.output)?)?;
     Ok(report.exit_code(is_plan))
 }

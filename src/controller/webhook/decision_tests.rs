@@ -66,7 +66,7 @@ fn shown(decision: Decision) -> String {
 #[case::consumer_before_its_config_map(created("SchemaConsumer", json!({"subject": "a", "schemaFrom": config_map()})), "allow: not checked: ")]
 #[tokio::test]
 async fn without_a_registry_only_errors_in_the_edit_are_denied(#[case] request: Request, #[case] start: &str) {
-    let env = environment(Arc::default(), Default::default());
+    let env = environment(Arc::default(), Default::default(), None);
     let decision = shown(decide(&request, &env, true).await);
     assert!(decision.starts_with(start), "{decision}");
 }
@@ -86,7 +86,7 @@ async fn access_rules_deny_nothing_in_an_unknown_namespace(
     let mut registry = object("SchemaRegistry", json!({"urls": [], "access": [{"namespaceSelector": {}}]}));
     registry["metadata"]["name"] = json!("default");
     store(&objects.registries, SchemaRegistry::deserialize(registry).unwrap());
-    let env = Env { run: RunSettings::OPERATOR, ..environment(objects, Default::default()) };
+    let env = Env { run: RunSettings::OPERATOR, ..environment(objects, Default::default(), None) };
 
     let decision = shown(decide(&created(kind, spec), &env, true).await);
 

@@ -1,6 +1,7 @@
-//! Adds the plan of a pipeline to the report of `plan`.
+//! Gives `plan` its verdicts: the operator's, and beside them what a pipeline would do.
 //!
-//! The verdicts and the exit code of `plan` are the operator's, unless there are releases. Whatever only `apply` refuses becomes a warning.
+//! Both views are dry runs on the same answers of the registry. The verdicts and the exit code are the operator's, except
+//! for a Schema that has releases to register. Whatever only `apply` refuses becomes a warning.
 
 use std::collections::{HashMap, HashSet};
 use std::rc::Rc;
@@ -10,80 +11,96 @@ use super::permissions::Permissions;
 use super::refusals::{Facts, refusals};
 use super::request::Request;
 use super::selection::{Selection, only_unit};
-use super::warnings::{self, Warned};
-use crate::api::Reason;
-use crate::codes::is_command_line_warning;
-use crate::gate::diagnostic::Severity;
+use super::warnings;
 use crate::gate::history::applied::EarlierRuns;
+use crate::gate::history::tags::Tags;
 use crate::gate::input::units::ReviewUnit;
 use crate::gate::remote::block_on;
 use crate::gate::verdict::entry::{Action, ReportEntry};
+use crate::gate::verdict::judge::GivenVerdicts;
 use crate::gate::verdict::preflight::CheckedResources;
-use crate::gate::verdict::review::Review;
+use crate::gate::verdict::review::{JudgedUnit, Review};
 use crate::gate::verdict::warnings::warn_of_loosenings;
 use crate::repository::error::CommandError;
 use crate::repository::past::levels::declared_in;
 use crate::repository::past::revision::Revision;
 use crate::repository::project::Project;
-use crate::repository::resources::resource::{Resource, Usage};
+use crate::repository::resources::resource::{Resource, ResourceId, Usage};
 use crate::repository::scope::InputScope;
 
-/// Plans `unit` as `apply --global` would, and adds the differences to `checked`.
-pub fn add(
-    review: &Review<'_>,
-    unit: &ReviewUnit,
-    checked: &mut CheckedResources,
-    warned: Warned,
-) -> Result<(), CommandError> {
-    // `apply` takes one unit, and never an environment that may not be deployed.
-    let is_applicable = only_unit(&review.input.units).is_ok_and(|only| std::ptr::eq(only, unit));
-    if !is_applicable || !review.options.asks_a_registry(review.is_plan) {
-        return Ok(());
-    }
+pub fn judge<'a>(review: &Review<'_>, unit: &'a ReviewUnit) -> Result<JudgedUnit<'a>, CommandError> {
+    let mut judged = review.judge(unit)?;
     let earlier = &EarlierRuns::new(unit, review.options, review.options.against_git.clone());
-    let tags = earlier.fetch_tags();
-    let tags = tags.as_ref();
-    let projects = unit.head.inventory.projects.all();
-    let may_differ = tags.is_some()
-        || projects.iter().any(|project| project.global_compatibility.is_some())
-        || checked.iter().any(|(_, entry)| !matches!(entry.action, Action::Unchanged | Action::Valid));
-    let has_no_verdict = checked.iter().any(|(_, entry)| entry.action == Action::Unknown);
+    // `apply` takes one unit, and never an environment that may not be deployed.
+    let is_applicable =
+        review.asks_a_registry() && only_unit(&review.input.units).is_ok_and(|only| std::ptr::eq(only, unit));
+    let tags = if is_applicable { earlier.fetch_tags() } else { None };
+    let has_releases = tags.is_some();
     let is_for_operator = is_for_operator(review, unit);
-    if !may_differ || has_no_verdict || (is_for_operator && tags.is_none()) {
-        return Ok(());
-    }
-    let paths = InputScope::new(&review.options.paths, None)?.paths;
-    let selection = &Selection::of(&unit.head, unit.environment.is_none().then_some(&paths[..]));
-    // `apply` would stop before its dry run.
-    if !refusals(&Facts::of_files(&unit.head, selection)).is_empty() {
-        return Ok(());
-    }
+    let is_wanted = has_releases || (is_applicable && !is_for_operator && may_write(&judged));
+    let has_no_verdict = judged.checked.iter().any(|(_, entry)| entry.action == Action::Unknown);
+    let planned =
+        if is_wanted && !has_no_verdict { plan_pipeline(review, unit, earlier, tags.as_ref()) } else { Ok(None) };
 
-    let is_before_merge = unit.base.as_ref().is_some_and(|base| base.fork.is_some());
-    let permissions = Permissions { global: true, ..Permissions::default() };
-    let request = Request { permissions, ref_check: None, is_before_merge, review, unit, selection, earlier, tags };
-    let plan = match block_on(request.plan()) {
-        Ok(plan) => plan,
-        Err(error) if tags.is_some() => return Err(error),
-        Err(error) => {
-            warnings::of_failed_dry_run(&error, checked);
-            return Ok(());
+    let plan = match planned {
+        Ok(Some(plan)) => plan,
+        Err(error) if has_releases => return Err(error),
+        without_plan => {
+            warnings::of_verdicts(review, &mut judged);
+            if let Err(error) = without_plan {
+                warnings::of_failed_dry_run(&error, &mut judged.checked);
+            }
+            return Ok(judged);
         }
     };
     if is_for_operator {
-        checked.iter_mut().for_each(|(resource, entry)| plan.steps.releases.report.warn_for_operator(resource, entry));
-        return Ok(());
+        warnings::of_verdicts(review, &mut judged);
+        for (resource, entry) in &mut judged.checked {
+            plan.steps.releases.report.warn_for_operator(resource, entry);
+        }
+        return Ok(judged);
     }
+
+    let of_releases = if has_releases { verdicts_after_releases(&plan, &judged.checked) } else { GivenVerdicts::new() };
+    if !of_releases.is_empty() {
+        judged = review.judge_with(unit, &of_releases)?;
+    }
+    let warned = warnings::of_verdicts(review, &mut judged);
+    let checked = &mut judged.checked;
     // History has shown whose subject has the name of a part.
     let planned: HashSet<_> = plan.checked.iter().map(|(resource, _)| resource.id).collect();
     checked.retain(|(resource, _)| resource.source.usage != Usage::Part || planned.contains(&resource.id));
-    add_steps(&plan, tags.is_some(), checked);
+    add_advice(&plan, &of_releases, checked);
     add_global_level(&plan, unit, earlier, checked);
     // The pipeline's own checkout may have the history that this one lacks.
-    if earlier.is_complete() || tags.is_some() {
+    if earlier.is_complete() || has_releases {
         warned.add_dry_run(&plan.refusals, checked);
     }
-    Ok(())
+    Ok(judged)
+}
+
+/// Whether `apply --global` may write or reject anything.
+fn may_write(judged: &JudgedUnit<'_>) -> bool {
+    judged.unit.head.inventory.projects.all().iter().any(|project| project.global_compatibility.is_some())
+        || judged.checked.iter().any(|(_, entry)| !matches!(entry.action, Action::Unchanged | Action::Valid))
+}
+
+/// Plans `unit` as `apply --global` would. None if that would stop before its dry run.
+fn plan_pipeline(
+    review: &Review<'_>,
+    unit: &ReviewUnit,
+    earlier: &EarlierRuns<'_>,
+    tags: Option<&Tags>,
+) -> Result<Option<Plan>, CommandError> {
+    let paths = InputScope::new(&review.options.paths, None)?.paths;
+    let selection = &Selection::of(&unit.head, unit.environment.is_none().then_some(&paths[..]));
+    if !refusals(&Facts::of_files(&unit.head, selection)).is_empty() {
+        return Ok(None);
+    }
+    let is_before_merge = unit.base.as_ref().is_some_and(|base| base.fork.is_some());
+    let permissions = Permissions { global: true, ..Permissions::default() };
+    let request = Request { permissions, ref_check: None, is_before_merge, review, unit, selection, earlier, tags };
+    block_on(request.plan()).map(Some)
 }
 
 /// Whether the flags or the files show that the operator deploys them.
@@ -92,38 +109,48 @@ fn is_for_operator(review: &Review<'_>, unit: &ReviewUnit) -> bool {
     review.options.cluster.is_some() || has_deployer || unit.head.has_generated_files()
 }
 
-/// Takes over the verdicts that follow from the releases, and the commit to apply first.
-fn add_steps(plan: &Plan, has_releases: bool, checked: &mut CheckedResources) {
+/// The pipeline's verdicts on the Schemas for which releases make a difference.
+fn verdicts_after_releases(plan: &Plan, of_operator: &CheckedResources) -> GivenVerdicts {
     let releases = &plan.steps.releases.report;
-    let of_pipeline: HashMap<_, _> = plan.checked.iter().map(|(resource, entry)| (resource.id, entry)).collect();
-    for (resource, entry) in checked.iter_mut().filter(|(resource, _)| resource.schema().is_some()) {
+    let of_pipeline = schemas_by_id(plan);
+    let mut verdicts = GivenVerdicts::new();
+    for (resource, entry) in of_operator.iter().filter(|(_, entry)| !entry.is_bound_by_base) {
         let Some(&planned) = of_pipeline.get(&resource.id) else { continue };
-        let is_written = matches!(planned.action, Action::Create | Action::Update);
-        // The base's policies and immutable fields bind a pull request, and `apply` does not see them.
-        let of_base = [Reason::PolicyViolation.as_str(), Reason::InvalidSubject.as_str()];
-        if entry.findings.iter().any(|own| own.severity == Severity::Error && of_base.contains(&own.code.as_str())) {
+        if !(releases.has_steps(resource) || (planned.writes_a_version() && planned.action != entry.action)) {
             continue;
         }
-        if entry.action == Action::Rejected && resource.source.plain.is_none() {
-            releases.warn_for_operator(resource, entry);
+        let mut verdict = planned.clone();
+        if verdict.writes_a_version() {
+            releases.list_steps(resource, &mut verdict);
         }
-        if releases.has_steps(resource) || (has_releases && is_written && planned.action != entry.action) {
-            let mut warnings = std::mem::replace(entry, planned.clone()).findings;
-            warnings.retain(|own| {
-                own.severity == Severity::Warning
-                    && is_command_line_warning(&own.code)
-                    && planned.findings.iter().all(|new| new.code != own.code)
-            });
-            entry.findings.extend(warnings);
-            if is_written {
-                releases.list_steps(resource, entry);
-            }
-        } else if let Some(advice) = &planned.first_step {
+        // The files do not show whether a manifest goes to `apply` or to a cluster.
+        if entry.action == Action::Rejected && resource.source.plain.is_none() {
+            releases.warn_for_operator(resource, &mut verdict);
+        }
+        verdicts.insert(resource.id, verdict);
+    }
+    verdicts
+}
+
+/// Adds the commit to apply first, or the releases that are left out, to the operator's verdicts.
+fn add_advice(plan: &Plan, of_releases: &GivenVerdicts, checked: &mut CheckedResources) {
+    let of_pipeline = schemas_by_id(plan);
+    for (resource, entry) in checked {
+        let Some(planned) = of_pipeline.get(&resource.id) else { continue };
+        if entry.is_bound_by_base || of_releases.contains_key(&resource.id) {
+            continue;
+        }
+        if let Some(advice) = &planned.first_step {
             entry.set_first_step(advice.clone());
         } else if planned.action != Action::Rejected {
-            releases.warn_of_omissions(resource, entry);
+            plan.steps.releases.report.warn_of_omissions(resource, entry);
         }
     }
+}
+
+fn schemas_by_id(plan: &Plan) -> HashMap<ResourceId, &ReportEntry> {
+    let schemas = plan.checked.iter().filter(|(resource, _)| resource.schema().is_some());
+    schemas.map(|(resource, entry)| (resource.id, entry)).collect()
 }
 
 /// Lists the write of `globalCompatibility`, for which the input has no resource.

@@ -87,6 +87,10 @@ pub struct ReportEntry {
     /// Whether a comparison rejected it, as opposed to validation.
     #[serde(skip)]
     pub is_incompatible: bool,
+    /// Whether a policy, an immutable field or the rule of a moved file rejects it. The base's rules count for those, so
+    /// a dry run of `apply` cannot overrule that.
+    #[serde(skip)]
+    pub is_bound_by_base: bool,
     /// The level that the change breaks, whether or not an override permits that.
     #[serde(skip)]
     pub broken_level: Option<Level>,

@@ -43,6 +43,9 @@ use crate::repository::resources::deployed;
 use crate::repository::resources::resource::{Resource, ResourceId, Role};
 use crate::repository::resources::sets::DeploymentSet;
 
+/// The verdicts of a dry run of `apply`, which has not compared them with the base.
+pub type GivenVerdicts = HashMap<ResourceId, ReportEntry>;
+
 pub struct Judge<'a> {
     head: &'a Revision,
     /// The base, and the past of each Schema in `head`.
@@ -234,11 +237,13 @@ impl<'a> Judge<'a> {
         self.unchanged.get_or_insert_with(|| UnchangedSchemas::new(&self.head.schemas, pasts, self.scopes))
     }
 
-    /// Checks all resources against a registry. Also returns the notes for the report.
+    /// Checks all resources against a registry. Also returns the notes for the report. The verdicts in `given` replace
+    /// those of the operator's dry run.
     pub async fn check_against_registry(
         &mut self,
         remote: &RegistryConnection,
         is_plan: bool,
+        given: &GivenVerdicts,
     ) -> Result<(CheckedResources, Vec<String>), CommandError> {
         let mut all = CheckedResources::new();
         let mut notes = Vec::new();
@@ -249,7 +254,7 @@ impl<'a> Judge<'a> {
             if self.base.is_some() && set.own.iter().all(|resource| resource.source.role == Role::Incidental) {
                 all.extend(self.check_incidental_files(set, remote).await?);
             } else {
-                all.extend(self.check_set_against_registry(set, remote, is_plan, &mut notes).await?);
+                all.extend(self.check_set_against_registry(set, remote, is_plan, given, &mut notes).await?);
             }
         }
         notes.dedup();
@@ -284,6 +289,7 @@ impl<'a> Judge<'a> {
         set: &DeploymentSet,
         remote: &RegistryConnection,
         is_plan: bool,
+        given: &GivenVerdicts,
         notes: &mut Vec<String>,
     ) -> Result<CheckedResources, CommandError> {
         let mut checked = self.preflight(set, &set.catalog.resources);
@@ -300,6 +306,13 @@ impl<'a> Judge<'a> {
         });
         let policies = self.given_policies(&set.catalog);
         notes.extend(live::review_against_registry(&set.catalog, &mut checked, base, policies, remote).await?);
+        if !given.is_empty() {
+            let replaced = checked.iter_mut().filter_map(|pair| {
+                pair.1 = given.get(&pair.0.id)?.clone();
+                Some(pair)
+            });
+            self.judge_edits(set, replaced);
+        }
 
         // Only `apply` keeps the subject of a part current without a manifest.
         let shows_apply = is_plan && !self.is_for_operator;
@@ -429,16 +442,22 @@ impl<'a> Judge<'a> {
                 parts::reject_reference_to_part(&set.catalog, resource, entry);
             }
         }
-        let Some((base, _)) = self.base else { return checked };
+        self.judge_edits(set, checked.iter_mut());
+        checked
+    }
+
+    fn judge_edits<'c>(&self, set: &DeploymentSet, checked: impl Iterator<Item = &'c mut (Rc<Resource>, ReportEntry)>) {
+        let Some((base, _)) = self.base else { return };
         let before = ResourceMatcher::new(&base.tip.inventory.resources);
         let catalogs = base.tip.catalogs_by_resource();
-        for (resource, entry) in checked.iter_mut().filter(|(resource, _)| resource.source.role != Role::Incidental) {
+        for (resource, entry) in checked.filter(|(resource, _)| resource.source.role != Role::Incidental) {
             let Some(old) = before.counterpart_of(resource).cloned() else { continue };
             match immutable::judge((&set.catalog, resource), (catalogs[&old.id], &old)) {
                 Edit::Accepted => {}
                 _ if self.restores_subject(&set.catalog, resource) => {}
                 Edit::Rejected(why) => {
                     entry.reject(Reason::InvalidSubject, why, resource.document.locate_field("/spec/subject"));
+                    entry.is_bound_by_base = true;
                 }
                 Edit::Uncertain(why) => {
                     let location = resource.document.locate_field("/spec/registryRef");
@@ -447,7 +466,6 @@ impl<'a> Judge<'a> {
             }
             warnings::add_setting_warnings(resource, &old, entry);
         }
-        checked
     }
 
     /// Whether git history shows that the Schema had its subject before the base's edit, which the API server refused.

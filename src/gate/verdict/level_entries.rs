@@ -79,8 +79,8 @@ impl LevelEntries<'_> {
         if !self.registries.iter().any(|registry| key_of(registry) == *key && !registry.spec.levels.is_empty()) {
             return Ok(Summary::new(&[]));
         }
-        let RegistryConnection { secrets, levels, .. } = self.remote;
-        let (connection, env) = connect_only(key, self.registries, secrets, levels, run).await?;
+        let RegistryConnection { secrets, levels, answers, .. } = self.remote;
+        let (connection, env) = connect_only(key, self.registries, secrets, levels, answers.clone(), run).await?;
         let mut sweep = Sweep::new(connection, env);
         sweep.declared = declarations_for(resource, self.catalog);
         let swept = sweep.run(inherited, |subject, outcome| {

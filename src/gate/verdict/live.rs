@@ -205,6 +205,7 @@ pub async fn plan_unsettled(
     assumes_ownership: bool,
 ) -> Result<Planned, CommandError> {
     input.hides_statuses = true;
+    input.answers = remote.answers.clone();
     let total = input.schemas.len() + input.configs.len() + input.consumers.len();
     let bar = progress_bar("planning", total - settled.schemas.len() - settled.configs.len());
     one_shot::plan_with(input, settled, remote.secrets.clone(), assumes_ownership, &|| bar.inc(1))

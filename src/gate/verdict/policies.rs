@@ -327,6 +327,7 @@ impl EntryDetails<'_> {
         let level = if self.entry.is_incompatible { format!("{}, and ", self.entry.summary) } else { String::new() };
         self.entry.summary = format!("{level}{verb} policy {:?}{listed}", first.policy);
         self.entry.action = if self.entry.is_incompatible { Action::Rejected } else { action };
+        self.entry.is_bound_by_base = true;
         // No override passes a policy.
         self.entry.offer = None;
     }

@@ -144,7 +144,8 @@ async fn carry_out(
     spec.reset_removed_settings = Some(setting.record.resets);
     let mut registries = Vec::new();
     add_registry(&mut registries, key, &spec, remote);
-    let (connection, env) = connect_only(key, &registries, &remote.secrets, &remote.levels, run).await?;
+    let (connection, env) =
+        connect_only(key, &registries, &remote.secrets, &remote.levels, remote.answers.clone(), run).await?;
 
     effect.is_certain = true;
     if let RemovedFrom::Entries(entries) = &setting.scope {

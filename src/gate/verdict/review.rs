@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use super::entry::Action;
-use super::judge::Judge;
+use super::judge::{GivenVerdicts, Judge};
 use super::offline::Assumptions;
 use super::preflight::CheckedResources;
 use super::resets::Resets;
@@ -91,6 +91,11 @@ impl Review<'_> {
     }
 
     pub fn judge<'a>(&self, unit: &'a ReviewUnit) -> Result<JudgedUnit<'a>, CommandError> {
+        self.judge_with(unit, &GivenVerdicts::new())
+    }
+
+    /// Like [`judge`](Self::judge), but with `given` in place of the operator's verdicts on those Schemas.
+    pub fn judge_with<'a>(&self, unit: &'a ReviewUnit, given: &GivenVerdicts) -> Result<JudgedUnit<'a>, CommandError> {
         let head = &unit.head;
         let base = unit.base.as_ref();
         let mut notes = unit.notes.clone();
@@ -103,7 +108,7 @@ impl Review<'_> {
                 let mut remote = self.connect_for(head).await?;
                 let is_apply = false;
                 let resets = Resets::plan(self.removed_settings(unit)?, head, &mut remote, is_apply).await?;
-                Ok((resets, judge.check_against_registry(&remote, self.is_plan).await?))
+                Ok((resets, judge.check_against_registry(&remote, self.is_plan, given).await?))
             })?
         } else {
             (Resets::predict(self.removed_settings(unit)?), judge.check_offline())

@@ -4,12 +4,14 @@
 //! backups hold it.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use super::assumed_versions::AssumedVersion;
 use crate::api::{Level, Mode};
 use crate::ids::set::Id;
 use crate::reconcile::{Connection, Result, context_of};
 use crate::registry::admin::{Section, SettingsScope, level_of, mode_of};
+use crate::registry::answers::Answers;
 use crate::registry::archive::model::{ArchivedVersion, VersionKey};
 use crate::registry::archive::reader::Reader;
 use crate::registry::contract::Contract;
@@ -315,6 +317,10 @@ impl Connection {
     pub fn pace_for_a_command(&self) {
         self.permits.lift_background_rate();
         self.client.wait_for_rate_limits();
+    }
+
+    pub(crate) fn share_answers(&self, answers: Arc<Answers>) {
+        self.client.share_answers(answers);
     }
 
     /// Whether a list of subjects may lack some that this account may not read.

@@ -15,6 +15,7 @@ use crate::reconcile::connection::pool::Connections;
 use crate::reconcile::index::ownership::Claimant;
 use crate::reconcile::other_levels::RepositoryLevels;
 use crate::reconcile::{Connection, Env, ObjectKey, RegistryFailure, RunSettings, key_of, registry_name};
+use crate::registry::answers::Answers;
 use crate::registry::credentials::{self, Secrets};
 
 /// The generation of every loaded resource, since no API server assigns one.
@@ -38,10 +39,15 @@ pub struct LoadedResources {
     pub consumers: Vec<SchemaConsumer>,
 }
 
-/// The environment of a dry run, whose connections use `secrets`.
-pub fn environment(objects: Arc<MemoryStore>, secrets: Secrets) -> Env {
+/// The environment of a dry run. Its connections use `secrets`, and ask the registry only for what `answers` lacks.
+pub fn environment(objects: Arc<MemoryStore>, secrets: Secrets, answers: Option<Arc<Answers>>) -> Env {
     let allow_link_local = false;
-    let connections = Connections::new(allow_link_local, move |connection, spec| probe(connection, &spec, &secrets));
+    let connections = Connections::new(allow_link_local, move |connection, spec| {
+        if let Some(answers) = &answers {
+            connection.share_answers(answers.clone());
+        }
+        probe(connection, &spec, &secrets)
+    });
     Env::new(objects, connections, RunSettings::DRY_RUN)
 }
 
@@ -63,7 +69,7 @@ pub async fn load(
         has_volatile_statuses: manifests.is_for_apply,
         given_policies: std::mem::take(&mut manifests.policies),
         repository_levels: manifests.repository_levels.clone(),
-        ..environment(objects.clone(), secrets)
+        ..environment(objects.clone(), secrets, manifests.answers.clone())
     };
     let env = Arc::new(adjust(env, &manifests));
 
@@ -112,10 +118,15 @@ pub(crate) async fn connect_only(
     registries: &[SchemaRegistry],
     secrets: &Secrets,
     levels: &Arc<RepositoryLevels>,
+    answers: Option<Arc<Answers>>,
     run: RunSettings,
 ) -> Result<(Arc<Connection>, Arc<Env>), RegistryFailure> {
-    let manifests =
-        Manifests { registries: registries.to_vec(), repository_levels: levels.clone(), ..Manifests::default() };
+    let manifests = Manifests {
+        registries: registries.to_vec(),
+        repository_levels: levels.clone(),
+        answers,
+        ..Manifests::default()
+    };
     let loaded = load(manifests, secrets.clone(), |env, _| Env { run, ..env }).await;
     let env =
         loaded.map_err(|duplicate| RegistryFailure::permanent(Reason::SubjectConflict, duplicate.to_string()))?.env;
@@ -148,8 +159,10 @@ fn keep_applied_record(schema: &mut Schema, unedited: &HashSet<ObjectKey>) {
     let observed_generation = if unedited.contains(&key_of(schema)) { Some(GENERATION) } else { None };
     let mut earlier_schema = status.earlier_schema;
     if let Some(accepted) = &mut earlier_schema {
+        let is_unedited = observed_generation.is_some();
         let is_settled = Some(accepted.generation) == status.observed_generation;
-        accepted.generation = observed_generation.filter(|_| is_settled).unwrap_or_default();
+        // Generation 0 lets the edit make the earlier version the latest.
+        accepted.generation = if is_unedited && is_settled { GENERATION } else { 0 };
     }
     let kept = SchemaStatus {
         last_applied,

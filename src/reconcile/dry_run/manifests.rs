@@ -15,6 +15,7 @@ use crate::reconcile::resources::{SchemaText, schema_text};
 use crate::reconcile::{
     CachedConsumer, CachedSchema, Guarded, InputError, NamespaceInfo, ObjectKey, Resources, key_of,
 };
+use crate::registry::answers::Answers;
 use crate::sync::lock;
 
 /// The input of a one-shot run.
@@ -43,6 +44,8 @@ pub struct Manifests {
     pub(crate) repository_levels: Arc<RepositoryLevels>,
     /// A run that writes ignores these.
     pub(crate) assumed_versions: Arc<AssumedVersions>,
+    /// What earlier dry runs of this command have read. None if the command may write.
+    pub(crate) answers: Option<Arc<Answers>>,
 }
 
 impl Manifests {

@@ -258,7 +258,7 @@ mod tests {
         let registry = json!({"metadata": {"name": "main", "namespace": "shop"}, "spec": {"urls": ["http://a"]}});
         let registry: SchemaRegistry = serde_json::from_value(registry).unwrap();
         let objects = Arc::new(MemoryStore::default());
-        let env = environment(objects.clone(), Default::default());
+        let env = environment(objects.clone(), Default::default(), None);
         let key = key_of(&registry);
 
         let failure = sets_of(&key, &env).unwrap_err();

@@ -63,5 +63,5 @@ async fn plan_reads_the_registry_once(
     setting.apply(base, 0, "1 changed").await;
     let of_apply = setting.fake.routes().len();
 
-    assert!(10 * of_plan.len() <= 30 * of_apply, "{} against {of_apply}: {of_plan:#?}", of_plan.len());
+    assert!(10 * of_plan.len() <= 12 * of_apply, "{} against {of_apply}: {of_plan:#?}", of_plan.len());
 }
