@@ -312,6 +312,13 @@ fn plan_merges_no_reports_by_their_codes() {
     }
 }
 
+/// A field that only passes data from one step to the next belongs to `Change`.
+#[test]
+fn report_entry_has_only_the_keys_of_the_json() {
+    let [module] = modules_with("gate", "struct ReportEntry")[..] else { panic!("one module defines it") };
+    assert_eq!(modules_with(module, "serde(skip)"), ["gate::verdict::entry"]);
+}
+
 #[test]
 fn import_cycles_are_exactly_the_accepted_ones() {
     let all = modules();
