@@ -9,7 +9,7 @@ use crate::gate::history::applied_ref::{AppliedRef, WriteRight};
 use crate::gate::history::trigger::Trigger;
 use crate::gate::plan::permissions::Permissions;
 use crate::gate::report::Report;
-use crate::gate::verdict::entry::Action;
+use crate::gate::verdict::change::Action;
 use crate::gate::{apply, check};
 use crate::repository::error::CommandError;
 

@@ -8,14 +8,14 @@ use crate::compat::advice::Code;
 use crate::compat::diff::listed;
 use crate::gate::diagnostic::{Diagnostic, Severity};
 use crate::gate::report::Report;
-use crate::gate::verdict::entry::{Action, ReportEntry};
+use crate::gate::verdict::change::{Action, Change};
 
 /// A finding to print, with the other findings that it stands for.
 pub struct Cause<'a> {
     /// None for a finding about a whole file.
-    pub entry: Option<&'a ReportEntry>,
+    pub entry: Option<&'a Change>,
     pub finding: &'a Diagnostic,
-    others: Vec<(Option<&'a ReportEntry>, &'a Diagnostic)>,
+    others: Vec<(Option<&'a Change>, &'a Diagnostic)>,
 }
 
 pub struct Causes<'a> {
@@ -65,7 +65,7 @@ impl<'a> Causes<'a> {
 
 fn audience(
     report: &Report,
-    entry: Option<&ReportEntry>,
+    entry: Option<&Change>,
     finding: &Diagnostic,
     places_of_errors: &HashSet<String>,
 ) -> Audience {
@@ -148,7 +148,7 @@ fn grouped<'a>(separate: Vec<Cause<'a>>, report: &Report) -> Vec<Cause<'a>> {
     causes.into_iter().map(|(_, cause)| cause).collect()
 }
 
-fn is_edited(entry: &ReportEntry) -> bool {
+fn is_edited(entry: &Change) -> bool {
     entry.action != Action::Unchanged && !entry.has_same_text
 }
 
@@ -220,6 +220,6 @@ impl Cause<'_> {
     }
 }
 
-fn name_of(entry: Option<&ReportEntry>, finding: &Diagnostic) -> String {
-    entry.map_or_else(|| finding.location.file.clone(), ReportEntry::name_with_environments)
+fn name_of(entry: Option<&Change>, finding: &Diagnostic) -> String {
+    entry.map_or_else(|| finding.location.file.clone(), Change::name_with_environments)
 }

@@ -17,7 +17,7 @@ use super::{Terminal, message_line};
 use crate::api::Reason;
 use crate::gate::diagnostic::{Diagnostic, Severity};
 use crate::gate::report::Report;
-use crate::gate::verdict::entry::{Action, OverrideOffer, ReportEntry};
+use crate::gate::verdict::change::{Action, Change, OverrideOffer};
 use crate::repository::formats::pinpoint::Location;
 use crate::repository::formats::source::read_text;
 
@@ -83,7 +83,7 @@ impl Page<'_> {
     }
 
     /// Adds what changed, and last the override.
-    fn add_details(&mut self, entry: &ReportEntry, follows_findings: bool) {
+    fn add_details(&mut self, entry: &Change, follows_findings: bool) {
         if !entry.changes.is_empty() && follows_findings {
             self.add_text("what changed:", "  ");
         }
@@ -131,7 +131,7 @@ impl Page<'_> {
         self.lines.extend(details.map(|line| format!("{indent}{line}")));
     }
 
-    fn source_of(&mut self, finding: &Diagnostic, entry: &ReportEntry) -> Option<SourceFile> {
+    fn source_of(&mut self, finding: &Diagnostic, entry: &Change) -> Option<SourceFile> {
         let location = &finding.location;
         // A URL or a header may have one, and an invalid resource may be a misspelt registry resource.
         let may_have_password = entry.kind.ends_with("Registry") || finding.code == Reason::InvalidResource.as_str();
@@ -170,7 +170,7 @@ mod tests {
         let words = "a few words ".repeat(20);
         let finding =
             Diagnostic { hint: Some(words.clone()), ..Diagnostic::error("Code", &words, Location::start_of("a")) };
-        let entry = ReportEntry { summary: words.clone(), findings: vec![finding], ..ReportEntry::default() };
+        let entry = Change { summary: words.clone(), findings: vec![finding], ..Change::default() };
         let report = Report { entries: vec![entry], notes: vec![words], ..Report::default() };
 
         let text = lines(&report, Terminal { is_interactive: true, is_coloured: false, width: 100 }).join("\n");

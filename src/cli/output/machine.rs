@@ -10,8 +10,9 @@ use super::root::RepositoryRoot;
 use super::{escape_controls_in_json, message_line};
 use crate::cli::commands::explain::Explanation;
 use crate::gate::diagnostic::{Diagnostic, Severity};
+use crate::gate::report::entry::ReportEntry;
 use crate::gate::report::{Report, finding_with_resource_name};
-use crate::gate::verdict::entry::{Action, ReportEntry};
+use crate::gate::verdict::change::{Action, Change};
 use crate::gate::verdict::file_entry::FileEntry;
 
 const TOOL: &str = "schema-registrar";
@@ -21,8 +22,8 @@ const URI: &AsciiSet = &NON_ALPHANUMERIC.remove(b'/').remove(b'.').remove(b'-').
 pub fn render_json(report: &Report) -> String {
     let all = json!({
         "version": 1,
-        "resources": report.entries,
-        "removed": report.removed,
+        "resources": Vec::from_iter(report.entries.iter().map(ReportEntry::of)),
+        "removed": Vec::from_iter(report.removed.iter().map(ReportEntry::of)),
         "files": report.files,
         "totals": BTreeMap::from(report.action_totals()),
         "coverage": report.coverage,
@@ -70,7 +71,7 @@ fn sarif_message(text: &str) -> Value {
     json!({"text": message_line(text).replace('[', "\\[").replace(']', "\\]")})
 }
 
-fn sarif_result(entry: Option<&ReportEntry>, finding: &Diagnostic, root: &RepositoryRoot) -> Value {
+fn sarif_result(entry: Option<&Change>, finding: &Diagnostic, root: &RepositoryRoot) -> Value {
     let location = &finding.location;
     let physical_location = json!({
         "artifactLocation": artifact_location(&location.file, root),
@@ -105,7 +106,7 @@ pub fn render_junit(report: &Report) -> std::io::Result<String> {
         case.set_classname(message_line(file)).set_system_out(details);
         case
     };
-    let kind = |entry: &ReportEntry| {
+    let kind = |entry: &Change| {
         if entry.action == Action::Unknown { NonSuccessKind::Error } else { NonSuccessKind::Failure }
     };
     let mut suite = TestSuite::new(TOOL);

@@ -19,7 +19,7 @@ use crate::gate::plan::selection::{Selection, only_unit};
 use crate::gate::plan::{Plan, unrendered};
 use crate::gate::remote::{Connect, block_on};
 use crate::gate::report::Report;
-use crate::gate::verdict::entry::Action;
+use crate::gate::verdict::change::Action;
 use crate::gate::verdict::result::UnitResult;
 use crate::gate::verdict::review::Review;
 use crate::repository::error::CommandError;

@@ -7,7 +7,7 @@ use crate::api::{Level, ManagedKind, Schema};
 use crate::compat::diff::listed;
 use crate::gate::input::locations::location_in_text;
 use crate::gate::plan::request::Request;
-use crate::gate::verdict::entry::{Action, AppliedState, ReportEntry};
+use crate::gate::verdict::change::{Action, AppliedState, Change};
 use crate::gate::verdict::live::{has_own_report, report_predictions};
 use crate::gate::verdict::preflight::{CheckedResources, empty_entry};
 use crate::reconcile::apply::{ApplyResult, JobOutcome, Registration};
@@ -118,7 +118,7 @@ pub fn report_releases(checked: &mut CheckedResources, written: &HashMap<ObjectK
     }
 }
 
-fn mark_unfinished(entry: &mut ReportEntry, why: Option<String>) {
+fn mark_unfinished(entry: &mut Change, why: Option<String>) {
     entry.action = Action::Unknown;
     entry.summary = format!("not finished: {}", why.as_ref().unwrap_or(&entry.summary));
     entry.loosenings.clear();
@@ -175,12 +175,7 @@ pub fn warning_of_weaker_levels(request: &Request<'_>, planned: &Planned) -> Opt
 ///
 /// Without a new version, only advice about a *gap* is current: the registry differs from the files, although there is
 /// nothing to write. The rest is about an earlier change.
-fn add_later_advice(
-    entry: &mut ReportEntry,
-    after: Registration,
-    is_new_version: bool,
-    location: impl Fn() -> Location,
-) {
+fn add_later_advice(entry: &mut Change, after: Registration, is_new_version: bool, location: impl Fn() -> Location) {
     entry.findings.retain(|finding| !is_about_a_gap(&finding.code));
     let planned: Vec<_> = entry.findings.iter().map(|finding| finding.code.clone()).collect();
     for advice in after.advice {
@@ -200,7 +195,7 @@ fn add_later_advice(
 }
 
 /// Reports a resource as in sync. `after` is a Schema's version and id, and `level` the declared level.
-fn mark_in_sync(entry: &mut ReportEntry, before: &SubjectInPlan, after: Option<(i64, i64)>, level: Option<Level>) {
+fn mark_in_sync(entry: &mut Change, before: &SubjectInPlan, after: Option<(i64, i64)>, level: Option<Level>) {
     let write = if entry.action == Action::Unchanged { None } else { describe_write(before, after, level) };
     let written = write.is_some();
     if !written {

@@ -11,7 +11,7 @@ use crate::gate::plan::releases::steps::{Progress, Step};
 use crate::gate::plan::request::Request;
 use crate::gate::progress::progress_bar;
 use crate::gate::remote::RegistryConnection;
-use crate::gate::verdict::entry::Action;
+use crate::gate::verdict::change::Action;
 use crate::gate::verdict::resets::Resets;
 use crate::gate::verdict::result::UnitResult;
 use crate::reconcile::ObjectKey;

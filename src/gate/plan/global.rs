@@ -7,7 +7,7 @@ use std::collections::HashSet;
 use super::selection::Selection;
 use crate::api::SchemaRegistry;
 use crate::gate::remote::RegistryConnection;
-use crate::gate::verdict::entry::Action;
+use crate::gate::verdict::change::Action;
 use crate::gate::verdict::live::{plan_resources, report_global_settings};
 use crate::gate::verdict::preflight::{CheckedResources, empty_entry};
 use crate::reconcile::dry_run::manifests::Manifests;

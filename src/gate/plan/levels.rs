@@ -5,7 +5,7 @@ use std::rc::Rc;
 use super::selection::Selection;
 use crate::api::SchemaRegistry;
 use crate::gate::remote::RegistryConnection;
-use crate::gate::verdict::entry::Action;
+use crate::gate::verdict::change::Action;
 use crate::gate::verdict::level_entries::LevelEntries;
 use crate::gate::verdict::manifests::add_registry;
 use crate::gate::verdict::preflight::CheckedResources;

@@ -6,7 +6,7 @@
 use super::ownership::Ownership;
 use crate::api::{Level, Reason};
 use crate::gate::history::applied::EarlierRuns;
-use crate::gate::verdict::entry::{Action, ReportEntry};
+use crate::gate::verdict::change::{Action, Change};
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::reconcile::settings::LevelChange;
 use crate::repository::error::CommandError;
@@ -14,7 +14,7 @@ use crate::repository::past::levels::declared_in;
 use crate::repository::past::revision::Revision;
 use crate::repository::resources::resource::Resource;
 
-fn with_loosenings(planned: &mut CheckedResources) -> impl Iterator<Item = (&Resource, &mut ReportEntry)> {
+fn with_loosenings(planned: &mut CheckedResources) -> impl Iterator<Item = (&Resource, &mut Change)> {
     let updates =
         planned.iter_mut().filter(|(_, entry)| entry.action == Action::Update && !entry.loosenings.is_empty());
     updates.map(|(resource, entry)| (&**resource, entry))
@@ -87,7 +87,7 @@ pub fn reject_beside_foreign_versions(
     Ok(())
 }
 
-fn reject_loosening(resource: &Resource, entry: &mut ReportEntry, problem: &str, change: LevelChange, remedy: &str) {
+fn reject_loosening(resource: &Resource, entry: &mut Change, problem: &str, change: LevelChange, remedy: &str) {
     let LevelChange { from, to, .. } = change;
     let message = format!("{problem} from {from} to {to}; {remedy}, or add --adopt to loosen it all the same");
     entry.summary.clear();

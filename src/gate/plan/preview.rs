@@ -6,17 +6,16 @@
 use std::collections::{HashMap, HashSet};
 use std::rc::Rc;
 
-use super::Plan;
 use super::permissions::Permissions;
 use super::refusals::{Facts, refusals};
 use super::request::Request;
 use super::selection::{Selection, only_unit};
-use super::warnings;
+use super::{Plan, warnings};
 use crate::gate::history::applied::EarlierRuns;
 use crate::gate::history::tags::Tags;
 use crate::gate::input::units::ReviewUnit;
 use crate::gate::remote::block_on;
-use crate::gate::verdict::entry::{Action, ReportEntry};
+use crate::gate::verdict::change::{Action, Change};
 use crate::gate::verdict::judge::GivenVerdicts;
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::gate::verdict::review::{JudgedUnit, Review};
@@ -148,7 +147,7 @@ fn add_advice(plan: &Plan, of_releases: &GivenVerdicts, checked: &mut CheckedRes
     }
 }
 
-fn schemas_by_id(plan: &Plan) -> HashMap<ResourceId, &ReportEntry> {
+fn schemas_by_id(plan: &Plan) -> HashMap<ResourceId, &Change> {
     let schemas = plan.checked.iter().filter(|(resource, _)| resource.schema().is_some());
     schemas.map(|(resource, entry)| (resource.id, entry)).collect()
 }
@@ -159,7 +158,7 @@ fn add_global_level(plan: &Plan, unit: &ReviewUnit, earlier: &EarlierRuns<'_>, c
     for (resource, entry) in &plan.checked {
         if resource.registry().is_some() && entry.action == Action::Update && !is_in_input(resource) {
             let summary = "apply --global would set the global level".to_owned();
-            let mut entry = ReportEntry { summary, ..entry.clone() };
+            let mut entry = Change { summary, ..entry.clone() };
             // A pipeline without `--global` never ends an old difference, so that must not change the exit code.
             let applied = earlier.applied_revision().ok().flatten();
             if applied.is_some_and(|applied| has_other_global_level(applied, &unit.head)) {

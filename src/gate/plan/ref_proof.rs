@@ -18,7 +18,7 @@ use crate::gate::matching::registered::is_left_by_apply;
 use crate::gate::matching::search::{VersionSearch, is_soft_deleted};
 use crate::gate::progress::progress_bar;
 use crate::gate::remote::RegistryConnection;
-use crate::gate::verdict::entry::Action;
+use crate::gate::verdict::change::Action;
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::reconcile::Connection;
 use crate::reconcile::connection::CHECK_ACCESS;

@@ -14,7 +14,7 @@ use super::unrendered::UnrenderedFile;
 use crate::api::{Level, ManagedKind, Management, Mode, Role as RegistryRole, SchemaRegistry};
 use crate::codes;
 use crate::gate::diagnostic::{Diagnostic, Severity};
-use crate::gate::verdict::entry::{Action, Edit, ReportEntry};
+use crate::gate::verdict::change::{Action, Change, Edit};
 use crate::gate::verdict::offer::missing_level;
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::gate::verdict::result::UnitResult;
@@ -319,7 +319,7 @@ fn run_problems(selection: &Selection, run: &DryRun<'_>) -> Vec<RunProblem> {
 }
 
 /// A resource that the plan needs but does not write must be valid, and in sync.
-fn problem_of_unwritten(selection: &Selection, resource: &Resource, entry: &ReportEntry) -> Option<RunProblem> {
+fn problem_of_unwritten(selection: &Selection, resource: &Resource, entry: &Change) -> Option<RunProblem> {
     let file = entry.file.clone();
     let title = entry.title();
     if matches!(resource.managed_kind(), Some(ManagedKind::Schema | ManagedKind::SubjectConfig)) {

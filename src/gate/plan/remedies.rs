@@ -1,7 +1,7 @@
 //! Adapts the operator's remedies to `apply`, which keeps no status. No IO.
 
 use crate::api::Reason;
-use crate::gate::verdict::entry::Edit;
+use crate::gate::verdict::change::Edit;
 use crate::gate::verdict::offer::missing_level;
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::reconcile::dry_run::one_shot::Predictions;

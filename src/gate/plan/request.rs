@@ -15,7 +15,7 @@ use crate::gate::history::applied::EarlierRuns;
 use crate::gate::history::tags::Tags;
 use crate::gate::input::units::ReviewUnit;
 use crate::gate::remote::RegistryConnection;
-use crate::gate::verdict::entry::Action;
+use crate::gate::verdict::change::Action;
 use crate::gate::verdict::manifests::valid_manifests;
 use crate::gate::verdict::offline::Assumptions;
 use crate::gate::verdict::policies::Policies;

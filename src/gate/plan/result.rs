@@ -5,7 +5,7 @@ use std::collections::HashSet;
 use super::request::Request;
 use crate::codes;
 use crate::gate::diagnostic::Diagnostic;
-use crate::gate::verdict::entry::Action;
+use crate::gate::verdict::change::Action;
 use crate::gate::verdict::judge::Judge;
 use crate::gate::verdict::offline::Assumptions;
 use crate::gate::verdict::preflight::CheckedResources;

@@ -7,7 +7,7 @@ use std::collections::HashMap;
 
 use super::selection::Selection;
 use crate::compat::diff::listed;
-use crate::gate::verdict::entry::{Action, ReportEntry};
+use crate::gate::verdict::change::{Action, Change};
 use crate::gate::verdict::parts;
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::reconcile::dry_run::one_shot::Planned;
@@ -60,7 +60,7 @@ pub fn problem_of_change(
     selection: &Selection,
     referenced: &ReferenceNames<'_>,
     resource: &Resource,
-    entry: &ReportEntry,
+    entry: &Change,
 ) -> Option<SubjectProblem> {
     if !creates_subject(selection, resource, entry) {
         return None;
@@ -117,6 +117,6 @@ pub fn note(selection: &Selection, planned: &CheckedResources) -> Option<String>
     ))
 }
 
-fn creates_subject(selection: &Selection, resource: &Resource, entry: &ReportEntry) -> bool {
+fn creates_subject(selection: &Selection, resource: &Resource, entry: &Change) -> bool {
     entry.action == Action::Create && selection.writes(resource) && !resource.source.is_only_inlined()
 }

@@ -8,7 +8,7 @@ use super::selection::Selection;
 use super::{remedies, unnamed};
 use crate::codes::APPLY_WOULD_REFUSE;
 use crate::gate::diagnostic::Diagnostic;
-use crate::gate::verdict::entry::Action;
+use crate::gate::verdict::change::Action;
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::gate::verdict::review::{JudgedUnit, Review};
 use crate::repository::error::CommandError;

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 use super::Report;
 use crate::gate::diagnostic::Diagnostic;
 use crate::gate::input::options::Options;
-use crate::gate::verdict::entry::{Action, ReportEntry};
+use crate::gate::verdict::change::{Action, Change};
 use crate::gate::verdict::file_entry::{FileEntry, Status};
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::gate::verdict::result::UnitResult;
@@ -67,8 +67,8 @@ fn extend_without_repeats(list: &mut Vec<String>, more: Vec<String>) {
 }
 
 /// Merges the entries of a resource that has the same result in several environments.
-fn merge_entries(separate: Vec<ReportEntry>) -> Vec<ReportEntry> {
-    let mut merged: Vec<ReportEntry> = Vec::new();
+fn merge_entries(separate: Vec<Change>) -> Vec<Change> {
+    let mut merged: Vec<Change> = Vec::new();
     let mut positions: HashMap<_, Vec<usize>> = HashMap::new();
     for entry in separate {
         let same_origin = positions.entry((entry.file.clone(), entry.kind.clone(), entry.subject.clone())).or_default();
@@ -89,7 +89,7 @@ fn merge_entries(separate: Vec<ReportEntry>) -> Vec<ReportEntry> {
 }
 
 /// Whether two entries of one file are the same resource in other environments, with the same result.
-fn is_same_entry_apart_from_environment(known: &ReportEntry, new: &ReportEntry) -> bool {
+fn is_same_entry_apart_from_environment(known: &Change, new: &Change) -> bool {
     // An overlay may add a name prefix. A subject has one Schema and one SubjectConfig, so those match by subject.
     let is_same_resource = known.name == new.name || matches!(&*new.kind, "Schema" | "SubjectConfig");
     // Entries arrive one environment after another, so only the last one of `known` can be the same.
@@ -102,11 +102,11 @@ fn is_same_entry_apart_from_environment(known: &ReportEntry, new: &ReportEntry) 
         && offered_override(known) == offered_override(new)
 }
 
-fn offered_override(entry: &ReportEntry) -> Option<&str> {
+fn offered_override(entry: &Change) -> Option<&str> {
     entry.offer.as_ref().map(|offer| offer.block.as_str())
 }
 
-fn merge_into(known: &mut ReportEntry, new: ReportEntry) {
+fn merge_into(known: &mut Change, new: Change) {
     if known.namespace != new.namespace {
         known.namespace.clear();
     }
@@ -130,7 +130,7 @@ struct FindingKey {
 }
 
 /// Keeps the first of equal findings about one subject, with the environments of all.
-fn drop_repeated_findings(entries: &mut [ReportEntry]) {
+fn drop_repeated_findings(entries: &mut [Change]) {
     let mut first_occurrences = HashMap::new();
     for index in 0..entries.len() {
         for finding in std::mem::take(&mut entries[index].findings) {

@@ -1,23 +1,24 @@
-//! The report as data. Its JSON form is stable: keys may be added.
+//! The report as data. It is built last, and no decision reads it. `entry` has the JSON form of a resource's result.
 
 mod combine;
 pub mod coverage;
+pub mod entry;
 mod finish;
 
 use std::collections::HashSet;
 
 use self::coverage::Coverage;
 use crate::gate::diagnostic::Diagnostic;
-use crate::gate::verdict::entry::{Action, ReportEntry};
+use crate::gate::verdict::change::{Action, Change};
 use crate::gate::verdict::file_entry::{FileEntry, Status};
 use crate::repository::error::CommandError;
 
 /// The result of `check`, `plan` or `apply`.
 #[derive(Default)]
 pub struct Report {
-    pub entries: Vec<ReportEntry>,
+    pub entries: Vec<Change>,
     /// The resources that only the base has.
-    pub removed: Vec<ReportEntry>,
+    pub removed: Vec<Change>,
     pub files: Vec<FileEntry>,
     /// Assumptions behind the result.
     pub notes: Vec<String>,
@@ -36,7 +37,7 @@ pub struct Report {
 
 impl Report {
     /// The entries, and then the removed resources.
-    pub fn all_entries(&self) -> impl Iterator<Item = &ReportEntry> {
+    pub fn all_entries(&self) -> impl Iterator<Item = &Change> {
         self.entries.iter().chain(&self.removed)
     }
 
@@ -84,7 +85,7 @@ impl Report {
     }
 
     /// Each finding, with the resource that it concerns.
-    pub fn findings(&self) -> impl Iterator<Item = (Option<&ReportEntry>, &Diagnostic)> {
+    pub fn findings(&self) -> impl Iterator<Item = (Option<&Change>, &Diagnostic)> {
         let of_resources =
             self.all_entries().flat_map(|entry| entry.findings.iter().map(move |finding| (Some(entry), finding)));
         of_resources.chain(self.files.iter().flat_map(|file| &file.findings).map(|finding| (None, finding)))
@@ -112,7 +113,7 @@ impl Report {
 }
 
 /// A finding's text for a format that shows it away from its resource.
-pub fn finding_with_resource_name(entry: Option<&ReportEntry>, finding: &Diagnostic) -> String {
+pub fn finding_with_resource_name(entry: Option<&Change>, finding: &Diagnostic) -> String {
     let message = finding.message_with_hint();
     match entry {
         Some(entry) => format!("{}: {message}", entry.title_with_environments(&finding.environments)),

@@ -3,7 +3,7 @@
 use std::collections::{BTreeSet, HashMap};
 use std::rc::Rc;
 
-use super::entry::{Action, ReportEntry};
+use super::change::{Action, Change};
 use super::judge::Judge;
 use super::offline::Assumptions;
 use super::old_warnings::have_same_documents;
@@ -65,16 +65,16 @@ fn is_first_deployed((new, head): (&Resource, &Revision), (old, base): (&Resourc
 }
 
 /// Whether a resource failed by itself, and not in a comparison with an earlier version.
-fn is_invalid(entry: &ReportEntry) -> bool {
+fn is_invalid(entry: &Change) -> bool {
     matches!(entry.action, Action::Rejected | Action::Unknown) && !entry.is_incompatible
 }
 
-fn error_codes(entry: &ReportEntry) -> BTreeSet<String> {
+fn error_codes(entry: &Change) -> BTreeSet<String> {
     let errors = entry.findings.iter().filter(|finding| finding.severity == Severity::Error);
     errors.map(|error| error.code.clone()).collect()
 }
 
-fn downgrade_errors_to_warnings(entry: &mut ReportEntry) {
+fn downgrade_errors_to_warnings(entry: &mut Change) {
     entry.action = Action::Unchanged;
     entry.summary = "unchanged, and not valid in the base either".to_owned();
     for error in entry.findings.iter_mut().filter(|finding| finding.severity == Severity::Error) {

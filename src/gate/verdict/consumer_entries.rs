@@ -3,7 +3,7 @@
 use std::collections::HashSet;
 use std::rc::Rc;
 
-use super::entry::{Action, ReportEntry};
+use super::change::{Action, Change};
 use super::preflight::CheckedResources;
 use crate::api::{AdviceStatus, Enforcement, Reason};
 use crate::codes;
@@ -32,7 +32,7 @@ pub fn review_consumer(
     earlier: Option<&Catalog>,
     resource: &Rc<Resource>,
     latest: Option<LatestVersion>,
-    entry: &mut ReportEntry,
+    entry: &mut Change,
 ) -> bool {
     if let Some(consumer) = resource.consumer() {
         add_advice(catalog, resource, advice::of_spec(&consumer.spec), entry);
@@ -74,7 +74,7 @@ pub fn report_not_ready(
     catalog: &Catalog,
     resource: &Rc<Resource>,
     (reason, message): (Reason, &str),
-    entry: &mut ReportEntry,
+    entry: &mut Change,
 ) {
     let location = match reason {
         Reason::SubjectMissing => resource.document.locate_field("/spec/subject"),
@@ -85,14 +85,14 @@ pub fn report_not_ready(
     entry.is_unready = true;
 }
 
-pub fn add_advice(catalog: &Catalog, resource: &Resource, all: Vec<AdviceStatus>, entry: &mut ReportEntry) {
+pub fn add_advice(catalog: &Catalog, resource: &Resource, all: Vec<AdviceStatus>, entry: &mut Change) {
     for advice in all {
         entry.warn(&advice.code, advice.message, location_in_text(catalog, resource, None));
     }
 }
 
 /// Warns if `enforcement: Block` would act as Warn, because the consumer may not block this subject's Schema.
-pub fn check_enforcement(catalog: &Catalog, resource: &Resource, subject_schema: &Resource, entry: &mut ReportEntry) {
+pub fn check_enforcement(catalog: &Catalog, resource: &Resource, subject_schema: &Resource, entry: &mut Change) {
     let Some(subject) = &entry.subject else { return };
     let Some(declared) = resource.consumer() else { return };
     let Some(effective) = catalog.with_effective_enforcement(resource, Some(subject_schema), subject) else { return };

@@ -1,7 +1,7 @@
 //! Judges a Schema's change against the consumers of its subject, and reports each affected one. No IO.
 
+use super::change::Action;
 use super::details::EntryDetails;
-use super::entry::Action;
 use crate::api::{Enforcement, Reason};
 use crate::codes::{self, CONSUMER_NOT_CHECKED};
 use crate::compat::consumer::problems;

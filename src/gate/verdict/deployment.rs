@@ -4,7 +4,7 @@
 
 use std::path::Path;
 
-use super::entry::{Action, ReportEntry};
+use super::change::{Action, Change};
 use super::offline::{Assumptions, Compatibility, SchemaReview};
 use super::preflight::CheckedResources;
 use crate::api::Level;
@@ -55,7 +55,7 @@ pub fn warn_of_conflicting_copies(checked: &mut CheckedResources) {
 }
 
 /// `generated` is the manifest of a plain file.
-pub fn warn_of_undeployed_schema(resource: &Resource, entry: &mut ReportEntry, generated: Option<&Path>) {
+pub fn warn_of_undeployed_schema(resource: &Resource, entry: &mut Change, generated: Option<&Path>) {
     let (file, remedy) = match generated {
         Some(file) => (paths::display(file), "list it, or include a folder whose list generate --kustomization writes"),
         None => ("this file".to_owned(), "add the file to resources"),
@@ -110,7 +110,7 @@ pub fn stricter_unread_levels(
     warnings
 }
 
-pub fn warn_of_substituted_text(resource: &Resource, entry: &mut ReportEntry) {
+pub fn warn_of_substituted_text(resource: &Resource, entry: &mut Change) {
     let Some(part) = &resource.source.damaged_by_flux else { return };
     if entry.action == Action::Unchanged {
         return;
@@ -122,12 +122,7 @@ pub fn warn_of_substituted_text(resource: &Resource, entry: &mut ReportEntry) {
 }
 
 /// Explains a rejection at a level that may belong to another cluster.
-pub fn warn_of_assumed_level(
-    placed: &PlacedSchema,
-    past: &SchemaPast,
-    assumptions: Assumptions,
-    entry: &mut ReportEntry,
-) {
+pub fn warn_of_assumed_level(placed: &PlacedSchema, past: &SchemaPast, assumptions: Assumptions, entry: &mut Change) {
     if !entry.is_incompatible {
         return;
     }

@@ -3,8 +3,8 @@
 use std::collections::HashMap;
 use std::rc::Rc;
 
+use super::change::{Action, Change};
 use super::diff;
-use super::entry::{Action, ReportEntry};
 use crate::api::{AdviceStatus, Level, Reason, SchemaType};
 use crate::compat::advice::Code;
 use crate::compat::assess::{Assessed, Versions};
@@ -34,7 +34,7 @@ pub struct EntryDetails<'a> {
     pub resource: &'a Rc<Resource>,
     /// The input of the comparison, if there was one.
     pub work: Option<&'a ComparisonInput>,
-    pub entry: &'a mut ReportEntry,
+    pub entry: &'a mut Change,
     /// Limits the number of searches for counterexamples.
     pub searches: &'a mut SearchBudget,
 }

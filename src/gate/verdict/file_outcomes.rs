@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use super::entry::Action;
+use super::change::Action;
 use super::file_entry::{FileEntry, Status};
 use super::preflight::CheckedResources;
 use crate::api::Reason;

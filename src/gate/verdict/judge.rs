@@ -10,9 +10,9 @@ use std::rc::Rc;
 use std::sync::mpsc;
 use std::thread;
 
+use super::change::{Action, Change};
 use super::consumer_entries::{self, LatestVersion};
 use super::details::EntryDetails;
-use super::entry::{Action, ReportEntry};
 use super::immutable::{self, Edit};
 use super::live::{self, BaseResources};
 use super::offline::{self, Assumptions, SchemaReview};
@@ -44,7 +44,7 @@ use crate::repository::resources::resource::{Resource, ResourceId, Role};
 use crate::repository::resources::sets::DeploymentSet;
 
 /// The verdicts of a dry run of `apply`, which has not compared them with the base.
-pub type GivenVerdicts = HashMap<ResourceId, ReportEntry>;
+pub type GivenVerdicts = HashMap<ResourceId, Change>;
 
 pub struct Judge<'a> {
     head: &'a Revision,
@@ -113,7 +113,7 @@ impl<'a> Judge<'a> {
         (self.add_warnings_and_drop_unreported(all), notes)
     }
 
-    fn needs_own_verdict(&self, resource: &Rc<Resource>, entry: &ReportEntry) -> bool {
+    fn needs_own_verdict(&self, resource: &Rc<Resource>, entry: &Change) -> bool {
         !parts::is_judged_in_its_users(resource, self.past_of(resource)) || parts::breaks_own_level(resource, entry)
     }
 
@@ -152,7 +152,7 @@ impl<'a> Judge<'a> {
     fn latest_version_for(
         &self,
         consumer: &Resource,
-        entry: &ReportEntry,
+        entry: &Change,
         rejected: &HashSet<ResourceId>,
     ) -> Option<LatestVersion> {
         let (catalog, schema) = self.schema_read_by(consumer, entry)?;
@@ -173,7 +173,7 @@ impl<'a> Judge<'a> {
     }
 
     /// Finds the Schema of a consumer's subject, with its catalog. A resource takes precedence over an incidental file.
-    fn schema_read_by(&self, consumer: &Resource, entry: &ReportEntry) -> Option<(&'a Catalog, &'a Rc<Resource>)> {
+    fn schema_read_by(&self, consumer: &Resource, entry: &Change) -> Option<(&'a Catalog, &'a Rc<Resource>)> {
         let subject = entry.subject.as_ref()?;
         let main = &*self.head.sets.first()?.catalog;
         let reported = self
@@ -219,7 +219,7 @@ impl<'a> Judge<'a> {
     }
 
     /// Judges a valid Schema by its level, and returns the work that its policies need.
-    fn review_schema(&mut self, resource: &Rc<Resource>, entry: &mut ReportEntry) -> Option<OfflineReview<'a>> {
+    fn review_schema(&mut self, resource: &Rc<Resource>, entry: &mut Change) -> Option<OfflineReview<'a>> {
         if entry.action != Action::Valid {
             return None;
         }
@@ -373,7 +373,7 @@ impl<'a> Judge<'a> {
     fn compare_unregistered_with_base(
         &mut self,
         resource: &Rc<Resource>,
-        entry: &mut ReportEntry,
+        entry: &mut Change,
         is_plan: bool,
         may_be_hidden: bool,
     ) -> Result<(), CommandError> {
@@ -446,7 +446,7 @@ impl<'a> Judge<'a> {
         checked
     }
 
-    fn judge_edits<'c>(&self, set: &DeploymentSet, checked: impl Iterator<Item = &'c mut (Rc<Resource>, ReportEntry)>) {
+    fn judge_edits<'c>(&self, set: &DeploymentSet, checked: impl Iterator<Item = &'c mut (Rc<Resource>, Change)>) {
         let Some((base, _)) = self.base else { return };
         let before = ResourceMatcher::new(&base.tip.inventory.resources);
         let catalogs = base.tip.catalogs_by_resource();

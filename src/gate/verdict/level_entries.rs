@@ -1,6 +1,6 @@
 //! Plans or writes the `spec.levels` of a registry resource, with the operator's sweep.
 
-use super::entry::{Action, ReportEntry};
+use super::change::{Action, Change};
 use crate::api::{Reason, SchemaRegistry};
 use crate::codes;
 use crate::gate::remote::RegistryConnection;
@@ -26,7 +26,7 @@ pub struct LevelEntries<'a> {
 impl LevelEntries<'_> {
     /// Lists in a registry resource's `entry` the levels that would change, and warns of those that would not. Returns
     /// the digests of the settings that the subjects have inherited so far.
-    pub async fn plan(&self, resource: &Resource, entry: &mut ReportEntry) -> Result<Vec<String>, CommandError> {
+    pub async fn plan(&self, resource: &Resource, entry: &mut Change) -> Result<Vec<String>, CommandError> {
         let location = || resource.document.locate_field("/spec/levels");
         let mut changes = Vec::new();
         let summary = match self.sweep(resource, Vec::new(), RunSettings::DRY_RUN, &mut changes).await {

@@ -5,8 +5,8 @@
 use std::collections::HashMap;
 use std::rc::Rc;
 
+use super::change::{Action, Change};
 use super::details::EntryDetails;
-use super::entry::{Action, ReportEntry};
 use super::level_entries::LevelEntries;
 use super::manifests::{add_registry, producer_schema, valid_manifests};
 use super::preflight::CheckedResources;
@@ -166,7 +166,7 @@ pub fn report_predictions(catalog: &Catalog, checked: &mut CheckedResources, pre
 pub async fn report_global_settings(
     catalog: &Catalog,
     resource: &Rc<Resource>,
-    entry: &mut ReportEntry,
+    entry: &mut Change,
     remote: &RegistryConnection,
 ) -> Result<(), CommandError> {
     let Some(registry) = resource.registry() else { return Ok(()) };
@@ -403,7 +403,7 @@ fn remote_advice(catalog: &Catalog, resource: &Rc<Resource>) -> Option<AdviceSta
     if is_acknowledged { None } else { Some(advice) }
 }
 
-fn report_consumer(prediction: &Prediction, catalog: &Catalog, resource: &Rc<Resource>, entry: &mut ReportEntry) {
+fn report_consumer(prediction: &Prediction, catalog: &Catalog, resource: &Rc<Resource>, entry: &mut Change) {
     if prediction.expected != ExpectedAction::Unchanged {
         consumer_entries::report_not_ready(
             catalog,
@@ -437,7 +437,7 @@ fn report_estimate(work: &crate::reconcile::schema::evaluate::ComparisonInput, d
 /// In a dry run, a pending write is an obstacle too, and becomes the prediction of an update.
 async fn predict_global(
     spec: &SchemaRegistrySpec,
-    entry: &mut ReportEntry,
+    entry: &mut Change,
     remote: &RegistryConnection,
 ) -> Result<Option<Prediction>, CommandError> {
     if spec.global.is_none() {

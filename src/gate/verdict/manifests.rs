@@ -6,7 +6,7 @@ use std::rc::Rc;
 use k8s_openapi::api::core::v1::ConfigMap;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 
-use super::entry::Action;
+use super::change::Action;
 use super::preflight::CheckedResources;
 use crate::api::{
     ImplementationChoice, Management, Schema, SchemaConsumer, SchemaRegistry, SchemaRegistrySpec, SubjectConfig,

@@ -4,12 +4,12 @@
 //! compares them with the base (`offline`) or with a registry (`live`). Most other modules add findings to those results.
 
 pub mod already_invalid;
+pub mod change;
 pub mod consumer_entries;
 mod consumer_impact;
 pub mod deployment;
 pub mod details;
 pub mod diff;
-pub mod entry;
 pub mod file_entry;
 pub mod file_outcomes;
 pub mod generated_files;

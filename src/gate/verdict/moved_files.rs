@@ -2,7 +2,7 @@
 //!
 //! It would be registered under its new path, and the subject that clients use would get no more edits.
 
-use super::entry::{Action, ReportEntry};
+use super::change::{Action, Change};
 use super::producers::is_referenced;
 use crate::api::Reason;
 use crate::codes;
@@ -18,7 +18,7 @@ pub fn may_have_left_a_rule(placed: &PlacedSchema) -> bool {
 }
 
 /// `old` is the same file in an earlier revision. Only an entry that would create its subject is rejected.
-pub fn reject_if_it_left_its_rule(old: &PlacedSchema, new: &PlacedSchema, head: &Revision, entry: &mut ReportEntry) {
+pub fn reject_if_it_left_its_rule(old: &PlacedSchema, new: &PlacedSchema, head: &Revision, entry: &mut Change) {
     let (before, now) = (&old.resource.source, &new.resource.source);
     let (Some(old_project), Some(old_file)) = (&before.project, &before.plain) else { return };
     let (Some(project), Some(file)) = (&now.project, &now.plain) else { return };

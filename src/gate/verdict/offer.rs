@@ -5,7 +5,7 @@
 //!
 //! `ComparisonInput` is the input of a comparison: the new text and the earlier versions.
 
-use super::entry::{Edit, OverrideOffer, ReportEntry};
+use super::change::{Change, Edit, OverrideOffer};
 use super::preflight::overrides_foreign_level;
 use crate::api::{Level, Override, SchemaSpec};
 use crate::compat::assess::Versions;
@@ -107,7 +107,7 @@ pub fn build_override_offer(
 }
 
 /// Says so if the operator would deny the override. The block stays, because scripts read its fingerprints.
-pub fn mark_if_denied(PlacedSchema { catalog, resource, subject, .. }: &PlacedSchema, entry: &mut ReportEntry) {
+pub fn mark_if_denied(PlacedSchema { catalog, resource, subject, .. }: &PlacedSchema, entry: &mut Change) {
     let Some(offer) = &mut entry.offer else { return };
     let has_foreign_level = entry.is_incompatible && overrides_foreign_level(catalog, resource, subject);
     if has_foreign_level || catalog.denies_override(resource, subject) {
@@ -118,7 +118,7 @@ pub fn mark_if_denied(PlacedSchema { catalog, resource, subject, .. }: &PlacedSc
 }
 
 /// Points the hint for the policy LENIENT to registrar.yaml, if that would give the subject its SubjectConfig.
-pub fn name_key_for_policy(placed: &PlacedSchema, entry: &mut ReportEntry) {
+pub fn name_key_for_policy(placed: &PlacedSchema, entry: &mut Change) {
     let source = &placed.resource.source;
     if !entry.is_incompatible || source.plain.is_none() || source.role == Role::Incidental {
         return;
@@ -144,7 +144,7 @@ fn project_file_name(project: &Project) -> String {
 /// declared. `is_live` says whether a registry has given the verdict.
 ///
 /// An override lowers the level for a moment. After a crash, `apply` can restore only a level that is declared.
-pub fn missing_level(head: &Revision, resource: &Resource, entry: &ReportEntry, is_live: bool) -> Option<Edit> {
+pub fn missing_level(head: &Revision, resource: &Resource, entry: &Change, is_live: bool) -> Option<Edit> {
     let level = entry.broken_level?;
     let is_declared = head.schemas_of_subject(entry.subject.as_ref()?).any(|placed| declared_level(placed).is_some());
     (!is_declared).then(|| level_to_declare(resource, is_live.then_some(level)))

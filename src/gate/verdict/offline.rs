@@ -4,8 +4,8 @@
 //!
 //! Lists of versions are oldest first.
 
+use super::change::{Action, Change};
 use super::details::EntryDetails;
-use super::entry::{Action, ReportEntry};
 use super::rules::{self, EarlierVersions, Facts, NoVerdictReason, OverrideEffect, Verdict};
 use super::{consumer_impact, offer, preflight};
 use crate::api::{Level, ReadyWhen, Reason, Schema};
@@ -71,7 +71,7 @@ pub fn review_schema(
     placed: &PlacedSchema,
     past: Option<&SchemaPast>,
     assumptions: Assumptions,
-    entry: &mut ReportEntry,
+    entry: &mut Change,
     searches: &mut SearchBudget,
 ) {
     let PlacedSchema { catalog, resource, .. } = placed;
@@ -169,7 +169,7 @@ impl<'a> SchemaReview<'a> {
         !is_newly_declared && self.placed.has_subject_of(&latest.snapshot)
     }
 
-    fn decide_and_record(&self, entry: &mut ReportEntry, searches: &mut SearchBudget) {
+    fn decide_and_record(&self, entry: &mut Change, searches: &mut SearchBudget) {
         let PlacedSchema { catalog, resource, .. } = self.placed;
         if self.is_unchanged() {
             (entry.action, entry.summary) = if self.is_registered() {
@@ -296,7 +296,7 @@ impl<'a> SchemaReview<'a> {
             || self.override_effect(latest, &work) == OverrideEffect::Granted
     }
 
-    fn warn_of_earlier_version(&self, earlier: Option<&Version>, level: Level, entry: &mut ReportEntry) {
+    fn warn_of_earlier_version(&self, earlier: Option<&Version>, level: Level, entry: &mut Change) {
         let Some(Version { label, .. }) = earlier else { return };
         let message = format!(
             "this returns to the version in {label}, but going back is not {level} compatible; the newer version \
@@ -310,7 +310,7 @@ impl<'a> SchemaReview<'a> {
     }
 
     /// Warns if the change conflicts with a reverted text. Only the registry knows whether that is still the latest.
-    fn warn_of_reverted_text(&self, accepted: Option<&AcceptedTexts>, entry: &mut ReportEntry) {
+    fn warn_of_reverted_text(&self, accepted: Option<&AcceptedTexts>, entry: &mut Change) {
         let Some(reverted) = accepted.and_then(AcceptedTexts::reverted) else { return };
         let Compatibility::Incompatible { first_violation } =
             self.compatibility_with(std::slice::from_ref(reverted), None)
@@ -348,7 +348,7 @@ impl<'a> SchemaReview<'a> {
     }
 
     /// Sets an entry's action and summary, and adds the error of a verdict that has no violations.
-    fn record_verdict(&self, verdict: Verdict<'_>, work: &ComparisonInput, entry: &mut ReportEntry) {
+    fn record_verdict(&self, verdict: Verdict<'_>, work: &ComparisonInput, entry: &mut Change) {
         let PlacedSchema { catalog, resource, .. } = self.placed;
         let level = work.level;
         if matches!(verdict, Verdict::Incompatible | Verdict::Overridden) {
@@ -396,7 +396,7 @@ impl<'a> SchemaReview<'a> {
         (Action::Create, summary)
     }
 
-    fn offer_override(&self, old: &Version, work: &ComparisonInput, entry: &mut ReportEntry) {
+    fn offer_override(&self, old: &Version, work: &ComparisonInput, entry: &mut Change) {
         let fingerprints = offer::fingerprints_of_change(&self.snapshot, &old.snapshot, work);
         entry.offer = fingerprints
             .and_then(|pair| offer::build_override_offer(&self.placed.resource, &self.placed.subject, pair));
@@ -455,7 +455,7 @@ impl<'a> SchemaReview<'a> {
     /// Warns of each draft that a rejected change breaks, and returns the other versions. None without such a draft.
     ///
     /// A [draft](drafts) is an old text in git that the base's latest text breaks too, so both cannot be registered.
-    fn leave_out_drafts(&self, result: &EngineResult<'_>, entry: &mut ReportEntry) -> Option<Vec<Version>> {
+    fn leave_out_drafts(&self, result: &EngineResult<'_>, entry: &mut Change) -> Option<Vec<Version>> {
         let level = result.work.level;
         if result.evaluation.answer != Answer::Incompatible || !level.is_transitive() {
             return None;

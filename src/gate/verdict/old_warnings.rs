@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use super::entry::{Action, ReportEntry};
+use super::change::{Action, Change};
 use super::preflight::CheckedResources;
 use super::warnings;
 use crate::codes;
@@ -13,7 +13,7 @@ use crate::repository::past::revision::{PlacedSchema, Revision};
 use crate::repository::resources::resource::{Resource, TypedResource};
 
 /// Marks the advice on the registry's state, if the change touches neither the Schema nor its references or settings.
-pub fn mark_advice_on_untouched_schema(old: &PlacedSchema, new: &PlacedSchema, entry: &mut ReportEntry) {
+pub fn mark_advice_on_untouched_schema(old: &PlacedSchema, new: &PlacedSchema, entry: &mut Change) {
     let inputs = |placed: &PlacedSchema| {
         let mut inputs = placed.catalog.dependency_closure(&placed.resource);
         inputs.extend(config_resources(placed).cloned());
@@ -30,7 +30,7 @@ pub fn mark_advice_on_untouched_schema(old: &PlacedSchema, new: &PlacedSchema, e
 
 /// Marks each warning of a forced deletion that the base has too, on a resource that is the same there.
 pub fn mark_forced_deletions(checked: &mut CheckedResources, base: &Revision) {
-    let is_forced = |entry: &ReportEntry| entry.findings.iter().any(|finding| finding.code == codes::FORCED_DELETION);
+    let is_forced = |entry: &Change| entry.findings.iter().any(|finding| finding.code == codes::FORCED_DELETION);
     if !checked.iter().any(|(_, entry)| is_forced(entry)) {
         return;
     }
@@ -39,7 +39,7 @@ pub fn mark_forced_deletions(checked: &mut CheckedResources, base: &Revision) {
     let counterparts = ResourceMatcher::new(&base.inventory.resources);
     for (resource, entry) in checked.iter_mut().filter(|(_, entry)| is_forced(entry)) {
         let Some(old) = counterparts.counterpart_of(resource) else { continue };
-        let mut in_base = vec![(old.clone(), ReportEntry::default())];
+        let mut in_base = vec![(old.clone(), Change::default())];
         warnings::warn_of_forced_deletions(&kustomizations, &mut in_base);
         let is_old = old.document.value == resource.document.value && is_forced(&in_base[0].1);
         for finding in entry.findings.iter_mut().filter(|finding| finding.code == codes::FORCED_DELETION) {

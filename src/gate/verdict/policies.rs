@@ -4,8 +4,8 @@ use std::cell::RefCell;
 use std::collections::HashMap;
 use std::sync::Arc;
 
+use super::change::{Action, Change};
 use super::details::EntryDetails;
-use super::entry::{Action, ReportEntry};
 use super::offline::Assumptions;
 use crate::api::{AdviceStatus, Enforcement, Level, Reason, SchemaPolicy, SchemaType, ViolatedRule, recorded};
 use crate::codes;
@@ -227,7 +227,7 @@ impl<'a> OfflineReview<'a> {
         past: Option<&SchemaPast>,
         scope: &'a PolicyScope,
         assumptions: Assumptions,
-        entry: &ReportEntry,
+        entry: &Change,
     ) -> Option<OfflineReview<'a>> {
         let is_first_version = past.is_some_and(|history| {
             matches!(history.past, schema_past::EarlierSubject::Absent) && history.predecessors.is_empty()

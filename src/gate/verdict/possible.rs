@@ -5,7 +5,7 @@
 
 use std::path::Path;
 
-use super::entry::{Action, ReportEntry};
+use super::change::{Action, Change};
 use super::result::UnitResult;
 use crate::codes;
 use crate::gate::diagnostic::Diagnostic;
@@ -30,7 +30,7 @@ pub fn unreported_problem(name: &str, file: &Path, own: &UnitResult, judged: &[U
     None
 }
 
-fn first_problem(entry: &ReportEntry) -> Option<&str> {
+fn first_problem(entry: &Change) -> Option<&str> {
     let finding = match entry.action {
         Action::Rejected | Action::Unknown => entry.findings.first()?,
         _ => entry.findings.iter().find(|finding| LOSSES.contains(&finding.code.as_str()))?,
@@ -39,7 +39,7 @@ fn first_problem(entry: &ReportEntry) -> Option<&str> {
 }
 
 /// Whether `judged` already shows a problem with the same change to the same file.
-fn is_reported_in(judged: &[UnitResult], entry: &ReportEntry) -> bool {
+fn is_reported_in(judged: &[UnitResult], entry: &Change) -> bool {
     judged.iter().flat_map(UnitResult::all_entries).any(|other| {
         other.kind == entry.kind
             && other.file == entry.file

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use super::entry::{Action, ReportEntry};
+use super::change::{Action, Change};
 use crate::api::Reason;
 use crate::codes;
 use crate::compat::diff::listed;
@@ -16,7 +16,7 @@ use crate::repository::resources::resource::{Resource, Role, TypedResource};
 use crate::schema::{CanonicalForm, Subject};
 
 /// Each of our resources with its result so far.
-pub type CheckedResources = Vec<(Rc<Resource>, ReportEntry)>;
+pub type CheckedResources = Vec<(Rc<Resource>, Change)>;
 
 /// A reason to reject a resource.
 struct Problem {
@@ -31,7 +31,7 @@ pub fn check_resources(validator: &mut Validator, catalog: &Catalog, resources: 
     ours.map(|resource| (resource.clone(), check_resource(validator, catalog, resource))).collect()
 }
 
-fn check_resource(validator: &mut Validator, catalog: &Catalog, resource: &Resource) -> ReportEntry {
+fn check_resource(validator: &mut Validator, catalog: &Catalog, resource: &Resource) -> Change {
     let document = &resource.document;
     let mut entry = empty_entry(catalog, resource);
     // "/spec/subject" becomes "spec.subject".
@@ -106,16 +106,16 @@ fn why_there_is_no_verdict(catalog: &Catalog, resource: &Resource) -> Option<Str
 }
 
 /// An entry without a result.
-pub fn empty_entry(catalog: &Catalog, resource: &Resource) -> ReportEntry {
+pub fn empty_entry(catalog: &Catalog, resource: &Resource) -> Change {
     let ObjectKey { namespace, name } = resource.key.clone();
-    ReportEntry {
+    Change {
         kind: resource.kind.clone(),
         namespace,
         name,
         file: resource.document.file_name().to_owned(),
         subject: catalog.subject_of(resource).and_then(Result::ok),
         is_plain: resource.source.plain.is_some(),
-        ..ReportEntry::default()
+        ..Change::default()
     }
 }
 

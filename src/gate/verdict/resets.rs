@@ -3,7 +3,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use super::entry::{Action, AppliedState};
+use super::change::{Action, AppliedState};
 use super::manifests::add_registry;
 use super::preflight::{CheckedResources, empty_entry};
 use crate::api::AdviceStatus;

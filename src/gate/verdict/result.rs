@@ -1,6 +1,6 @@
 //! The results for the resources and files of one unit. No IO.
 
-use super::entry::{Action, ReportEntry};
+use super::change::{Action, Change};
 use super::file_entry::FileEntry;
 use super::preflight::CheckedResources;
 use crate::codes;
@@ -19,7 +19,7 @@ pub struct UnitResult {
 
 impl UnitResult {
     /// The entries of the checked resources, and then those of the removed ones.
-    pub fn all_entries(&self) -> impl Iterator<Item = &ReportEntry> {
+    pub fn all_entries(&self) -> impl Iterator<Item = &Change> {
         self.checked.iter().chain(&self.removed).map(|(_, entry)| entry)
     }
 

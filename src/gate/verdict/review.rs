@@ -5,7 +5,7 @@ use std::collections::{HashMap, HashSet};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use super::entry::Action;
+use super::change::Action;
 use super::judge::{GivenVerdicts, Judge};
 use super::offline::Assumptions;
 use super::preflight::CheckedResources;

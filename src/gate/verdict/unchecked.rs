@@ -1,6 +1,6 @@
 //! Reports the parts of the input that the verdicts do not cover.
 
-use super::entry::{Action, ReportEntry};
+use super::change::{Action, Change};
 use super::result::UnitResult;
 use super::review::Review;
 use super::{possible, warnings};
@@ -35,7 +35,7 @@ pub fn unchecked_parts(review: &Review<'_>, judged: &[UnitResult]) -> Result<Vec
 }
 
 impl AffectedSchemas {
-    fn includes(&self, entry: &ReportEntry, environment: Option<&String>) -> bool {
+    fn includes(&self, entry: &Change, environment: Option<&String>) -> bool {
         match self {
             AffectedSchemas::Any => true,
             AffectedSchemas::PlainFiles => entry.is_plain,
@@ -55,7 +55,7 @@ fn topic_of(subject: &str) -> &str {
 
 /// Returns the warnings that concern an updated Schema in `judged`.
 fn relevant_findings(warnings: &[ConditionalWarning], judged: &[UnitResult]) -> Vec<Diagnostic> {
-    let is_updated_schema = |entry: &ReportEntry| entry.kind == "Schema" && entry.action == Action::Update;
+    let is_updated_schema = |entry: &Change| entry.kind == "Schema" && entry.action == Action::Update;
     let mut findings = Vec::new();
     for warning in warnings {
         let is_concerned = |result: &UnitResult| {

@@ -7,7 +7,7 @@ use std::collections::HashMap;
 use std::path::PathBuf;
 use std::rc::Rc;
 
-use super::entry::{Action, ReportEntry};
+use super::change::{Action, Change};
 use super::judge::Judge;
 use super::preflight::CheckedResources;
 use crate::compat::model::profile::CONFLUENT_8_3;
@@ -75,7 +75,7 @@ impl<'a> DeclaredTexts<'a> {
 
     /// Whether a file has the text of a Schema that exists in the base. It must also share its subject, be new,
     /// or have had the same text in the base.
-    fn is_copy(&self, file: &Resource, entry: &ReportEntry, in_base: Option<&Snapshot>) -> bool {
+    fn is_copy(&self, file: &Resource, entry: &Change, in_base: Option<&Snapshot>) -> bool {
         let Some(originals) = self.base_versions.get(schema_text(file)) else { return false };
         originals.iter().any(|original| {
             entry.subject.as_ref() == Some(&original.stored.subject)
@@ -107,7 +107,7 @@ fn schema_text(resource: &Resource) -> &str {
 
 /// Whether an entry has nothing to report, and is for outdated generated output or for a resource that only the base
 /// has.
-fn is_redundant(head: &Revision, resource: &Resource, entry: &ReportEntry) -> bool {
+fn is_redundant(head: &Revision, resource: &Resource, entry: &Change) -> bool {
     // A second Schema of the subject is the file that this manifest was generated from, and has its own entry.
     let has_source = resource.source.role == Role::Generated
         && entry.subject.as_ref().is_some_and(|subject| head.schemas_of_subject(subject).count() > 1);

@@ -5,7 +5,7 @@
 
 use std::collections::HashSet;
 
-use super::entry::Action;
+use super::change::Action;
 use super::preflight::{CheckedResources, newer_fields};
 use crate::codes;
 use crate::matching::has_word;

@@ -4,8 +4,8 @@
 use std::collections::HashSet;
 use std::rc::Rc;
 
+use super::change::{Action, Change};
 use super::deployment;
-use super::entry::{Action, ReportEntry};
 use super::offline::{Assumptions, Compatibility, SchemaReview};
 use super::preflight::{self, CheckedResources};
 use super::producers::is_referenced;
@@ -28,12 +28,7 @@ use crate::repository::resources::flux;
 use crate::repository::resources::resource::{Resource, ResourceId, Role, TypedResource, Usage};
 
 /// Adds the warnings about a Schema's level and subject.
-pub fn add_schema_warnings(
-    placed: &PlacedSchema,
-    past: &SchemaPast,
-    assumptions: Assumptions,
-    entry: &mut ReportEntry,
-) {
+pub fn add_schema_warnings(placed: &PlacedSchema, past: &SchemaPast, assumptions: Assumptions, entry: &mut Change) {
     warn_of_loosened_level(placed, past, assumptions, entry);
     warn_of_retained_level(placed, past, assumptions, entry);
     if let Some(old) = past.predecessors.first() {
@@ -46,7 +41,7 @@ pub fn add_schema_warnings(
     warn_of_shared_subject(placed, past, assumptions, entry);
 }
 
-fn warn_of_loosened_level(placed: &PlacedSchema, past: &SchemaPast, assumptions: Assumptions, entry: &mut ReportEntry) {
+fn warn_of_loosened_level(placed: &PlacedSchema, past: &SchemaPast, assumptions: Assumptions, entry: &mut Change) {
     if past.versions().is_empty() {
         return;
     }
@@ -84,7 +79,7 @@ fn declares_level_alike(old: &PlacedSchema, new: &PlacedSchema) -> bool {
 }
 
 /// Warns of the loosenings that the registry has shown. That replaces a warning that was based on the files alone.
-pub fn warn_of_loosenings(resource: &Resource, entry: &mut ReportEntry) {
+pub fn warn_of_loosenings(resource: &Resource, entry: &mut Change) {
     let has_warning = entry.findings.iter().any(|finding| finding.code == codes::LEVEL_LOOSENED);
     if entry.loosenings.is_empty() || (has_warning && resource.schema().is_some()) {
         return;
@@ -103,7 +98,7 @@ pub fn warn_of_loosenings(resource: &Resource, entry: &mut ReportEntry) {
     subjects.into_iter().for_each(|subjects| warn(format!("this loosens the level of {subjects}"), field));
 }
 
-fn warn_of_retained_level(placed: &PlacedSchema, past: &SchemaPast, assumptions: Assumptions, entry: &mut ReportEntry) {
+fn warn_of_retained_level(placed: &PlacedSchema, past: &SchemaPast, assumptions: Assumptions, entry: &mut Change) {
     let Some(old) = past.predecessors.first() else { return };
     let Some(level) = levels::undeclared_level(placed, old, assumptions.level) else { return };
     let message = levels::retained_message(placed, level);
@@ -111,7 +106,7 @@ fn warn_of_retained_level(placed: &PlacedSchema, past: &SchemaPast, assumptions:
 }
 
 /// Warns if LENIENT is no longer declared, as after a git revert. Nothing resets that setting.
-pub fn warn_of_retained_policy(old: &PlacedSchema, new: &PlacedSchema, entry: &mut ReportEntry) {
+pub fn warn_of_retained_policy(old: &PlacedSchema, new: &PlacedSchema, entry: &mut Change) {
     let is_declared = levels::subject_configs_for(new).iter().any(|config| config.compatibility_policy.is_some());
     if !is_declared && Comparison::of(&levels::subject_settings(new, Some(old))).is_lenient {
         let message = "compatibilityPolicy: LENIENT is no longer declared, but the registry keeps it; to end it, declare \
@@ -120,7 +115,7 @@ pub fn warn_of_retained_policy(old: &PlacedSchema, new: &PlacedSchema, entry: &m
     }
 }
 
-fn warn_of_unknown_level(placed: &PlacedSchema, entry: &mut ReportEntry) {
+fn warn_of_unknown_level(placed: &PlacedSchema, entry: &mut Change) {
     if entry.action != Action::Update {
         return;
     }
@@ -133,7 +128,7 @@ fn warn_of_unknown_level(placed: &PlacedSchema, entry: &mut ReportEntry) {
     entry.warn(codes::FILE_SKIPPED, message.to_owned(), resource.document.locate_field(field));
 }
 
-fn warn_of_changed_subject(placed: &PlacedSchema, past: &SchemaPast, entry: &mut ReportEntry) {
+fn warn_of_changed_subject(placed: &PlacedSchema, past: &SchemaPast, entry: &mut Change) {
     let Some(old) = past.predecessors.first() else { return };
     if keeps_subject(placed, past) || old.resource.source.usage == Usage::Part {
         return;
@@ -173,7 +168,7 @@ fn keeps_subject(placed: &PlacedSchema, past: &SchemaPast) -> bool {
 }
 
 /// Warns if a new Schema is incompatible with another file that declares the same subject.
-fn warn_of_shared_subject(placed: &PlacedSchema, past: &SchemaPast, assumptions: Assumptions, entry: &mut ReportEntry) {
+fn warn_of_shared_subject(placed: &PlacedSchema, past: &SchemaPast, assumptions: Assumptions, entry: &mut Change) {
     if !past.versions().is_empty() || past.others.is_empty() {
         return;
     }
@@ -204,7 +199,7 @@ fn declared_level(resource: &Resource) -> Option<(Level, &'static str)> {
 }
 
 /// Warns of each new or edited entry of `spec.levels` with `loosen`. The files do not show the levels that it replaces.
-fn warn_of_loosening_entries(resource: &Resource, in_base: &Resource, entry: &mut ReportEntry) {
+fn warn_of_loosening_entries(resource: &Resource, in_base: &Resource, entry: &mut Change) {
     let (Some(new), Some(old)) = (resource.registry(), in_base.registry()) else { return };
     for (index, declared) in new.spec.levels.iter().enumerate() {
         // The first match wins, so an entry also gains subjects when one that stood before it goes.
@@ -227,7 +222,7 @@ fn warn_of_loosening_entries(resource: &Resource, in_base: &Resource, entry: &mu
 }
 
 /// Warns if a SubjectConfig or a registry resource loosens its level.
-pub fn add_setting_warnings(resource: &Resource, in_base: &Resource, entry: &mut ReportEntry) {
+pub fn add_setting_warnings(resource: &Resource, in_base: &Resource, entry: &mut Change) {
     warn_of_loosening_entries(resource, in_base, entry);
     let Some((new, field)) = declared_level(resource) else { return };
     let assumed = (new == Level::None && resource.registry().is_some()).then_some(Level::Backward);
@@ -323,7 +318,7 @@ pub fn removed_resources(base: &Revision, head: &Revision, pasts: &[SchemaPast])
 }
 
 /// Warns if an entry of `spec.levels` with `loosen` replaces the level of a removed resource.
-fn warn_of_loosening_successor(old: &Resource, head: &Revision, entry: &mut ReportEntry) {
+fn warn_of_loosening_successor(old: &Resource, head: &Revision, entry: &mut Change) {
     let (Some(from), Some(subject)) = (old.level(), &entry.subject) else { return };
     let Some(registry) = head.sets.iter().find_map(|set| set.catalog.registry_of(old)) else { return };
     let Some(MatchedEntry { level: to, may_loosen: true, .. }) = MatchedEntry::find(registry, subject) else { return };
@@ -366,7 +361,7 @@ fn note_on_rename(old: &Resource, subject: &str, policy: DeletionPolicy) -> Opti
 }
 
 /// Says whether the subject of a removed Schema is deleted or stays.
-fn add_effect_of_removal(old: &Resource, subject: &str, policy: DeletionPolicy, entry: &mut ReportEntry) {
+fn add_effect_of_removal(old: &Resource, subject: &str, policy: DeletionPolicy, entry: &mut Change) {
     if policy != DeletionPolicy::Retain {
         let message = format!(
             "when this Schema is pruned, subject {subject:?} will be deleted ({policy:?}); to keep it, set deletionPolicy: Retain in an earlier commit"

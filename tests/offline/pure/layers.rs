@@ -316,7 +316,7 @@ fn plan_merges_no_reports_by_their_codes() {
 #[test]
 fn report_entry_has_only_the_keys_of_the_json() {
     let [module] = modules_with("gate", "struct ReportEntry")[..] else { panic!("one module defines it") };
-    assert_eq!(modules_with(module, "serde(skip)"), ["gate::verdict::entry"]);
+    assert_eq!(modules_with(module, "serde(skip)"), [""; 0]);
 }
 
 #[test]

@@ -13,7 +13,7 @@ use crate::compat::model::profile::CONFLUENT_8_3;
 use crate::gate::diagnostic::Severity;
 use crate::gate::input::invalid::{self, SchemaErrorCause};
 use crate::gate::input::locations::location_in_text;
-use crate::gate::verdict::entry::{Action, ReportEntry};
+use crate::gate::verdict::change::{Action, Change};
 use crate::gate::verdict::file_outcomes;
 use crate::gate::verdict::judge::validate;
 use crate::gate::verdict::preflight::CheckedResources;
@@ -160,7 +160,7 @@ fn skip_own_file_references(checked: &mut CheckedResources, revision: &Revision,
     if causes.is_empty() {
         return;
     }
-    let affected = |(resource, entry): &(Rc<Resource>, ReportEntry)| {
+    let affected = |(resource, entry): &(Rc<Resource>, Change)| {
         let inputs = catalogs[&resource.id].dependency_closure(resource);
         let cause = inputs.iter().find_map(|input| causes.get(&input.id));
         cause.map(|cause| (resource.id, entry.name.clone(), format!("{}: skipped: {cause}", entry.file)))

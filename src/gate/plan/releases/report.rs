@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use super::search::Attempt;
 use super::steps::{Omission, Step, name_of};
 use crate::codes::RELEASE_SKIPPED;
-use crate::gate::verdict::entry::ReportEntry;
+use crate::gate::verdict::change::Change;
 use crate::reconcile::ObjectKey;
 use crate::repository::resources::resource::Resource;
 
@@ -53,7 +53,7 @@ impl ReleaseReport {
         self.of_resource(resource).is_some_and(|own| !own.steps.is_empty())
     }
 
-    pub fn list_steps(&self, resource: &Resource, entry: &mut ReportEntry) {
+    pub fn list_steps(&self, resource: &Resource, entry: &mut Change) {
         // The files do not show whether a manifest goes to `apply` or to a cluster.
         let of_operator = if resource.source.plain.is_none() { "; the operator would skip it" } else { "" };
         for (name, version) in self.of_resource(resource).iter().flat_map(|own| &own.steps) {
@@ -61,7 +61,7 @@ impl ReleaseReport {
         }
     }
 
-    pub fn warn_of_omissions(&self, resource: &Resource, entry: &mut ReportEntry) {
+    pub fn warn_of_omissions(&self, resource: &Resource, entry: &mut Change) {
         for (why, tags) in self.of_resource(resource).iter().flat_map(|own| &own.omitted) {
             // The warning for a removed file stands on another Schema of its project.
             let which = if matches!(why, Omission::NoSubject(_)) { "another schema" } else { "the text" };
@@ -73,7 +73,7 @@ impl ReleaseReport {
         }
     }
 
-    pub fn warn_for_operator(&self, resource: &Resource, entry: &mut ReportEntry) {
+    pub fn warn_for_operator(&self, resource: &Resource, entry: &mut Change) {
         let Some(own) = self.of_resource(resource).filter(|own| !own.registered_tags.is_empty()) else { return };
         let message = format!(
             "the operator registers only the present text, so producers of {} would not find theirs; deploy each release in turn",

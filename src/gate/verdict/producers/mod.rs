@@ -19,7 +19,7 @@ use crate::compat::diff::listed;
 use crate::compat::model::profile::Profile;
 use crate::gate::diagnostic::Diagnostic;
 use crate::gate::input::locations::location_in_text;
-use crate::gate::verdict::entry::{Action, ReportEntry};
+use crate::gate::verdict::change::{Action, Change};
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::reconcile::producer::obstacle::LookupProblem;
 use crate::reconcile::schema::report::advice::{acknowledges, is_about_a_gap};
@@ -52,7 +52,7 @@ impl ProducerAdvice {
     }
 
     /// Collects the warnings for one Schema, and removes the advice that does not apply to it from `entry`.
-    pub fn review(&mut self, placed: &PlacedSchema, past: Option<&SchemaPast>, entry: &mut ReportEntry) {
+    pub fn review(&mut self, placed: &PlacedSchema, past: Option<&SchemaPast>, entry: &mut Change) {
         let resource = &placed.resource;
         if matches!(entry.action, Action::Rejected | Action::Unknown) || resource.source.role == Role::Generated {
             return;
@@ -110,7 +110,7 @@ impl ProducerAdvice {
         snapshot: &Snapshot,
         change: Option<&SchemaChange<'_>>,
         is_for_a_registry: bool,
-        entry: &mut ReportEntry,
+        entry: &mut Change,
     ) -> Vec<LookupProblem> {
         let is_on_confluent = self.is_on_confluent(placed);
 
@@ -177,7 +177,7 @@ impl ProducerAdvice {
         }
     }
 
-    fn report_on_schema(&mut self, schema: &Resource, entry: &mut ReportEntry) {
+    fn report_on_schema(&mut self, schema: &Resource, entry: &mut Change) {
         for mut warning in self.warnings.remove(&schema.id).unwrap_or_default() {
             if let Some([_own, others @ ..]) =
                 self.subjects.get(&(warning.message.clone(), warning.is_old)).map(Vec::as_slice)
@@ -189,7 +189,7 @@ impl ProducerAdvice {
         }
     }
 
-    fn report_on_config(&mut self, config: &Resource, entry: &mut ReportEntry) {
+    fn report_on_config(&mut self, config: &Resource, entry: &mut Change) {
         let obstacles = match entry.obstacles.take() {
             Some(observed) => observed,
             None => self.obstacles_by_config.remove(&config.id).unwrap_or_default(),

@@ -49,16 +49,15 @@ pub struct AppliedState {
     pub id: Option<i64>,
 }
 
-/// The result for one resource.
-#[derive(Clone, Default, Serialize)]
-pub struct ReportEntry {
+/// What a command would do about one resource, and why. It is that resource's entry in the results.
+#[derive(Clone, Default)]
+pub struct Change {
     pub kind: String,
     pub namespace: String,
     pub name: String,
     pub file: String,
     pub subject: Option<String>,
     /// The environments in which it has this result.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub environments: Vec<String>,
     pub action: Action,
     /// What the operator would do, or why it would not.
@@ -68,52 +67,36 @@ pub struct ReportEntry {
     pub findings: Vec<Diagnostic>,
     /// Descriptions of sample records that demonstrate a break.
     pub counterexamples: Vec<String>,
-    #[serde(rename = "override")]
     pub offer: Option<OverrideOffer>,
-    #[serde(rename = "brokenConsumers", skip_serializing_if = "Vec::is_empty")]
     pub broken_consumers: Vec<BrokenConsumer>,
     /// Set by `apply` for a resource that is in sync at its end.
-    #[serde(flatten)]
     pub applied: Option<AppliedState>,
     /// Whether it stands for a plain file, whose subject says more than its derived name.
-    #[serde(skip)]
     pub is_plain: bool,
     /// Whether its own text is that of the latest version, so that only its references change it.
-    #[serde(skip)]
     pub has_same_text: bool,
     /// The subjects that it references, directly or not. Set only if it has findings.
-    #[serde(skip)]
     pub referenced_subjects: Vec<String>,
     /// Whether a comparison rejected it, as opposed to validation.
-    #[serde(skip)]
     pub is_incompatible: bool,
     /// Whether a policy, an immutable field or the rule of a moved file rejects it. The base's rules count for those, so
     /// a dry run of `apply` cannot overrule that.
-    #[serde(skip)]
     pub is_bound_by_base: bool,
     /// The level that the change breaks, whether or not an override permits that.
-    #[serde(skip)]
     pub broken_level: Option<Level>,
     /// Names the commit after which a rejected change would pass.
-    #[serde(skip)]
     pub first_step: Option<String>,
     /// Whether it was compared at BACKWARD only because nothing names a level.
-    #[serde(skip)]
     pub is_level_assumed: bool,
     /// The lines of `changes` that are writes of their own, such as a reset.
-    #[serde(skip)]
     pub writes: Vec<String>,
     /// The levels that it would loosen in the registry, by subject. None stands for the global scope.
-    #[serde(skip)]
     pub loosenings: Vec<(Option<String>, LevelChange)>,
     /// Whether it is a valid consumer that would not be Ready.
-    #[serde(skip)]
     pub is_unready: bool,
     /// Whether its schema is an Avro union, whose producers often use the latest version.
-    #[serde(skip)]
     pub is_union: bool,
     /// Why producers may not find their version, if a registry has shown that. Each becomes a finding at the end.
-    #[serde(skip)]
     pub obstacles: Option<Vec<LookupProblem>>,
 }
 
@@ -134,7 +117,7 @@ pub enum Action {
     Remove,
 }
 
-impl ReportEntry {
+impl Change {
     pub fn title(&self) -> String {
         self.title_with_environments(&self.environments)
     }
