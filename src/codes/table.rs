@@ -551,10 +551,10 @@ other_findings! {
         reporter: CommandLine, audience: Author,
         remedy: "add the file to `resources`, or move it",
     }
-    /// A moved file, or a changed rule or name, gives the Schema another subject.
+    /// A moved file, or a changed rule or name, gives the Schema another subject. Or an inlined type loses its last user, and gains one.
     SUBJECT_CHANGED = "SubjectChanged" {
         reporter: CommandLine, audience: Author,
-        remedy: "set the old subject in a rule or in `spec.subject`, or acknowledge this code in `registrar.yaml` if the new one is intended",
+        remedy: "set the old subject in a rule or in `spec.subject`, or acknowledge this code in `registrar.yaml` if the new one is intended. Delete or exclude a type that nothing uses",
     }
     /// An edit of `registryRef` looks like a correction, but only the cluster knows whether it is still allowed.
     REGISTRY_REF_CHANGED = "RegistryRefChanged" {

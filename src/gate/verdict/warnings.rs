@@ -38,6 +38,7 @@ pub fn add_schema_warnings(placed: &PlacedSchema, past: &SchemaPast, assumptions
     deployment::warn_of_assumed_level(placed, past, assumptions, entry);
     deployment::warn_of_substituted_text(&placed.resource, entry);
     warn_of_changed_subject(placed, past, entry);
+    warn_of_unused_part(placed, past, entry);
     warn_of_shared_subject(placed, past, assumptions, entry);
 }
 
@@ -160,6 +161,26 @@ fn warn_of_changed_subject(placed: &PlacedSchema, past: &SchemaPast, entry: &mut
             "; if it was wrong, add {{subject: {to:?}, code: SubjectChanged, reason: corrected}} to the list \"acknowledge\" there"
         );
     }
+    entry.warn(codes::SUBJECT_CHANGED, message, location_in_text(&placed.catalog, &placed.resource, None));
+}
+
+/// Warns of a type that was only inlined and has lost its last user, so that it gains a subject which is only its path.
+fn warn_of_unused_part(placed: &PlacedSchema, past: &SchemaPast, entry: &mut Change) {
+    let source = &placed.resource.source;
+    let was_part = past.predecessors.first().is_some_and(|old| old.resource.source.usage == Usage::Part);
+    if !was_part || source.usage != Usage::Subject || !source.has_default_subject || source.role == Role::Incidental {
+        return;
+    }
+    // An IDL file has further records.
+    let removal = match source.plain.as_ref().and_then(|plain| plain.part.as_ref()) {
+        Some(record) => format!("delete the record {record:?}"),
+        None => "delete this file, or list it under exclude in registrar.yaml".to_owned(),
+    };
+    let message = format!(
+        "no other schema uses this type any more, so it would get the subject {:?} of its own; {removal}; if producers \
+         write it, give it a subject in a rule",
+        placed.subject
+    );
     entry.warn(codes::SUBJECT_CHANGED, message, location_in_text(&placed.catalog, &placed.resource, None));
 }
 

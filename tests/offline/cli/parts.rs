@@ -5,6 +5,7 @@ use test_support::harness::workspace::{Workspace, manifest, record};
 use crate::cli::repository::{CHECK, committed};
 
 const MONEY: &str = "schemas/Money.avsc";
+const ORDERS: &str = "schemas/shop.orders-value.avsc";
 const SHARED_REGISTRY: &str = "apiVersion: schemaregistrar.dev/v1alpha1
 kind: ClusterSchemaRegistry
 metadata: {name: main}
@@ -15,7 +16,7 @@ fn project(settings: &str) -> Workspace {
     committed(&[
         ("registrar.yaml", &format!("include: [schemas]\noutput: manifests\nsubject: '{{default}}'\n{settings}\n")),
         (MONEY, &record("Money", "cents:long")),
-        ("schemas/shop.orders-value.avsc", &record("Order", "total:Money")),
+        (ORDERS, &record("Order", "total:Money")),
     ])
 }
 
@@ -79,6 +80,60 @@ async fn earlier_manifest_of_a_part_is_kept_current_until_it_is_deleted() {
     workspace.remove(manifest);
     workspace.expect("generate --check", 0, "up to date: 1.").await;
     workspace.expect(CHECK, 0, "; 0 warnings").await;
+}
+
+/// The check of the walkthrough, as far as it concerns subjects.
+const STRICT_CHECK: &str = "check --against-git HEAD --fail-on StaleOutput,SubjectChanged";
+
+/// The last use of Money goes, and its file stays.
+async fn project_with_unused_type() -> Workspace {
+    let workspace = project("avroTypes: Inline\nreadyWhen: Registered");
+    workspace.write(ORDERS, record("Order", "id:int=0 total:Money"));
+    workspace.expect("generate", 0, "").await;
+    workspace.commit();
+    workspace.write(ORDERS, record("Order", "id:int=0"));
+    workspace.expect("generate", 0, "").await;
+    workspace
+}
+
+#[rstest::rstest]
+#[case::delete(|workspace: &Workspace| workspace.remove(MONEY))]
+#[case::exclude(|workspace: &Workspace| add_setting(workspace, "exclude: [schemas/Money.avsc]"))]
+#[case::name(|workspace: &Workspace| add_setting(workspace, "rules: [{files: Money.avsc, subject: shop.money-value}]"))]
+#[tokio::test]
+async fn part_that_loses_its_last_user_fails_until_the_advice_is_followed(#[case] follow_advice: fn(&Workspace)) {
+    let workspace = project_with_unused_type().await;
+    workspace.expect(STRICT_CHECK, 1, r#"the subject "Money.avsc" of its own; delete this file"#).await;
+
+    follow_advice(&workspace);
+
+    workspace.expect("generate", 0, "").await;
+    workspace.expect(STRICT_CHECK, 0, "1 changed").await;
+}
+
+#[tokio::test]
+async fn unused_type_that_was_merged_can_be_deleted_or_used_again() {
+    let workspace = project_with_unused_type().await;
+    workspace.commit();
+
+    workspace.git("revert --no-commit HEAD");
+    workspace.expect(STRICT_CHECK, 0, "returns to an earlier version").await;
+
+    workspace.git("reset --quiet --hard");
+    workspace.remove(MONEY);
+    workspace.expect("generate", 0, "").await;
+    workspace.expect(STRICT_CHECK, 0, "; 0 warnings").await;
+}
+
+#[tokio::test]
+async fn record_of_an_idl_file_that_loses_its_last_user_is_named() {
+    let protocol = |fields: &str| format!("protocol Shop {{ record Coupon {{ int a; }} record Order {{ {fields} }} }}");
+    let workspace =
+        committed(&[("registrar.yaml", "include: [.]"), ("shop.avdl", &protocol("int id; Coupon coupon;"))]);
+
+    workspace.write("shop.avdl", protocol("int id;"));
+
+    workspace.expect(STRICT_CHECK, 1, r#"delete the record "Coupon""#).await;
 }
 
 #[tokio::test]
