@@ -27,3 +27,72 @@ impl Ownership {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn key(namespace: &str, name: &str) -> ObjectKey {
+        ObjectKey { namespace: namespace.into(), name: name.into() }
+    }
+
+    fn claimant(namespace: &str, name: &str, created: i64) -> Claimant {
+        Claimant {
+            object: key(namespace, name),
+            registry: key(namespace, "default"),
+            subject: "orders-value".into(),
+            created,
+            uid: format!("{namespace}/{name}"),
+        }
+    }
+
+    fn one_registry(_: &ObjectKey) -> Option<String> {
+        Some("http://registry:8081/".into())
+    }
+
+    #[test]
+    fn oldest_resource_owns_the_subject_until_it_is_removed() {
+        let mut all = Ownership::default();
+        assert_eq!(all.set(claimant("shop", "young", 20)), []);
+        assert_eq!(all.set(claimant("shop", "old", 10)), [key("shop", "young")]);
+        assert_eq!(all.claim(&key("shop", "old"), one_registry), Claim::Owner);
+        assert_eq!(all.claim(&key("shop", "young"), one_registry), Claim::Conflict { owner: "old".into() });
+        assert_eq!(all.remove(&key("shop", "old")), [key("shop", "young")]);
+        assert_eq!(all.claim(&key("shop", "young"), one_registry), Claim::Owner);
+    }
+
+    #[test]
+    fn smaller_uid_wins_when_creation_times_are_equal() {
+        let mut all = Ownership::default();
+        all.set(claimant("shop", "b", 10));
+        all.set(claimant("shop", "a", 10));
+        assert_eq!(all.claim(&key("shop", "a"), one_registry), Claim::Owner);
+    }
+
+    #[test]
+    fn conflict_hides_the_name_of_an_owner_in_another_namespace() {
+        let mut all = Ownership::default();
+        all.set(claimant("a", "mine", 10));
+        all.set(claimant("b", "mine", 20));
+        let owner = "a resource in another namespace".to_owned();
+        assert_eq!(all.claim(&key("b", "mine"), one_registry), Claim::Conflict { owner });
+    }
+
+    #[test]
+    fn same_subject_in_two_registries_is_not_a_conflict() {
+        let mut all = Ownership::default();
+        all.set(claimant("a", "mine", 10));
+        all.set(claimant("b", "mine", 20));
+        let apart = |registry: &ObjectKey| Some(registry.namespace.clone());
+        assert_eq!(all.claim(&key("b", "mine"), apart), Claim::Owner);
+    }
+
+    #[test]
+    fn a_claim_through_a_missing_registry_resource_does_not_count() {
+        let mut all = Ownership::default();
+        all.set(claimant("a", "mine", 10));
+        all.set(claimant("b", "mine", 20));
+        let only_b = |registry: &ObjectKey| (registry.namespace == "b").then(|| "r".to_owned());
+        assert_eq!(all.claim(&key("b", "mine"), only_b), Claim::Owner);
+    }
+}

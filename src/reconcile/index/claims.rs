@@ -176,3 +176,79 @@ impl Env {
 fn unnamed(key: &ObjectKey) -> String {
     format!("\0{}/{}", key.namespace, key.name)
 }
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use rstest::rstest;
+    use serde_json::{Value, json};
+
+    use super::*;
+    use crate::api::SchemaRegistry;
+    use crate::reconcile::dry_run::loaded::environment;
+    use crate::reconcile::dry_run::manifests::{MemoryStore, store};
+
+    /// A Schema for `shop.orders` that was created in this year, and uses the registry resource of its namespace.
+    fn schema(namespace: &str, name: &str, year: u32) -> Value {
+        let created = format!("{year}-01-01T00:00:00Z");
+        json!({
+            "metadata": {"namespace": namespace, "name": name, "uid": name, "creationTimestamp": created},
+            "spec": {"subject": "shop.orders", "schema": "\"int\""},
+        })
+    }
+
+    fn registered(mut schema: Value) -> Value {
+        let applied = json!({"fingerprint": "3:sha256:0", "version": 1, "id": 1});
+        schema["status"] = json!({"subject": "shop.orders", "lastApplied": applied});
+        schema
+    }
+
+    fn on_shared_registry(mut schema: Value) -> Value {
+        schema["spec"]["registryRef"] = json!({"kind": "ClusterSchemaRegistry", "name": "default"});
+        schema
+    }
+
+    /// The namespaces `shop` and `bank` reach one registry, `eu` another, and `lost` has no registry resource.
+    fn claim_of_second(schemas: [Value; 2]) -> Claim {
+        let objects = Arc::new(MemoryStore::default());
+        let access = json!([{"namespaceSelector": {}, "subjects": ["{namespace}.*"]}]);
+        for (namespace, spec) in [
+            (Some("shop"), json!({"urls": ["http://a"]})),
+            (Some("bank"), json!({"urls": ["http://a"]})),
+            (Some("eu"), json!({"urls": ["http://b"]})),
+            (None, json!({"urls": ["http://shared"], "access": access})),
+        ] {
+            let registry = json!({"metadata": {"namespace": namespace, "name": "default"}, "spec": spec});
+            store(&objects.registries, serde_json::from_value::<SchemaRegistry>(registry).unwrap());
+        }
+        let env = environment(objects.clone(), Default::default(), None);
+        let [_, second] = schemas.map(|schema| {
+            let schema: CachedSchema = serde_json::from_value::<Schema>(schema).unwrap().into();
+            let claimant = env.schema_claimant(&schema);
+            store(&objects.schemas, schema);
+            env.index().claims(ManagedKind::Schema).set(claimant.clone());
+            claimant.object
+        });
+        env.claim(ManagedKind::Schema, &second)
+    }
+
+    #[rstest]
+    #[case::older_wins([schema("shop", "b", 2020), schema("shop", "a", 2021)], Some("b"))]
+    #[case::younger_loses([schema("shop", "a", 2021), schema("shop", "b", 2020)], None)]
+    #[case::smaller_uid_breaks_a_tie([schema("shop", "a", 2020), schema("shop", "b", 2020)], Some("a"))]
+    #[case::registered_beats_older([registered(schema("shop", "a", 2021)), schema("shop", "b", 2020)], Some("a"))]
+    #[case::older_of_two_registered([registered(schema("shop", "a", 2021)), registered(schema("shop", "b", 2020))], None)]
+    #[case::other_namespace_is_not_named([schema("bank", "a", 2020), schema("shop", "b", 2021)], Some(FOREIGN_OWNER))]
+    #[case::other_registry([schema("eu", "a", 2020), schema("shop", "b", 2021)], None)]
+    #[case::missing_registry_resource([schema("lost", "a", 2020), schema("shop", "b", 2021)], None)]
+    #[case::older_without_access([schema("bank", "a", 2020), schema("shop", "b", 2021)].map(on_shared_registry), None)]
+    #[case::older_with_access([schema("shop", "a", 2020), schema("shop", "b", 2021)].map(on_shared_registry), Some("a"))]
+    fn second_schema_owns_the_subject_unless_the_first_ranks_higher(
+        #[case] schemas: [Value; 2],
+        #[case] owner: Option<&str>,
+    ) {
+        let expected = owner.map_or(Claim::Owner, |owner| Claim::Conflict { owner: owner.to_owned() });
+        assert_eq!(claim_of_second(schemas), expected);
+    }
+}

@@ -171,54 +171,12 @@ mod tests {
         }
     }
 
-    fn one_registry(_: &ObjectKey) -> Option<String> {
-        Some("http://registry:8081/".into())
-    }
-
     #[test]
-    fn oldest_resource_owns_the_subject_until_it_is_removed() {
+    fn new_or_removed_claim_requeues_the_other_claimants() {
         let mut all = Ownership::default();
         assert_eq!(all.set(claimant("shop", "young", 20)), []);
         assert_eq!(all.set(claimant("shop", "old", 10)), [key("shop", "young")]);
-        assert_eq!(all.claim(&key("shop", "old"), one_registry), Claim::Owner);
-        assert_eq!(all.claim(&key("shop", "young"), one_registry), Claim::Conflict { owner: "old".into() });
         assert_eq!(all.remove(&key("shop", "old")), [key("shop", "young")]);
-        assert_eq!(all.claim(&key("shop", "young"), one_registry), Claim::Owner);
-    }
-
-    #[test]
-    fn smaller_uid_wins_when_creation_times_are_equal() {
-        let mut all = Ownership::default();
-        all.set(claimant("shop", "b", 10));
-        all.set(claimant("shop", "a", 10));
-        assert_eq!(all.claim(&key("shop", "a"), one_registry), Claim::Owner);
-    }
-
-    #[test]
-    fn conflict_hides_the_name_of_an_owner_in_another_namespace() {
-        let mut all = Ownership::default();
-        all.set(claimant("a", "mine", 10));
-        all.set(claimant("b", "mine", 20));
-        let owner = "a resource in another namespace".to_owned();
-        assert_eq!(all.claim(&key("b", "mine"), one_registry), Claim::Conflict { owner });
-    }
-
-    #[test]
-    fn same_subject_in_two_registries_is_not_a_conflict() {
-        let mut all = Ownership::default();
-        all.set(claimant("a", "mine", 10));
-        all.set(claimant("b", "mine", 20));
-        let apart = |registry: &ObjectKey| Some(registry.namespace.clone());
-        assert_eq!(all.claim(&key("b", "mine"), apart), Claim::Owner);
-    }
-
-    #[test]
-    fn a_claim_through_a_missing_registry_resource_does_not_count() {
-        let mut all = Ownership::default();
-        all.set(claimant("a", "mine", 10));
-        all.set(claimant("b", "mine", 20));
-        let only_b = |registry: &ObjectKey| (registry.namespace == "b").then(|| "r".to_owned());
-        assert_eq!(all.claim(&key("b", "mine"), only_b), Claim::Owner);
     }
 
     #[test]
@@ -227,7 +185,7 @@ mod tests {
         all.set(claimant("shop", "old", 10));
         all.set(claimant("shop", "young", 20));
         assert_eq!(all.retain(|object| object.name != "old"), [key("shop", "young")]);
-        assert_eq!(all.claim(&key("shop", "young"), one_registry), Claim::Owner);
+        assert_eq!(all.of_subject("orders-value"), [key("shop", "young")]);
     }
 
     #[test]
