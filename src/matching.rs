@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use wildmatch::WildMatch;
 
 use crate::api::{LabelOperator, LabelRequirement, NamespaceSelector, SchemaRegistrySpec};
+use crate::schema::Subject;
 
 pub type Labels = BTreeMap<String, String>;
 
@@ -67,14 +68,14 @@ pub fn has_labels(labels: &Labels, wanted: Option<&Labels>, requirements: Option
 /// A subject's name within a context. None if it is in another one.
 pub fn relative_to<'a>(context: Option<&str>, subject: &'a str) -> Option<&'a str> {
     match context {
-        Some(context) => subject.strip_prefix(":.")?.strip_prefix(context)?.strip_prefix(':'),
-        None => Some(subject).filter(|subject| !subject.starts_with(":.")),
+        Some(context) => Subject::split_context(subject).and_then(|(own, name)| (own == context).then_some(name)),
+        None => Some(subject).filter(|subject| !Subject::has_context_prefix(subject)),
     }
 }
 
 /// Whether a pattern matches a subject. A wildcard matches outside `context` only if the pattern names a context.
 pub fn matches_subject(pattern: &str, context: Option<&str>, subject: &str) -> bool {
-    let name = if pattern.starts_with(":.") { Some(subject) } else { relative_to(context, subject) };
+    let name = if Subject::has_context_prefix(pattern) { Some(subject) } else { relative_to(context, subject) };
     name.is_some_and(|name| matches_glob(pattern, name))
 }
 

@@ -7,6 +7,7 @@ use crate::api::{
     SchemaRegistry, SchemaStatus, SchemaType,
 };
 use crate::registry::archive::model::id_space;
+use crate::schema::Subject;
 use crate::schema::sanitize::{Limit, one_line};
 
 /// The CRD's limit for `status.registryEpoch`.
@@ -180,7 +181,7 @@ pub fn of_consumer<'a>(
         return None;
     }
     let subject = status.alias_of.as_ref().or(status.subject.as_ref())?;
-    let subject = subject.strip_prefix(":.:").unwrap_or(subject);
+    let subject = Subject::strip_default_context(subject);
     Some(IdRecord {
         // A dry run invents ids that are negative.
         id: Id { context: id_space(subject, has_contexts), number: status.id.filter(|id| *id >= 0)? },
@@ -198,7 +199,7 @@ pub fn of_consumer<'a>(
 pub fn subject_of<'a>(schema: &'a Schema, status: &'a SchemaStatus) -> &'a str {
     let subject = status.subject.as_ref().or(schema.spec.subject.as_ref()).or(schema.metadata.name.as_ref());
     let Some(subject) = subject else { return "" };
-    subject.strip_prefix(":.:").unwrap_or(subject)
+    Subject::strip_default_context(subject)
 }
 
 fn is_listed_as_missing(status: &SchemaStatus, id: i64, fingerprint: &str) -> bool {

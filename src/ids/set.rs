@@ -6,6 +6,8 @@ use std::str::FromStr;
 
 use serde::{Deserialize, Serialize};
 
+use crate::schema::Subject;
+
 /// A schema id. Each context numbers its own.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Id<'a> {
@@ -128,8 +130,7 @@ impl FromStr for IdSet {
             let (context, after_context) = split_context(rest);
             let (numbers, others) = after_context.split_once(',').unwrap_or((after_context, ""));
             let (first, last) = parse_range(numbers).ok_or_else(|| IdSetError(format!("{context}{numbers}")))?;
-            // `:.:` is the explicit name of the default context.
-            let context = if context == ":.:" { "" } else { context };
+            let context = if context == Subject::DEFAULT_CONTEXT { "" } else { context };
             ranges.push(Range { context: context.to_owned(), first, last });
             rest = others.trim_start();
         }
@@ -139,8 +140,7 @@ impl FromStr for IdSet {
 
 /// Splits `:.eu:2,5` into `:.eu:` and `2,5`. The first part is empty if the text does not start with a context.
 fn split_context(text: &str) -> (&str, &str) {
-    let Some(after_opening) = text.strip_prefix(":.") else { return ("", text) };
-    let Some((_name, rest)) = after_opening.split_once(':') else { return ("", text) };
+    let Some((_name, rest)) = Subject::split_context(text) else { return ("", text) };
     text.split_at(text.len() - rest.len())
 }
 

@@ -90,7 +90,7 @@ impl Client {
         };
         let name = match scope {
             SettingsScope::Global => return self.request(Endpoint(method, root), root, query, body).await,
-            SettingsScope::Context(context) => format!(":.{context}:"),
+            SettingsScope::Context(context) => Subject::context_prefix(context),
             SettingsScope::Subject(subject) => subject.to_string(),
         };
         let reply =

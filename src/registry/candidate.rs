@@ -46,7 +46,7 @@ impl Client {
     /// The subject name to send for a reference from `from`.
     pub(super) fn spelling(&self, from: &Subject, referenced: &str) -> String {
         let is_understood = self.dialect().quirks.resolves_references_in_context
-            || (referenced.starts_with(":.") && !self.lacks_contexts());
+            || (Subject::has_context_prefix(referenced) && !self.lacks_contexts());
         if is_understood { referenced.to_owned() } else { from.qualify(referenced) }
     }
 

@@ -115,8 +115,9 @@ impl Client {
         subject: &Subject,
         id: i64,
     ) -> Result<Option<Vec<LiveUse>>, RegistryError> {
-        let scope =
-            context.map(|context| format!("&subject={}", segment(&format!(":.{context}:")))).unwrap_or_default();
+        let scope = context
+            .map(|context| format!("&subject={}", segment(&Subject::context_prefix(context))))
+            .unwrap_or_default();
         let (path, query) = (format!("/schemas/ids/{id}/versions"), format!("deleted=true{scope}"));
         let uses = self.list::<Use>("/schemas/ids/{id}/versions", &path, &query).await?;
         let referenced = subject.without_default_context();

@@ -74,8 +74,9 @@ impl Client {
         offset: usize,
         limit: usize,
     ) -> Result<Vec<Stored>, RegistryError> {
-        let prefix =
-            context.map(|context| format!("&subjectPrefix={}", segment(&format!(":.{context}:")))).unwrap_or_default();
+        let prefix = context
+            .map(|context| format!("&subjectPrefix={}", segment(&Subject::context_prefix(context))))
+            .unwrap_or_default();
         let listing = self.dialect().listing;
         let is_too_large = &self.inner.is_listing_too_large;
         if listing.method == ListMethod::Whole && (offset > 0 || is_too_large.load(Ordering::Relaxed)) {
@@ -143,9 +144,12 @@ impl Client {
         // A registry without contexts does not resolve a reference relative to the subject's prefix, so mark it as
         // absolute.
         if self.lacks_contexts() && asked.context().is_some() {
-            let unqualified =
-                body.references.iter_mut().flatten().filter(|reference| !reference.subject.starts_with(":."));
-            unqualified.for_each(|reference| reference.subject.insert_str(0, ":.:"));
+            let unqualified = body
+                .references
+                .iter_mut()
+                .flatten()
+                .filter(|reference| !Subject::has_context_prefix(&reference.subject));
+            unqualified.for_each(|reference| reference.subject.insert_str(0, Subject::DEFAULT_CONTEXT));
         }
         Ok(body)
     }
@@ -248,11 +252,10 @@ enum AnsweredSubject {
 
 fn described(answered: &str, asked: &Subject) -> AnsweredSubject {
     let asked = asked.without_default_context();
-    let in_context = |answered: &str| answered.split_once(':').is_some_and(|(_, name)| name == asked);
-    match answered.strip_prefix(":.") {
+    match Subject::split_context(answered) {
         _ if answered == asked => AnsweredSubject::Asked,
-        Some(rest) if rest.strip_prefix(':') == Some(asked) => AnsweredSubject::Asked,
-        Some(rest) if in_context(rest) => AnsweredSubject::OtherContext,
+        Some(("", name)) if name == asked => AnsweredSubject::Asked,
+        Some((_, name)) if name == asked => AnsweredSubject::OtherContext,
         _ => AnsweredSubject::Another,
     }
 }

@@ -40,6 +40,37 @@ pub enum SubjectError {
     DotSegment(String),
 }
 
+/// A name that starts with this names its context, as in `:.eu:orders`.
+const CONTEXT_START: &str = ":.";
+
+/// These take any name, because a registry's answers and a status may have names that are no valid subjects.
+impl Subject {
+    /// The explicit prefix of the default context: `:.:orders` is `orders`.
+    pub(crate) const DEFAULT_CONTEXT: &str = ":.:";
+
+    /// The scope above all contexts.
+    pub(crate) const ALL_CONTEXTS: &str = ":.__GLOBAL:";
+
+    /// Whether a name starts with a context, which may be the default one.
+    pub(crate) fn has_context_prefix(name: &str) -> bool {
+        name.starts_with(CONTEXT_START)
+    }
+
+    /// Splits `:.eu:orders` into `eu` and `orders`. The default context is empty. None without a whole prefix.
+    pub(crate) fn split_context(name: &str) -> Option<(&str, &str)> {
+        name.strip_prefix(CONTEXT_START)?.split_once(':')
+    }
+
+    /// Such as `:.eu:`, which also addresses the context's own settings.
+    pub(crate) fn context_prefix(context: &str) -> String {
+        format!("{CONTEXT_START}{context}:")
+    }
+
+    pub(crate) fn strip_default_context(name: &str) -> &str {
+        name.strip_prefix(Subject::DEFAULT_CONTEXT).unwrap_or(name)
+    }
+}
+
 impl Subject {
     /// Accepts any name that a registry can store and address.
     pub fn parse(name: &str) -> Result<Subject, SubjectError> {
@@ -54,8 +85,8 @@ impl Subject {
         }
         // Confluent applies a setting for `:.name:` or `:.name` to the whole context.
         let is_context =
-            name.strip_prefix(":.").is_some_and(|rest| rest.split_once(':').is_none_or(|it| it.1.is_empty()));
-        if is_context || ["__GLOBAL", "__EMPTY"].contains(&name) || name.starts_with(":.__GLOBAL:") {
+            Subject::has_context_prefix(name) && Subject::split_context(name).is_none_or(|(_, rest)| rest.is_empty());
+        if is_context || ["__GLOBAL", "__EMPTY"].contains(&name) || name.starts_with(Subject::ALL_CONTEXTS) {
             return Err(SubjectError::Reserved(name.to_owned()));
         }
         if name == "." || name == ".." {
@@ -71,19 +102,20 @@ impl Subject {
 
     /// The name of the context, unless it is the default one.
     pub(crate) fn context(&self) -> Option<&str> {
-        Some(self.0.strip_prefix(":.")?.split_once(':')?.0).filter(|context| !context.is_empty())
+        let (context, _) = Subject::split_context(&self.0)?;
+        (!context.is_empty()).then_some(context)
     }
 
     /// The name within its context.
     pub(crate) fn without_context(&self) -> &str {
-        self.0.strip_prefix(":.").and_then(|rest| rest.split_once(':')).map_or(&self.0, |(_, name)| name)
+        Subject::split_context(&self.0).map_or(&self.0, |(_, name)| name)
     }
 
     /// The full name of a subject that this one references. An unqualified name is in this subject's context.
     pub(crate) fn qualify(&self, referenced: &str) -> String {
         match self.context() {
-            Some(context) if !referenced.starts_with(":.") => format!(":.{context}:{referenced}"),
-            _ => referenced.strip_prefix(":.:").unwrap_or(referenced).to_owned(),
+            Some(context) if !Subject::has_context_prefix(referenced) => Subject::context_prefix(context) + referenced,
+            _ => Subject::strip_default_context(referenced).to_owned(),
         }
     }
 
@@ -94,10 +126,7 @@ impl Subject {
 
     /// The name without the default context, which a registry adds by itself: `:.:orders` is `orders`.
     pub fn without_default_context(&self) -> &str {
-        match self.0.strip_prefix(":.:") {
-            Some("") | None => &self.0,
-            Some(rest) => rest,
-        }
+        Subject::strip_default_context(&self.0)
     }
 }
 

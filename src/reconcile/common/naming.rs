@@ -88,7 +88,7 @@ pub(crate) fn in_context(name: String, context: Option<&str>) -> Result<String, 
     let Ok(subject) = Subject::parse(&name) else { return Ok(name) };
     match subject.context() {
         Some(own) if own == context => Ok(name),
-        None if !name.starts_with(":.") => Ok(format!(":.{context}:{name}")),
+        None if !Subject::has_context_prefix(&name) => Ok(Subject::context_prefix(context) + &name),
         _ => Err(NamingError::OtherContext { subject: name, context: context.to_owned() }),
     }
 }

@@ -59,7 +59,7 @@ impl Writer {
         for arrival in arrivals {
             let subject = match scope {
                 SettingsScope::Subject(subject) => subject.to_string(),
-                SettingsScope::Context(context) => format!(":.{context}:"),
+                SettingsScope::Context(context) => Subject::context_prefix(context),
                 SettingsScope::Global => String::new(),
             };
             self.log.arrival(&subject, &arrival);

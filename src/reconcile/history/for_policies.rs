@@ -163,8 +163,7 @@ pub fn policy_version(stored: &Stored, references: &[NamedReference]) -> Version
 }
 
 fn fetched_import(NamedReference { name, stored }: &NamedReference) -> Import {
-    // `:.:` names the default context.
-    let subject = stored.subject.strip_prefix(":.:").unwrap_or(&stored.subject);
+    let subject = Subject::strip_default_context(&stored.subject);
     Import { name: name.clone(), subject: subject.to_owned(), text: Some(stored.text.clone()) }
 }
 

@@ -17,7 +17,7 @@ use crate::schema::{SchemaId, Version};
 /// The scope of `/config` and `/mode`. It covers the default context.
 pub const GLOBAL: &str = "";
 /// The scope above all contexts.
-pub const ALL_CONTEXTS: &str = ":.__GLOBAL:";
+pub const ALL_CONTEXTS: &str = Subject::ALL_CONTEXTS;
 
 /// The subject, in each context, of the placeholders with which a restore reserves ids.
 pub const RESERVED_IDS: &str = "schema-registrar.reserved-ids";
@@ -106,9 +106,9 @@ impl ArchivedVersion {
 
     /// The version that one of its references points to.
     pub fn target_of(&self, reference: &ArchivedReference) -> VersionKey {
-        let subject = match reference.subject.strip_prefix(":.:") {
+        let subject = match reference.subject.strip_prefix(Subject::DEFAULT_CONTEXT) {
             Some(in_default_context) => in_default_context.to_owned(),
-            None if reference.subject.starts_with(":.") => reference.subject.clone(),
+            None if Subject::has_context_prefix(&reference.subject) => reference.subject.clone(),
             None => format!("{}{}", context_scope(&self.subject), reference.subject),
         };
         VersionKey { subject, version: reference.version }
@@ -131,8 +131,10 @@ pub struct OwnSettings {
 
 /// The scope of a subject's context, such as `:.eu:`, or [`GLOBAL`] for the default context.
 pub fn context_scope(subject: &str) -> &str {
-    let name_length = subject.strip_prefix(":.").and_then(|rest| rest.find(':')).filter(|length| *length > 0);
-    name_length.map_or(GLOBAL, |length| &subject[..length + ":.:".len()])
+    match Subject::split_context(subject) {
+        None | Some(("", _)) => GLOBAL,
+        Some((_, name)) => &subject[..subject.len() - name.len()],
+    }
 }
 
 /// The scope in which a subject's ids are unique.
@@ -176,7 +178,7 @@ impl<'a> Addressed<'a> {
         match scope {
             GLOBAL => Some(Addressed::Wide(SettingsScope::Global)),
             _ if is_subject(scope) => Subject::parse(scope).ok().map(Addressed::Subject),
-            _ => Some(Addressed::Wide(SettingsScope::Context(&scope[":.".len()..scope.len() - 1]))),
+            _ => Subject::split_context(scope).map(|(context, _)| Addressed::Wide(SettingsScope::Context(context))),
         }
     }
 

@@ -118,7 +118,7 @@ impl Reader {
     pub async fn contexts(&self) -> Result<Vec<String>, RegistryError> {
         let names: Vec<String> = self.0.list("/contexts", "/contexts", "").await?;
         let named = names.iter().map(|name| name.trim_matches([':', '.'])).filter(|name| !name.is_empty());
-        Ok(named.map(|name| format!(":.{name}:")).collect())
+        Ok(named.map(Subject::context_prefix).collect())
     }
 
     /// The version numbers of a subject, with or without the soft-deleted ones.
@@ -232,8 +232,9 @@ impl Reader {
     /// Without contexts, a reference is not relative to a prefix like `:.eu:` in the referring subject's name.
     pub(super) fn absolute(&self, from: &str, mut references: Vec<ArchivedReference>) -> Vec<ArchivedReference> {
         if !self.has_contexts() && context_scope(from) != GLOBAL {
-            let unqualified = references.iter_mut().filter(|reference| !reference.subject.starts_with(":."));
-            unqualified.for_each(|reference| reference.subject.insert_str(0, ":.:"));
+            let unqualified =
+                references.iter_mut().filter(|reference| !Subject::has_context_prefix(&reference.subject));
+            unqualified.for_each(|reference| reference.subject.insert_str(0, Subject::DEFAULT_CONTEXT));
         }
         references
     }

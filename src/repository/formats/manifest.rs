@@ -8,6 +8,7 @@ use serde_json::Value;
 use crate::api::{Level, SchemaType, UnknownWord};
 use crate::compat::advice::Advice;
 use crate::reconcile::common::naming::schema_subject;
+use crate::schema::Subject;
 
 /// A Schema in a file.
 #[derive(Debug)]
@@ -42,7 +43,7 @@ impl DeclaredSettings {
                 Value::Null => spec["subject"].as_str().or(resource["metadata"]["name"].as_str()).map(str::to_owned),
                 _ => derived(),
             };
-            let subject = subject.map(|name| name.strip_prefix(":.:").unwrap_or(&name).to_owned());
+            let subject = subject.map(|name| Subject::strip_default_context(&name).to_owned());
             (subject, spec["registryRef"]["name"].as_str().unwrap_or("default").to_owned())
         };
         let configs = documents

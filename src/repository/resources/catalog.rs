@@ -21,9 +21,6 @@ use crate::reconcile::schema::references::pinned_version;
 use crate::registry::Stored;
 use crate::schema::{CanonicalForm, Reading, SchemaId, Subject, Version};
 
-/// `:.:orders` and `orders` are the same subject.
-const DEFAULT_CONTEXT_PREFIX: &str = ":.:";
-
 const BYTE_ORDER_MARK: char = '\u{feff}';
 
 /// A Schema's text with everything that it references.
@@ -113,10 +110,7 @@ impl Catalog {
                 None => config_subject(resource.config()?, context),
             },
         };
-        Some(
-            name.map(|name| name.strip_prefix(DEFAULT_CONTEXT_PREFIX).unwrap_or(&name).to_owned())
-                .map_err(InputError::Naming),
-        )
+        Some(name.map(|name| Subject::strip_default_context(&name).to_owned()).map_err(InputError::Naming))
     }
 
     /// The resource and the JSON pointer that hold a Schema's text.

@@ -215,7 +215,9 @@ impl CanonicalForm {
     /// registry without contexts.
     fn in_own_context(&self) -> References {
         let place = |(name, subject, version): (String, String, i64)| match &self.context {
-            Some(context) if !subject.starts_with(":.") => (name, format!(":.{context}:{subject}"), version),
+            Some(context) if !Subject::has_context_prefix(&subject) => {
+                (name, Subject::context_prefix(context) + &subject, version)
+            }
             _ => (name, subject, version),
         };
         self.references.iter().cloned().map(place).collect()

@@ -7,7 +7,7 @@ use std::sync::LazyLock;
 use syn::visit::{self, Visit};
 
 /// A module may import only those before it.
-const LAYERS: &str = "sync signals backoff codes api matching schema compat::model compat::check compat::source compat::explain compat::formats \
+const LAYERS: &str = "sync signals backoff codes api schema matching compat::model compat::check compat::source compat::explain compat::formats \
     compat::verdicts compat::hint compat::diff compat::decoding compat::consumer compat::advice compat::assess \
     compat::facade compat policy registry ids reconcile backup telemetry controller repository gate cli released";
 
@@ -317,6 +317,11 @@ fn plan_merges_no_reports_by_their_codes() {
 fn report_entry_has_only_the_keys_of_the_json() {
     let [module] = modules_with("gate", "struct ReportEntry")[..] else { panic!("one module defines it") };
     assert_eq!(modules_with(module, "serde(skip)"), [""; 0]);
+}
+
+#[test]
+fn only_the_subject_spells_the_prefix_of_a_context() {
+    assert_eq!(modules_with("", "\":."), ["schema::subject"]);
 }
 
 #[test]

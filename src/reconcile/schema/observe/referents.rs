@@ -170,7 +170,8 @@ pub fn referent(
     };
 
     // Without the `:.:` prefix, the registry would look the subject up in the context of the referring subject.
-    let prefix = if from_subject.context().is_some() && subject.context().is_none() { ":.:" } else { "" };
+    let prefix =
+        if from_subject.context().is_some() && subject.context().is_none() { Subject::DEFAULT_CONTEXT } else { "" };
     let available = match state_from_status(target, env) {
         AvailableVersion::Current(_) if is_about_to_follow(target, env) => AvailableVersion::Pending { schema },
         available => available,
