@@ -57,6 +57,8 @@ impl Warned {
                 // In a project, a file without a subject has a warning already.
                 ChangeProblem::UnnamedSubject(_) if resource.source.role != Role::Loose => continue,
                 ChangeProblem::UnnamedSubject(_) => *has_refused_base,
+                // Like the other warnings about a Schema's settings, this one needs a base.
+                ChangeProblem::ReadOnly { .. } if base.is_none() => continue,
                 _ => false,
             };
             let (message, location) = problem.warning(resource);
