@@ -402,8 +402,8 @@ mod tests {
     #[rstest]
     #[case::all_is_well(&[ORDERS], "")]
     #[case::no_file(&[], "NothingFound")]
-    #[case::paused(&[("a.yaml", &schema("a, annotations: {schemaregistrar.dev/paused: 'true'}", ""))], "AllSkipped")]
-    #[case::two_registries(&[("a.yaml", &schema("a", "")), ("b.yaml", &schema("b", "registryRef: {name: eu}"))], "SeveralRegistries")]
+    #[case::paused(&[("a.yaml", &*schema("a, annotations: {schemaregistrar.dev/paused: 'true'}", ""))], "AllSkipped")]
+    #[case::two_registries(&[("a.yaml", &*schema("a", "")), ("b.yaml", &*schema("b", "registryRef: {name: eu}"))], "SeveralRegistries")]
     #[case::two_global_levels(
         &[
             ("a/registrar.yaml", "{include: [.], globalCompatibility: FULL}"),
@@ -413,9 +413,9 @@ mod tests {
         ],
         "SeveralGlobalLevels"
     )]
-    #[case::variable_in_the_subject(&[("a.yaml", &schema("a", "subject: '${TEAM}.a'"))], "UnfilledVariable")]
+    #[case::variable_in_the_subject(&[("a.yaml", &*schema("a", "subject: '${TEAM}.a'"))], "UnfilledVariable")]
     #[case::observed_registry(
-        &[("a.yaml", &schema("a", "")), ("r.yaml", &manifest("SchemaRegistry", "default", "urls: ['http://r'], management: Observe"))],
+        &[("a.yaml", &*schema("a", "")), ("r.yaml", &*manifest("SchemaRegistry", "default", "urls: ['http://r'], management: Observe"))],
         "RegistryNotWritten"
     )]
     fn files_alone(#[case] files: &[(&str, &str)], #[case] expected: &str) {
@@ -428,10 +428,10 @@ mod tests {
     #[case::named_subject(&[ORDERS], Action::Create, "", "")]
     #[case::unnamed_subject(&[UNNAMED], Action::Create, "UnnamedSubject", "")]
     #[case::unnamed_subject_exists(&[UNNAMED], Action::Unchanged, "", "")]
-    #[case::override_without_a_level(&[("a.yaml", &schema("a", ""))], Action::Update, "UndeclaredLevel", "")]
-    #[case::override_with_a_level(&[("a.yaml", &schema("a", "compatibility: FULL"))], Action::Update, "", "")]
+    #[case::override_without_a_level(&[("a.yaml", &*schema("a", ""))], Action::Update, "UndeclaredLevel", "")]
+    #[case::override_with_a_level(&[("a.yaml", &*schema("a", "compatibility: FULL"))], Action::Update, "", "")]
     #[case::read_only(
-        &[("a.yaml", &schema("a", "")), ("c.yaml", &manifest("SubjectConfig", "a", "mode: READONLY"))],
+        &[("a.yaml", &*schema("a", "")), ("c.yaml", &*manifest("SubjectConfig", "a", "mode: READONLY"))],
         Action::Create,
         "ReadOnly",
         "ReadOnly"
@@ -469,13 +469,13 @@ mod tests {
     )]
     fn dry_run_of_apply(
         #[case] file: (&str, &str),
-        #[case] finding: Option<Diagnostic>,
-        #[case] edit: fn(&mut DryRun<'_>),
+        #[case] found: Option<Diagnostic>,
+        #[case] edit: impl Fn(&mut DryRun<'_>),
         #[case] expected: &str,
     ) {
         let head = revision(&[file]);
         let mut checked = verdicts(&head, Action::Create);
-        checked[0].1.findings = Vec::from_iter(finding);
+        checked[0].1.findings = Vec::from_iter(found);
         let result = UnitResult { checked: checked.clone(), ..UnitResult::default() };
         let mut run = DryRun {
             checked: &checked,
