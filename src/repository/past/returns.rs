@@ -9,7 +9,8 @@ use std::rc::Rc;
 
 use super::revision::PlacedSchema;
 use crate::api::SchemaType;
-use crate::repository::formats::file_names::is_candidate;
+use crate::repository::formats::document::{API_GROUP_PREFIX, parse_values};
+use crate::repository::formats::file_names::{PROJECT_FILE, is_candidate};
 use crate::repository::paths::file_name;
 use crate::repository::resources::parsed;
 use crate::repository::tree::commit::Commit;
@@ -17,12 +18,16 @@ use crate::repository::tree::git::{ChangedPath, LogEntry};
 use crate::repository::tree::{MAX_MIB, Tree};
 use crate::schema::CanonicalForm;
 
+/// The keys of registrar.yaml that decide which files a subject's text is made of.
+const LAYOUT_KEYS: [&str; 5] = ["include", "exclude", "subject", "rules", "avroTypes"];
+
 /// None if the file is absent, or does not parse.
 type Text = Option<Rc<CanonicalForm>>;
 
 /// The question about one Schema.
 pub struct ReturnSearch {
     schema_type: SchemaType,
+    project_file: Option<PathBuf>,
     /// The Schema's own file, and then those of its shared types.
     files: Vec<FollowedFile>,
     /// The commit that has introduced the oldest recent text, until the search has reached it.
@@ -50,7 +55,9 @@ impl ReturnSearch {
         let followed =
             |path| FollowedFile { path, is_followed: true, text: None, recent: Vec::new(), remaining_texts: limit };
         let schema = recent.first().and_then(|placed| placed.resource.schema());
+        let project = recent.first().and_then(|placed| placed.resource.source.project.as_ref());
         ReturnSearch {
+            project_file: project.map(|project| project.file.clone()),
             schema_type: schema.map(|schema| schema.spec.schema_type).unwrap_or_default(),
             may_have_returned: paths.is_none().then_some(true),
             files: paths.into_iter().flatten().map(followed).collect(),
@@ -64,6 +71,16 @@ impl ReturnSearch {
         self.files.iter().any(|file| text_in(one, &file.path) != text_in(other, &file.path))
     }
 
+    /// Whether the commit that changes the own file may have taken text out of a manifest, or out of that file.
+    fn may_have_had_other_source(&self, own: &ChangedPath, trees: &Trees<'_>) -> bool {
+        if own.before.is_none() {
+            return trees.changes.iter().any(|change| was_manifest(change, trees.parent));
+        }
+        // An inlined type gives the same version as one that the own file defines.
+        let is_added = |file: &FollowedFile| trees.commit.has_file(&file.path) && !trees.parent.has_file(&file.path);
+        self.schema_type == SchemaType::Avro && self.files[1..].iter().any(is_added)
+    }
+
     /// Moves the file at `position` to the parent of a commit that changes it.
     fn step_back(&mut self, position: usize, change: &ChangedPath, trees: &Trees<'_>) {
         let schema_type = self.schema_type;
@@ -71,6 +88,10 @@ impl ReturnSearch {
             parsed::canonical_form(schema_type, &tree.text(path, MAX_MIB)?.ok()?.into())
         };
         let is_own = position == 0;
+        if is_own && self.may_have_had_other_source(change, trees) {
+            self.may_have_returned = Some(true);
+            return;
+        }
         let file = &mut self.files[position];
         let sources = if change.before.is_some() { vec![change] } else { possible_sources(change, trees.changes) };
         let source = match sources[..] {
@@ -94,8 +115,13 @@ impl ReturnSearch {
                 return;
             }
         }
+        let older = text_in(trees.parent, &source.path);
+        // It replaces a file of another format, such as a manifest.
+        if older.is_none() && source.path != file.path {
+            self.may_have_returned = Some(true);
+            return;
+        }
         file.path.clone_from(&source.path);
-        let older = text_in(trees.parent, &file.path);
         if older == file.text {
             return;
         }
@@ -176,6 +202,14 @@ impl<'a> ReturnSearches<'a> {
             }
         }
 
+        for change in entry.changes.iter().filter(|change| changes_layout(change, commit, parent)) {
+            for (search_id, search) in self.searches.iter_mut().enumerate() {
+                if search.project_file.as_ref() == Some(&change.path) && self.undecided.remove(&search_id) {
+                    search.may_have_returned = Some(true);
+                }
+            }
+        }
+
         // A file that this commit has moved gets its earlier path only after all changes have been matched.
         let mut changed = Vec::new();
         for change in &entry.changes {
@@ -237,6 +271,24 @@ fn schema_files(revisions: &[&PlacedSchema]) -> Option<Vec<PathBuf>> {
         }
     }
     Some(files)
+}
+
+/// Whether this is an edit of registrar.yaml after which other files may make up a subject.
+fn changes_layout(change: &ChangedPath, commit: &Commit, parent: &Commit) -> bool {
+    if file_name(&change.path) != PROJECT_FILE || change.before.is_none() {
+        return false;
+    }
+    let layout_in = |tree: &Commit| {
+        let project = parse_values(&tree.text(&change.path, MAX_MIB)?.ok()?).ok()?.into_iter().next()?;
+        Some(LAYOUT_KEYS.map(|key| project.get(key).cloned()))
+    };
+    layout_in(commit) != layout_in(parent)
+}
+
+fn was_manifest(change: &ChangedPath, parent: &Commit) -> bool {
+    let is_yaml = change.path.extension().is_some_and(|extension| extension == "yaml" || extension == "yml");
+    is_yaml
+        && parent.text(&change.path, MAX_MIB).and_then(Result::ok).is_some_and(|text| text.contains(API_GROUP_PREFIX))
 }
 
 fn is_reached_by_link(path: &Path, commit: &Commit) -> bool {

@@ -83,6 +83,24 @@ async fn reverted_release_is_named_although_nothing_is_written() {
 }
 
 #[tokio::test]
+async fn release_is_reverted_by_a_return_to_the_text_of_a_former_manifest() {
+    let setting = Setting::on(Flavour::Confluent).await;
+    setting.workspace.write("registrar.yaml", KEYS);
+    setting.workspace.write("schemas/orders.yaml", manifest("orders-value", "", &record("Order", A)));
+    setting.workspace.commit();
+    setting.workspace.remove("schemas/orders.yaml");
+    setting.release("v1", B);
+    setting.apply("--new-registry", 0, "1 new").await;
+    setting.release("v2", C);
+    setting.commit_orders(A);
+    setting.release("v3", "id:string y:int=0");
+
+    setting.apply("", 0, "release v2 is left out, because it was reverted").await;
+
+    assert_eq!(setting.sizes("orders-value"), [2, 2]);
+}
+
+#[tokio::test]
 async fn pre_releases_and_tags_without_the_key_do_not_count() {
     let setting = Setting::with_releases(Flavour::Confluent, "include: [schemas]").await;
     setting.release("v1", B);

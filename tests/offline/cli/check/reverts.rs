@@ -130,3 +130,63 @@ async fn revert_is_found_after_a_move_and_in_another_layout(#[values(false, true
 
     workspace.expect("check --against-git HEAD", 0, PASSES).await;
 }
+
+/// Each commit is a list of files. An empty text deletes its file.
+async fn check_last_commit(commits: &[&[(&str, &str)]], expected: &str) {
+    let workspace = Workspace::new();
+    for files in commits {
+        for (path, text) in *files {
+            if text.is_empty() { workspace.remove(path) } else { workspace.write(path, text) }
+        }
+        workspace.commit();
+    }
+    workspace.expect("check --against-git HEAD~1", 0, expected).await;
+}
+
+#[rstest]
+#[case::deleted(false)]
+#[case::kept_for_another_schema(true)]
+#[tokio::test]
+async fn revert_is_found_in_the_manifest_that_a_file_replaced(#[case] keeps_manifest: bool) {
+    let [a, b] = [symbols(&["A"]), symbols(&["A", "B"])];
+    let other = if keeps_manifest { manifest("users-value", "", &a) } else { String::new() };
+    let [with_a, with_b] =
+        [&a, &b].map(|text| format!("{}---\n{other}", manifest("orders-value", "readyWhen: Registered", text)));
+    let commits: [&[(&str, &str)]; 4] = [
+        &[("registrar.yaml", &format!("include: [.]\n{REGISTERED}")), ("all.yaml", &with_a)],
+        &[("all.yaml", &with_b)],
+        &[("all.yaml", &other), ("orders-value.avsc", &b)],
+        &[("orders-value.avsc", &a)],
+    ];
+    check_last_commit(&commits, PASSES).await;
+}
+
+#[tokio::test]
+async fn revert_is_found_in_the_folder_that_was_included_before() {
+    let [a, b] = [symbols(&["A"]), symbols(&["A", "B"])];
+    let commits: [&[(&str, &str)]; 5] = [
+        &[("registrar.yaml", &format!("include: [v1]\n{REGISTERED}")), ("v1/orders-value.avsc", &a)],
+        &[("v1/orders-value.avsc", &b)],
+        &[("v2/orders-value.avsc", &b)],
+        &[("registrar.yaml", &format!("include: [v2]\n{REGISTERED}"))],
+        &[("v2/orders-value.avsc", &a)],
+    ];
+    check_last_commit(&commits, PASSES).await;
+}
+
+#[tokio::test]
+async fn revert_is_found_from_before_a_type_got_its_own_file() {
+    let [a, b] = [symbols(&["A"]), symbols(&["A", "B"])];
+    let user =
+        |status: &str| format!(r#"{{"type":"record","name":"Order","fields":[{{"name":"s","type":{status}}}]}}"#);
+    let commits: [&[(&str, &str)]; 4] = [
+        &[
+            ("registrar.yaml", &format!("include: [.]\navroTypes: Inline\n{REGISTERED}")),
+            ("orders-value.avsc", &user(&a)),
+        ],
+        &[("orders-value.avsc", &user(&b))],
+        &[("orders-value.avsc", &user(r#""Status""#)), ("Status.avsc", &b)],
+        &[("Status.avsc", &a)],
+    ];
+    check_last_commit(&commits, PASSES).await;
+}
