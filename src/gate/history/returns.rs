@@ -38,17 +38,23 @@ impl TimesLatest {
         }
     }
 
-    /// Counts the returns to the latest version of a Schema's subject. `line` is the Schema's history.
+    /// Counts the returns to the latest version of a Schema's subject. `whole_line` reads the Schema's history.
     pub async fn in_registry(
         placed: &PlacedSchema,
-        line: &[Version],
+        whole_line: impl FnOnce() -> Result<Vec<Version>, CommandError>,
         connection: &Connection,
     ) -> Result<TimesLatest, CommandError> {
-        let versions = registered_versions(placed, line, connection).await?;
-        let Some(latest @ RegisteredVersion { form: Some(latest_form), .. }) = versions.first() else {
+        let mut versions = registered_versions(placed, connection).await?;
+        let Some(RegisteredVersion { form: Some(latest_form), references, .. }) = versions.first() else {
             // Without a latest text that can be compared, assume that it was registered once.
             return Ok(TimesLatest { to_text: 1, to_version: 1 });
         };
+        let latest_form = &latest_form.clone();
+        // Only then do the pins of earlier commits change the count.
+        if versions.iter().any(|version| version.has_text(latest_form) && version.references != *references) {
+            forget_unpinned_numbers(&mut versions, placed, &whole_line()?);
+        }
+        let latest = &versions[0];
         Ok(TimesLatest {
             to_text: count_runs(versions.iter().map(|version| version.has_text(latest_form))),
             to_version: count_runs(versions.iter().map(|version| {
@@ -64,7 +70,6 @@ impl TimesLatest {
 struct RegisteredVersion {
     /// None if the text cannot be parsed. It then equals no other text.
     form: Option<CanonicalForm>,
-    /// Only a pinned reference keeps its version number.
     references: Vec<StoredReference>,
     contract: Contract,
 }
@@ -78,23 +83,15 @@ impl RegisteredVersion {
 /// Reads the versions of a Schema's subject, newest first.
 async fn registered_versions(
     placed: &PlacedSchema,
-    line: &[Version],
     connection: &Connection,
 ) -> Result<Vec<RegisteredVersion>, CommandError> {
     let subject = Subject::parse(&placed.subject).map_err(|error| CommandError::Usage(error.to_string()))?;
     let has_contract = placed.resource.schema().is_some_and(|schema| has_contract(&schema.spec));
-    let revisions = line.iter().map(|version| &version.placed).chain([placed]);
-    let declared = revisions.filter_map(|placed| placed.resource.schema()).flat_map(|schema| &schema.spec.references);
-    let pinned: Vec<_> = declared.filter(|reference| pinned_version(reference).is_some()).collect();
 
     let mut versions = Vec::new();
     for mut stored in live_versions(&subject, connection).await?.into_iter().rev() {
-        // An unpinned reference moves when the referenced file is reverted, which this Schema's history does not show.
         for reference in &mut stored.references {
             reference.subject = subject.qualify(&reference.subject);
-            if pinned.iter().all(|pin| pin.name != reference.name) {
-                reference.version = None;
-            }
         }
         let contract =
             if has_contract { connection.contract(&subject, stored.version).await? } else { Default::default() };
@@ -102,6 +99,18 @@ async fn registered_versions(
         versions.push(RegisteredVersion { form, references: stored.references, contract });
     }
     Ok(versions)
+}
+
+/// An unpinned reference moves when the referenced file is reverted, which this Schema's history does not show.
+fn forget_unpinned_numbers(versions: &mut [RegisteredVersion], placed: &PlacedSchema, line: &[Version]) {
+    let revisions = line.iter().map(|version| &version.placed).chain([placed]);
+    let declared = revisions.filter_map(|placed| placed.resource.schema()).flat_map(|schema| &schema.spec.references);
+    let pinned: Vec<_> = declared.filter(|reference| pinned_version(reference).is_some()).collect();
+    for reference in versions.iter_mut().flat_map(|version| &mut version.references) {
+        if pinned.iter().all(|pin| pin.name != reference.name) {
+            reference.version = None;
+        }
+    }
 }
 
 pub fn has_contract(spec: &SchemaSpec) -> bool {

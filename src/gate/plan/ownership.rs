@@ -141,7 +141,8 @@ impl OwnershipSearch<'_> {
         for InSync { placed, versions, status } in self.newest_in_sync(schemas, read).await? {
             let age = versions.len() - 1;
             let registered = versions[age].snapshot.clone();
-            let in_registry = TimesLatest::in_registry(placed, &versions, &self.remote.session.connection).await?;
+            let whole_line = || self.earlier.versions_of(line, placed, |_| false);
+            let in_registry = TimesLatest::in_registry(placed, whole_line, &self.remote.session.connection).await?;
             let explains_registry =
                 |versions: &[Version]| in_registry.are_within(TimesLatest::in_history(versions, &registered));
             // For example, history has A, B and the registry has A, B, A. A commit that we lack has then reverted B.

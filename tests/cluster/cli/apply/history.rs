@@ -286,3 +286,28 @@ async fn printed_steps_keep_the_field_of_another_client() {
     setting.apply("", 0, "registered: version 4").await;
     assert_eq!(setting.sizes("orders-value"), [1, 2, 3, 2]);
 }
+
+#[tokio::test]
+async fn return_to_a_text_with_its_pin_lifted_is_our_own() {
+    let setting = Setting::new().await;
+    let commit = |name: &str, spec: String| {
+        setting.workspace.write(&format!("{name}.yaml"), super::resource("Schema", name, &spec));
+        setting.workspace.commit();
+    };
+    let commit_order = |version: &str, fields: &str| {
+        let references = format!("[{{name: Fee, subject: fee, version: {version}}}]");
+        commit("orders-value", format!("references: {references}, schema: {:?}", record("Order", fields)));
+    };
+    for fields in [A, B] {
+        commit("fee", format!("schema: {:?}", record("Fee", fields)));
+        setting.apply("--new-registry", 0, "registered").await;
+    }
+    for (version, fields) in [("1", "fee:Fee"), ("1", "fee:Fee b:int=0"), ("latest", "fee:Fee")] {
+        commit_order(version, fields);
+        setting.apply("", 0, "registered").await;
+    }
+
+    commit_order("latest", "fee:Fee c:int=0");
+
+    setting.apply("", 0, "version 4").await;
+}
