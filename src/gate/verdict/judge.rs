@@ -386,9 +386,16 @@ impl<'a> Judge<'a> {
             return Ok(());
         }
 
-        let past = if self.may_involve_revert(placed, past) { &whole_past(base, placed, past)? } else { past };
-        let mut compared = preflight::empty_entry(&placed.catalog, resource);
-        offline::review_schema(placed, Some(past), self.assumptions, &mut compared, &mut self.searches);
+        let may_involve_revert = self.may_involve_revert(placed, past);
+        let mut compare_with = |past: &SchemaPast| {
+            let mut compared = preflight::empty_entry(&placed.catalog, resource);
+            offline::review_schema(placed, Some(past), self.assumptions, &mut compared, &mut self.searches);
+            compared
+        };
+        let mut compared = compare_with(past);
+        if compared.is_incompatible && may_involve_revert {
+            compared = compare_with(&whole_past(base, placed, past)?);
+        }
         if !compared.is_incompatible && !may_be_hidden {
             return Ok(());
         }

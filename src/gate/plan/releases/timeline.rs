@@ -19,6 +19,9 @@ use crate::repository::past::revision::{PlacedSchema, Revision, has_same_declara
 use crate::repository::resources::catalog::Snapshot;
 use crate::schema::Subject;
 
+/// How many versions of a main line are read one at a time.
+const SINGLE_STEPS: usize = 8;
+
 pub struct Timeline<'a> {
     pub head: &'a PlacedSchema,
     pub subject: Subject,
@@ -106,7 +109,9 @@ impl TimelineReader<'_> {
         while !open.is_empty() {
             // Only the next older version shows which commit has introduced this one.
             let heads: Vec<_> = open.iter().map(|index| timelines[*index].head).collect();
-            let read = self.versions(&heads, |_, line| line.len() > age + 1)?;
+            // Each reading starts at HEAD again, so a long search takes ever larger steps.
+            let wanted = if age < SINGLE_STEPS { age + 2 } else { (age + 2).next_power_of_two() };
+            let read = self.versions(&heads, |_, line| line.len() >= wanted)?;
             for (index, mut line) in std::mem::take(&mut open).into_iter().zip(read) {
                 if line.len() <= age + 1 {
                     lines[index] = line;
