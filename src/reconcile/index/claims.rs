@@ -186,6 +186,7 @@ mod tests {
 
     use super::*;
     use crate::api::SchemaRegistry;
+    use crate::reconcile::RunSettings;
     use crate::reconcile::dry_run::loaded::environment;
     use crate::reconcile::dry_run::manifests::{MemoryStore, store};
 
@@ -222,7 +223,7 @@ mod tests {
             let registry = json!({"metadata": {"namespace": namespace, "name": "default"}, "spec": spec});
             store(&objects.registries, serde_json::from_value::<SchemaRegistry>(registry).unwrap());
         }
-        let env = environment(objects.clone(), Default::default(), None);
+        let env = Env { run: RunSettings::OPERATOR, ..environment(objects.clone(), Default::default(), None) };
         let [_, second] = schemas.map(|schema| {
             let schema: CachedSchema = serde_json::from_value::<Schema>(schema).unwrap().into();
             let claimant = env.schema_claimant(&schema);

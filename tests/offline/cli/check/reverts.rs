@@ -164,11 +164,10 @@ async fn revert_is_found_in_the_manifest_that_a_file_replaced(#[case] keeps_mani
 #[tokio::test]
 async fn revert_is_found_in_the_folder_that_was_included_before() {
     let [a, b] = [symbols(&["A"]), symbols(&["A", "B"])];
-    let commits: [&[(&str, &str)]; 5] = [
+    let commits: [&[(&str, &str)]; 4] = [
         &[("registrar.yaml", &format!("include: [v1]\n{REGISTERED}")), ("v1/orders-value.avsc", &a)],
         &[("v1/orders-value.avsc", &b)],
-        &[("v2/orders-value.avsc", &b)],
-        &[("registrar.yaml", &format!("include: [v2]\n{REGISTERED}"))],
+        &[("registrar.yaml", &format!("include: [v2]\n{REGISTERED}")), ("v2/orders-value.avsc", &b)],
         &[("v2/orders-value.avsc", &a)],
     ];
     check_last_commit(&commits, PASSES).await;
