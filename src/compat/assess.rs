@@ -281,16 +281,14 @@ impl Request<'_> {
         Change { old, new, old_name, level, profile, policy, is_key }
     }
 
-    /// The readable versions before the newest with their names, newest first, parsed on demand.
-    fn before_newest(&self) -> impl Iterator<Item = (String, Parsed)> {
+    /// The versions before the newest with their texts, newest first.
+    fn before_newest(&self) -> impl Iterator<Item = (Version, &str)> {
         let mut bytes = 0;
         let within_limit = self.history.numbers().into_iter().rev().skip(1).take_while(move |version| {
             bytes += self.history.text(*version).map_or(0, str::len);
             bytes <= MAX_SEARCHED_BYTES
         });
-        within_limit.filter_map(|version| {
-            Some((self.history.name(version), self.history.parse(version, &CONFLUENT_8_3)?.schema.ok()?))
-        })
+        within_limit.filter_map(|version| Some((version, self.history.text(version)?)))
     }
 
     fn advice_on(&self, schema: &Result<Parsed, Unreadable>, newest: Option<&Past>) -> Advised {
@@ -300,7 +298,9 @@ impl Request<'_> {
         let name = self.history.name(newest.version);
         let change = self.change(new, old, &name, self.terms.profile);
         let mut advised = advice::of_change(&change);
-        advised.advice.extend(advice::reused_numbers(new, old, self.before_newest()));
+        let read =
+            |version| Some((self.history.name(version), self.history.parse(version, &CONFLUENT_8_3)?.schema.ok()?));
+        advised.advice.extend(advice::reused_numbers(new, old, self.before_newest(), read));
         if self.detail == Detail::Everything {
             advised.advice.extend(advice::standing(&change));
         }

@@ -8,15 +8,18 @@ use crate::compat::advice::model::Advice;
 use crate::compat::decoding::protobuf::names::is_similar_name;
 use crate::compat::decoding::protobuf::types::ResolvedType;
 use crate::compat::formats::Parsed;
-use crate::schema::protobuf::{Body, Field, Message, Schema};
+use crate::schema::Version;
+use crate::schema::protobuf::{Body, Field, Message, Schema, outline};
 
 const MAX_REPORTED: usize = 10;
 
-/// `earlier` has the versions before `previous` with their names, newest first. They are read only as far as needed.
-pub(crate) fn reused_numbers(
+/// `earlier` has the versions before `previous` with their texts, newest first. `read` gives the name of one, and parses
+/// it with its imports.
+pub(crate) fn reused_numbers<'a>(
     new: &Parsed,
     previous: &Parsed,
-    mut earlier: impl Iterator<Item = (String, Parsed)>,
+    mut earlier: impl Iterator<Item = (Version, &'a str)>,
+    read: impl Fn(Version) -> Option<(String, Parsed)>,
 ) -> Vec<Advice> {
     let (Parsed::Protobuf(new), Parsed::Protobuf(previous)) = (new, previous) else { return Vec::new() };
     let mut added: BTreeMap<_, _> = fields(new).collect();
@@ -28,8 +31,13 @@ pub(crate) fn reused_numbers(
 
     let mut all = Vec::new();
     while !added.is_empty()
-        && let Some((version, Parsed::Protobuf(old))) = earlier.next()
+        && let Some((version, text)) = earlier.next()
     {
+        // The imports may be large, and only a version that has one of the numbers needs them.
+        if outline(text).is_ok_and(|own| fields(&own).all(|(key, _)| !added.contains_key(&key))) {
+            continue;
+        }
+        let Some((version, Parsed::Protobuf(old))) = read(version) else { continue };
         for ((message, number), before) in fields(&old) {
             let Some(now) = added.remove(&(message.clone(), number)) else { continue };
             let (is, was) = (ResolvedType::of(&now.field_type, new), ResolvedType::of(&before.field_type, &old));
