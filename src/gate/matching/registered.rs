@@ -32,15 +32,39 @@ pub async fn matching_versions(
     let mut matcher = VersionMatcher::new(connection, &local);
     let mut found = Vec::new();
     for stored in versions {
-        match matcher.compare(stored).await? {
-            Match::Different(mismatch) if !is_left_by_apply(&mismatch, placed) => {}
-            _ => found.push(stored.version.number()),
+        if is_same(matcher.compare(stored).await?, placed) {
+            found.push(stored.version.number());
         }
     }
     if found.is_empty() {
         matcher.confirm_mismatches()?;
     }
     Ok(found)
+}
+
+/// The newest of the [`matching_versions`]. The older ones are not compared.
+pub async fn newest_match<'a>(
+    placed: &PlacedSchema,
+    subject: &Subject,
+    versions: &'a [Stored],
+    connection: &Connection,
+) -> Result<Option<&'a Stored>> {
+    let Ok(local) = local_schema(placed, Some(subject), &Inventory::default()) else { return Ok(None) };
+    let mut matcher = VersionMatcher::new(connection, &local);
+    for stored in versions.iter().rev() {
+        if is_same(matcher.compare(stored).await?, placed) {
+            return Ok(Some(stored));
+        }
+    }
+    matcher.confirm_mismatches()?;
+    Ok(None)
+}
+
+fn is_same(result: Match, placed: &PlacedSchema) -> bool {
+    match result {
+        Match::Found(_) => true,
+        Match::Different(mismatch) => is_left_by_apply(&mismatch, placed),
+    }
 }
 
 /// Whether a version can differ in this way from the commit that registered it.

@@ -11,7 +11,7 @@ use crate::api::{Adoption, DriftPolicy, Follow, Override, Schema, SchemaReferenc
 use crate::compat::diff::listed;
 use crate::gate::history::commits::CommitGraph;
 use crate::gate::matching::local::local_schema;
-use crate::gate::matching::registered::{live_versions, matching_versions};
+use crate::gate::matching::registered::{live_versions, matching_versions, newest_match};
 use crate::gate::matching::search::is_soft_deleted;
 use crate::gate::verdict::offline::Assumptions;
 use crate::reconcile::apply::AppliedRecord;
@@ -274,10 +274,15 @@ impl StepBuilder<'_> {
         if !self.registered.contains_key(&subject) {
             self.registered.insert(subject.clone(), live_versions(&subject, self.connection).await?);
         }
-        let found = matching_versions(target, &subject, &self.registered[&subject], self.connection).await?;
+        let versions = &self.registered[&subject];
+        let Some(newest) = newest_match(target, &subject, versions, self.connection).await? else { return Ok(None) };
         // After a revert, two versions have the text. A Protobuf serializer finds the first, and sends that number.
         let is_import = target.resource.schema().is_some_and(|schema| schema.spec.schema_type == SchemaType::Protobuf);
-        Ok(if is_import { found.first() } else { found.last() }.copied())
+        if !is_import {
+            return Ok(Some(newest.version.number()));
+        }
+        let with_text: Vec<_> = versions.iter().filter(|version| version.text == newest.text).cloned().collect();
+        Ok(matching_versions(target, &subject, &with_text, self.connection).await?.first().copied())
     }
 }
 
