@@ -91,21 +91,25 @@ fn check<const N: usize>(keys: [&str; N], commits: usize) -> [f64; N] {
 }
 
 /// The seconds of an `apply` without and with `releases`. The registry has every release but the newest.
-fn apply(commits: usize, runtime: &Runtime) -> [f64; 2] {
+///
+/// First HEAD is that release. Then it has one more edit, so that `releases` writes two versions instead of one.
+fn apply(commits: usize, runtime: &Runtime) -> [[f64; 2]; 2] {
     let registry = runtime.block_on(Fake::start(Flavour::Confluent));
     let line = format!("apply --registry {} --timeout 120", registry.url());
     let mut repositories = ["", "releases: 'v*'"].map(|key| Repository::new(key, commits));
     processor_time(repositories[1].workspace.command(&format!("{line} --new-registry")), "registered");
     let before = registry.backup();
-    for repository in &mut repositories {
-        repository.edit(0);
-        repository.workspace.commit();
-        repository.workspace.git("tag v2.0");
-        repository.edit(0);
-        repository.workspace.commit();
-    }
-    let time = |at: usize, expected| repositories[at].time(&line, expected, || registry.restore(before.clone()));
-    medians(5, [&|| time(0, "1 changed"), &|| time(1, "release v2.0: version")])
+    [(true, "1 changed"), (false, "release v2.0: version")].map(|(is_release, expected)| {
+        for repository in &mut repositories {
+            repository.edit(0);
+            repository.workspace.commit();
+            if is_release {
+                repository.workspace.git("tag v2.0");
+            }
+        }
+        let time = |at: usize, expected| repositories[at].time(&line, expected, || registry.restore(before.clone()));
+        medians(5, [&|| time(0, "1 changed"), &|| time(1, expected)])
+    })
 }
 
 fn print(command: &str, key: &str, [without, with]: [f64; 2], [long_without, long_with]: [f64; 2]) {
@@ -122,7 +126,9 @@ fn main() {
     print("check", "readyWhen", short, long);
 
     let runtime = Runtime::new().expect("a runtime");
-    print("apply", "releases", apply(80, &runtime), apply(800, &runtime));
+    let [short, long] = [80, 800].map(|commits| apply(commits, &runtime));
+    print("apply of a release", "releases", short[0], long[0]);
+    print("apply of a release and a later edit", "releases", short[1], long[1]);
 
     let [[short], [long]] = [80, 800].map(|commits| check(["compatibility: BACKWARD_TRANSITIVE"], commits));
     println!("check at a transitive level: {short:.3} s; ratio for 10 times the commits {:.1}", long / short);
