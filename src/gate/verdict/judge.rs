@@ -307,11 +307,12 @@ impl<'a> Judge<'a> {
         let policies = self.given_policies(&set.catalog);
         notes.extend(live::review_against_registry(&set.catalog, &mut checked, base, policies, remote).await?);
         if !given.is_empty() {
-            let replaced = checked.iter_mut().filter_map(|pair| {
-                pair.1 = given.get(&pair.0.id)?.clone();
-                Some(pair)
-            });
-            self.judge_edits(set, replaced);
+            for (resource, entry) in &mut checked {
+                if let Some(verdict) = given.get(&resource.id) {
+                    entry.clone_from(verdict);
+                }
+            }
+            self.judge_edits(set, checked.iter_mut().filter(|(resource, _)| given.contains_key(&resource.id)));
         }
 
         // Only `apply` keeps the subject of a part current without a manifest.
