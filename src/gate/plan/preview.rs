@@ -119,6 +119,10 @@ fn verdicts_after_releases(plan: &Plan, of_operator: &CheckedResources) -> Given
             continue;
         }
         let mut verdict = planned.clone();
+        // `apply` may refuse to loosen a level that the operator would loosen.
+        if verdict.loosenings.is_empty() {
+            verdict.loosenings.clone_from(&entry.loosenings);
+        }
         if verdict.writes_a_version() {
             releases.list_steps(resource, &mut verdict);
         }
