@@ -16,8 +16,10 @@ use crate::schema::protobuf::Linkage;
 use crate::schema::{CanonicalForm, DeclaredNames, Reading};
 
 thread_local! {
-    static TEXTS: RefCell<HashMap<(SchemaType, Arc<str>), Rc<ParsedText>>> = RefCell::default();
+    static TEXTS: RefCell<HashMap<TextKey, Rc<ParsedText>>> = RefCell::default();
 }
+
+type TextKey = (SchemaType, Arc<str>);
 
 /// The number of each referenced text, with the name of its reference.
 type ReferencesKey = Vec<(String, usize)>;
