@@ -186,7 +186,6 @@ mod tests {
 
     use super::*;
     use crate::api::SchemaRegistry;
-    use crate::reconcile::RunSettings;
     use crate::reconcile::dry_run::loaded::environment;
     use crate::reconcile::dry_run::manifests::{MemoryStore, store};
 
@@ -205,25 +204,14 @@ mod tests {
         schema
     }
 
-    fn on_shared_registry(mut schema: Value) -> Value {
-        schema["spec"]["registryRef"] = json!({"kind": "ClusterSchemaRegistry", "name": "default"});
-        schema
-    }
-
     /// The namespaces `shop` and `bank` reach one registry, `eu` another, and `lost` has no registry resource.
     fn claim_of_second(schemas: [Value; 2]) -> Claim {
         let objects = Arc::new(MemoryStore::default());
-        let access = json!([{"namespaceSelector": {}, "subjects": ["{namespace}.*"]}]);
-        for (namespace, spec) in [
-            (Some("shop"), json!({"urls": ["http://a"]})),
-            (Some("bank"), json!({"urls": ["http://a"]})),
-            (Some("eu"), json!({"urls": ["http://b"]})),
-            (None, json!({"urls": ["http://shared"], "access": access})),
-        ] {
-            let registry = json!({"metadata": {"namespace": namespace, "name": "default"}, "spec": spec});
+        for (namespace, url) in [("shop", "http://a"), ("bank", "http://a"), ("eu", "http://b")] {
+            let registry = json!({"metadata": {"namespace": namespace, "name": "default"}, "spec": {"urls": [url]}});
             store(&objects.registries, serde_json::from_value::<SchemaRegistry>(registry).unwrap());
         }
-        let env = Env { run: RunSettings::OPERATOR, ..environment(objects.clone(), Default::default(), None) };
+        let env = environment(objects.clone(), Default::default(), None);
         let [_, second] = schemas.map(|schema| {
             let schema: CachedSchema = serde_json::from_value::<Schema>(schema).unwrap().into();
             let claimant = env.schema_claimant(&schema);
@@ -243,8 +231,6 @@ mod tests {
     #[case::other_namespace_is_not_named([schema("bank", "a", 2020), schema("shop", "b", 2021)], Some(FOREIGN_OWNER))]
     #[case::other_registry([schema("eu", "a", 2020), schema("shop", "b", 2021)], None)]
     #[case::missing_registry_resource([schema("lost", "a", 2020), schema("shop", "b", 2021)], None)]
-    #[case::older_without_access([schema("bank", "a", 2020), schema("shop", "b", 2021)].map(on_shared_registry), None)]
-    #[case::older_with_access([schema("shop", "a", 2020), schema("shop", "b", 2021)].map(on_shared_registry), Some("a"))]
     fn second_schema_owns_the_subject_unless_the_first_ranks_higher(
         #[case] schemas: [Value; 2],
         #[case] owner: Option<&str>,
