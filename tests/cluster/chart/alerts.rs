@@ -1,4 +1,4 @@
-//! The released alerts stay as they are, and each alert links to its runbook.
+//! The released alerts fire as they did, and each alert links to its runbook.
 
 use serde_json::Value;
 use test_support::harness;
@@ -12,12 +12,17 @@ fn rules(documents: &[Value]) -> Vec<Value> {
 }
 
 #[tokio::test]
-async fn released_alerts_are_unchanged_apart_from_their_link() {
+async fn released_alerts_keep_their_conditions_and_labels() {
     let released = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/cluster/chart/released/0176c93d.tgz");
     let released = rules(&documents(&harness::helm_offline(&["template", "demo", released, ALERTS]).await.ok()));
 
-    let current = rules(&rendered(&[ALERTS, "--set=monitoring.runbookUrl=null"]).await);
+    let mut current = rules(&rendered(&[ALERTS, "--set=monitoring.runbookUrl=null"]).await);
 
+    // This one has a second condition, which only keeps it firing.
+    let down = current.iter_mut().find(|rule| rule["alert"] == "SchemaRegistrarRegistryDown").unwrap();
+    let (condition, extension) = down["expr"].as_str().unwrap().split_once(" or ").unwrap();
+    assert!(extension.ends_with(r#"ALERTS{alertname="SchemaRegistrarRegistryDown",alertstate="firing"})"#));
+    down["expr"] = Value::from(condition);
     assert_eq!(current[..released.len()], released);
 }
 
