@@ -27,6 +27,7 @@ type Text = Option<Rc<CanonicalForm>>;
 /// The question about one Schema.
 pub struct ReturnSearch {
     schema_type: SchemaType,
+    subject: String,
     project_file: Option<PathBuf>,
     /// The Schema's own file, and then those of its shared types.
     files: Vec<FollowedFile>,
@@ -57,6 +58,7 @@ impl ReturnSearch {
         let schema = recent.first().and_then(|placed| placed.resource.schema());
         let project = recent.first().and_then(|placed| placed.resource.source.project.as_ref());
         ReturnSearch {
+            subject: recent.first().map(|placed| placed.subject.clone()).unwrap_or_default(),
             project_file: project.map(|project| project.file.clone()),
             schema_type: schema.map(|schema| schema.spec.schema_type).unwrap_or_default(),
             may_have_returned: paths.is_none().then_some(true),
@@ -71,14 +73,17 @@ impl ReturnSearch {
         self.files.iter().any(|file| text_in(one, &file.path) != text_in(other, &file.path))
     }
 
-    /// Whether the commit that changes the own file may have taken text out of a manifest, or out of that file.
+    /// Whether the commit that changes the own file may have taken its text from a manifest, or moved a type into or out of it.
     fn may_have_had_other_source(&self, own: &ChangedPath, trees: &Trees<'_>) -> bool {
         if own.before.is_none() {
-            return trees.changes.iter().any(|change| was_manifest(change, trees.parent));
+            return trees.changes.iter().any(|change| former_manifest(change, trees.parent).is_some());
         }
         // An inlined type gives the same version as one that the own file defines.
         let is_added = |file: &FollowedFile| trees.commit.has_file(&file.path) && !trees.parent.has_file(&file.path);
-        self.schema_type == SchemaType::Avro && self.files[1..].iter().any(is_added)
+        let is_deleted_type =
+            |change: &ChangedPath| change.is_deleted && change.path.extension() == own.path.extension();
+        self.schema_type == SchemaType::Avro
+            && (self.files[1..].iter().any(is_added) || trees.changes.iter().any(is_deleted_type))
     }
 
     /// Moves the file at `position` to the parent of a commit that changes it.
@@ -202,11 +207,14 @@ impl<'a> ReturnSearches<'a> {
             }
         }
 
-        for change in entry.changes.iter().filter(|change| changes_layout(change, commit, parent)) {
-            for (search_id, search) in self.searches.iter_mut().enumerate() {
-                if search.project_file.as_ref() == Some(&change.path) && self.undecided.remove(&search_id) {
-                    search.may_have_returned = Some(true);
-                }
+        for change in &entry.changes {
+            if changes_layout(change, commit, parent) {
+                self.leave_to_full_search(|search| search.project_file.as_ref() == Some(&change.path));
+            } else if change.is_deleted
+                && let Some(manifest) = former_manifest(change, parent)
+            {
+                // Another commit may have added the file that replaces it.
+                self.leave_to_full_search(|search| manifest.contains(&search.subject));
             }
         }
 
@@ -238,6 +246,14 @@ impl<'a> ReturnSearches<'a> {
             } else if position == 0 && !file.is_followed {
                 self.by_added_name.entry(file_name(&file.path).to_owned()).or_default().push(search_id);
                 search.files.iter_mut().for_each(|shared| shared.is_followed = false);
+            }
+        }
+    }
+
+    fn leave_to_full_search(&mut self, is_affected: impl Fn(&ReturnSearch) -> bool) {
+        for (search_id, search) in self.searches.iter_mut().enumerate() {
+            if is_affected(search) && self.undecided.remove(&search_id) {
+                search.may_have_returned = Some(true);
             }
         }
     }
@@ -285,10 +301,11 @@ fn changes_layout(change: &ChangedPath, commit: &Commit, parent: &Commit) -> boo
     layout_in(commit) != layout_in(parent)
 }
 
-fn was_manifest(change: &ChangedPath, parent: &Commit) -> bool {
-    let is_yaml = change.path.extension().is_some_and(|extension| extension == "yaml" || extension == "yml");
-    is_yaml
-        && parent.text(&change.path, MAX_MIB).and_then(Result::ok).is_some_and(|text| text.contains(API_GROUP_PREFIX))
+/// The text that a changed file had before, if it declared our resources.
+fn former_manifest(change: &ChangedPath, parent: &Commit) -> Option<String> {
+    change.path.extension().filter(|extension| *extension == "yaml" || *extension == "yml")?;
+    let text = parent.text(&change.path, MAX_MIB)?.ok()?;
+    text.contains(API_GROUP_PREFIX).then(|| text.to_string())
 }
 
 fn is_reached_by_link(path: &Path, commit: &Commit) -> bool {

@@ -189,3 +189,32 @@ async fn revert_is_found_from_before_a_type_got_its_own_file() {
     ];
     check_last_commit(&commits, PASSES).await;
 }
+
+#[tokio::test]
+async fn revert_is_found_from_before_a_type_lost_its_own_file() {
+    let [a, b] = [symbols(&["A"]), symbols(&["A", "B"])];
+    let user =
+        |status: &str| format!(r#"{{"type":"record","name":"Order","fields":[{{"name":"s","type":{status}}}]}}"#);
+    let project = format!("include: [.]\navroTypes: Inline\n{REGISTERED}");
+    let commits: [&[(&str, &str)]; 4] = [
+        &[("registrar.yaml", &project), ("orders-value.avsc", &user(r#""Status""#)), ("Status.avsc", &a)],
+        &[("Status.avsc", &b)],
+        &[("orders-value.avsc", &user(&b)), ("Status.avsc", "")],
+        &[("orders-value.avsc", &user(&a))],
+    ];
+    check_last_commit(&commits, PASSES).await;
+}
+
+#[tokio::test]
+async fn revert_is_found_in_a_manifest_that_was_deleted_before_its_file_was_added() {
+    let [a, b] = [symbols(&["A"]), symbols(&["A", "B"])];
+    let [with_a, with_b] = [&a, &b].map(|text| manifest("orders-value", "readyWhen: Registered", text));
+    let commits: [&[(&str, &str)]; 5] = [
+        &[("registrar.yaml", &format!("include: [.]\n{REGISTERED}")), ("orders.yaml", &with_a)],
+        &[("orders.yaml", &with_b)],
+        &[("orders.yaml", "")],
+        &[("orders-value.avsc", &b)],
+        &[("orders-value.avsc", &a)],
+    ];
+    check_last_commit(&commits, PASSES).await;
+}
