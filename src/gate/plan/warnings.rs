@@ -15,7 +15,7 @@ use crate::repository::error::CommandError;
 use crate::repository::past::revision::Revision;
 use crate::repository::resources::resource::{ResourceId, Role};
 
-/// The resources that have a warning, so that no refusal is told twice.
+/// The resources that have a warning, so that no refusal is reported twice.
 pub struct Warned(HashSet<ResourceId>);
 
 /// Warns of the refusals that follow from the files and from the operator's verdicts.

@@ -1,7 +1,7 @@
 //! Finds out cheaply whether a plain file's Schema may have had one of its recent texts before.
 //!
 //! Most changes are no revert and follow none, but only the whole history proves that. So this compares the Schema's
-//! files alone. Whatever it cannot follow counts as a possible return, and is left to a full search.
+//! files alone. A change of layout that it recognises counts as a possible return, and is left to a full search.
 
 use std::collections::{HashMap, HashSet};
 use std::path::{Path, PathBuf};
