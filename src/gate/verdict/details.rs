@@ -21,6 +21,7 @@ use crate::gate::input::locations::location_in_text;
 use crate::reconcile::history::references::borrowed;
 use crate::reconcile::schema::evaluate::ComparisonInput;
 use crate::reconcile::schema::observed::Explained;
+use crate::repository::formats::plain::offset_of_enclosing_type;
 use crate::repository::resources::catalog::{Catalog, Snapshot};
 use crate::repository::resources::resource::Resource;
 use crate::schema::{CanonicalForm, Version};
@@ -168,7 +169,13 @@ fn locate_violation(work: &ComparisonInput, violation: &Explained) -> Option<Loc
 
         let old_text = work.history.text(version)?;
         let place = locate_all(work.schema_type, old_text, &work.text, &[(direction, finding)]).pop().flatten();
-        let offset = place.filter(|place| place.side == Side::New).map(|place| place.span.start);
+        let offset = place.and_then(|place| match place.side {
+            Side::New => Some(place.span.start),
+            Side::Old if work.schema_type == SchemaType::Avro => {
+                offset_of_enclosing_type(old_text, place.span.start, &work.text)
+            }
+            Side::Old => None,
+        });
         return Some(LocatedViolation { direction, offset });
     }
     None

@@ -22,25 +22,26 @@ pub fn is_definition(word: &str) -> bool {
     matches!(word, "record" | "error" | "enum" | "fixed")
 }
 
-/// The offset in IDL text of the innermost of `nodes` that the text declares. `nodes` is a path from the root of the
+/// The file and the offset of the innermost of `nodes` that one of `files` declares. `nodes` is a path from the root of the
 /// compiled schema.
-pub fn offset_of_node<'a>(text: &str, nodes: impl Iterator<Item = &'a Json<'a>>) -> usize {
-    let (tokens, mut at) = (tokens(text), 0);
-    for (node, name) in nodes.filter_map(|node| Some((node, node.get_text("name")?))) {
+pub fn place_of_node(files: &[&str], nodes: &[&Json<'_>]) -> (usize, usize) {
+    let files: Vec<_> = files.iter().map(|text| tokens(text)).collect();
+    let (mut file, mut at) = (0, 0);
+    for (node, name) in nodes.iter().filter_map(|node| Some((node, node.get_text("name")?))) {
         let is_name = |word: &str| word.trim_matches('`') == name;
         let found = if node.get_text("type").is_some_and(is_definition) {
-            tokens
-                .windows(2)
-                .position(|words| is_definition(words[0].0) && is_name(words[1].0))
-                .map(|position| position + 1)
+            files.iter().enumerate().find_map(|(number, tokens)| {
+                let position = tokens.windows(2).position(|words| is_definition(words[0].0) && is_name(words[1].0))?;
+                Some((number, position + 1))
+            })
         } else {
-            tokens[at..]
+            files[file][at..]
                 .windows(2)
                 .position(|words| is_name(words[0].0) && matches!(words[1].0, ";" | "=" | ","))
-                .map(|position| at + position)
+                .map(|position| (file, at + position))
         };
         let Some(found) = found else { break };
-        at = found;
+        (file, at) = found;
     }
-    tokens.get(at).map_or(0, |(_, span)| span.start)
+    (file, files[file].get(at).map_or(0, |(_, span)| span.start))
 }

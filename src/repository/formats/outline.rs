@@ -20,11 +20,18 @@ pub struct SchemaFile {
 #[derive(Clone)]
 pub enum OriginalText {
     Yaml(Rc<str>),
-    Idl(Rc<str>),
+    /// The file, and then those that it imports.
+    Idl(Rc<[IdlText]>),
     /// It contains the schema, apart from whitespace.
     Rendered(Rc<str>),
     /// The schema is joined from these parts, in order.
     Inlined(Rc<[CopiedPart]>),
+}
+
+pub struct IdlText {
+    /// The file's name in messages.
+    pub name: String,
+    pub text: Rc<str>,
 }
 
 /// A part of a schema's text that comes from one file.
@@ -51,6 +58,15 @@ impl SchemaFile {
         {
             return part.file.file_and_position(part.offset_in_file + offset - part.start);
         }
+        if let Some(OriginalText::Idl(files)) = &self.original
+            && let Ok(json) = Json::read(&self.text)
+        {
+            let nodes = nodes_from_root(&json, offset);
+            let texts: Vec<_> = files.iter().map(|file| &*file.text).collect();
+            let (number, offset) = super::idl::place_of_node(&texts, &nodes);
+            let name = if number == 0 { &self.name } else { &files[number].name };
+            return (name, LineIndex::of(texts[number]).position_of(offset));
+        }
         (&self.name, self.position_in_file(offset))
     }
 
@@ -64,14 +80,14 @@ impl SchemaFile {
                 let outline = serde_saphyr::from_str::<Outline>(file).unwrap_or_default();
                 outline.position_of_path(nodes_down_to_offset(json, offset).iter().map(|(step, _)| &**step))
             }
-            (Some(OriginalText::Idl(file)), Some(json)) => {
-                let nodes =
-                    [json].into_iter().chain(nodes_down_to_offset(json, offset).into_iter().map(|(_, node)| node));
-                LineIndex::of(file).position_of(super::idl::offset_of_node(file, nodes))
-            }
             _ => LineIndex::of(&self.text).position_of(offset),
         }
     }
+}
+
+/// The nodes from the root down to a byte.
+pub fn nodes_from_root<'a, 't>(root: &'a Json<'t>, offset: usize) -> Vec<&'a Json<'t>> {
+    [root].into_iter().chain(nodes_down_to_offset(root, offset).into_iter().map(|(_, node)| node)).collect()
 }
 
 /// The members and items from the root down to a byte, each with its key or index.

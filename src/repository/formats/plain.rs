@@ -1,11 +1,11 @@
 //! A plain schema file, and the names that it defines and uses.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashMap};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use super::json_links::Links;
-use super::outline::OriginalText;
+use super::outline::{OriginalText, nodes_from_root};
 use crate::api::SchemaType;
 use crate::reconcile::common::naming::record_name;
 use crate::schema::json_text::Json;
@@ -111,4 +111,39 @@ pub fn defined_avro_name(node: &Json, namespace: &str) -> Option<String> {
     let is_definition = matches!(node.get_text("type")?, "record" | "error" | "enum" | "fixed");
     let name = node.get_text("name")?;
     is_definition.then(|| full_avro_name(node.get_text("namespace").unwrap_or(namespace), name))
+}
+
+/// The types of a record's fields, of an array's items, of a map's values, or of a union's branches.
+pub fn inner_types<'j, 't>(node: &'j Json<'t>) -> impl Iterator<Item = &'j Json<'t>> {
+    let only = match node.get_text("type") {
+        Some("array") => node.get("items"),
+        Some("map") => node.get("values"),
+        Some(_) => None,
+        None => node.get("type"),
+    };
+    let fields = node.get("fields").filter(|_| only.is_none()).and_then(Json::as_list).into_iter().flatten();
+    fields.filter_map(|field| field.get("type")).chain(only).chain(node.as_list().into_iter().flatten())
+}
+
+/// Adds the named types in a node, by their full names.
+pub fn collect_definitions<'j, 't>(node: &'j Json<'t>, namespace: &str, all: &mut HashMap<String, &'j Json<'t>>) {
+    let name = defined_avro_name(node, namespace);
+    if let Some(name) = &name {
+        all.entry(name.clone()).or_insert(node);
+    }
+    let namespace = name.as_deref().map_or(namespace, namespace_of);
+    inner_types(node).for_each(|inner| collect_definitions(inner, namespace, all));
+}
+
+/// Where `new` defines the nested Avro type that has this byte of `old`. It stands in for an element that was removed.
+pub fn offset_of_enclosing_type(old: &str, offset: usize, new: &str) -> Option<usize> {
+    let (old, new) = (Json::read(old).ok()?, Json::read(new).ok()?);
+    let mut names: Vec<String> = Vec::new();
+    for node in nodes_from_root(&old, offset) {
+        names.extend(defined_avro_name(node, names.last().map_or("", |outer| namespace_of(outer))));
+    }
+    let mut definitions = HashMap::new();
+    collect_definitions(&new, "", &mut definitions);
+    let innermost = names.iter().skip(1).rev().find_map(|name| definitions.get(name))?;
+    Some(innermost.span().start)
 }

@@ -6,6 +6,7 @@ use std::rc::Rc;
 
 use serde_json::Value;
 
+use super::idl_repeats::without_repeated_types;
 use crate::repository::formats::idl::{is_definition, tokens};
 use crate::repository::formats::pinpoint::{Located, Location};
 use crate::repository::formats::position::LineIndex;
@@ -28,8 +29,8 @@ const MAIN_FILE: usize = 0;
 pub struct IdlFiles {
     /// The index of a path is the file's number.
     pub paths: Vec<PathBuf>,
-    /// The text of the main file, with its imports as written.
-    pub own_text: Rc<str>,
+    /// The text of each file, with its imports as written.
+    pub originals: Vec<Rc<str>>,
     /// The text of each file, with numbers for its imports.
     texts: Vec<String>,
     /// Whether a doc comment had CRLF, which `texts` no longer show.
@@ -56,7 +57,7 @@ type Token<'a> = (&'a str, Range<usize>);
 /// Reads a file and all that it imports. Imports are relative to the importing file, or else to one of `roots`.
 pub fn collect_imports(tree: &dyn Tree, path: &Path, roots: &[PathBuf]) -> Result<IdlFiles, Located> {
     let mut sources =
-        IdlFiles { paths: vec![path.to_owned()], own_text: "".into(), texts: Vec::new(), has_crlf_in_doc: false };
+        IdlFiles { paths: vec![path.to_owned()], originals: Vec::new(), texts: Vec::new(), has_crlf_in_doc: false };
     let mut total_bytes = 0;
     let mut total_types = 0;
     // `paths` is also the queue: those without a text have yet to be read.
@@ -93,9 +94,7 @@ pub fn collect_imports(tree: &dyn Tree, path: &Path, roots: &[PathBuf]) -> Resul
             copy.replace_range(span, &format!("\"{number}\""));
         }
 
-        if sources.texts.is_empty() {
-            sources.own_text = text.into();
-        }
+        sources.originals.push(text.into());
         sources.texts.push(copy);
     }
     Ok(sources)
@@ -153,7 +152,7 @@ pub fn compile_idl(tree: &dyn Tree, sources: &IdlFiles) -> Result<Schemas, Locat
     let directory = tempfile::tempdir().map_err(|error| failed(&error))?;
     let real = dunce::canonicalize(directory.path()).map_err(|error| failed(&error))?;
     let texts = &sources.texts;
-    for (number, text) in texts.iter().enumerate() {
+    for (number, text) in without_repeated_types(texts).iter().enumerate() {
         std::fs::write(real.join(number.to_string()), text).map_err(|error| failed(&error))?;
     }
 

@@ -8,6 +8,7 @@ pub mod classify;
 mod consumers;
 mod derive;
 mod idl;
+mod idl_repeats;
 mod inlining;
 mod kustomize;
 mod load;

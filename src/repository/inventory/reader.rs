@@ -14,10 +14,11 @@ use super::idl;
 use super::inlining::InlinedTexts;
 use crate::api::SchemaType;
 use crate::repository::formats::file_names::is_candidate;
-use crate::repository::formats::outline::OriginalText;
+use crate::repository::formats::outline::{IdlText, OriginalText};
 use crate::repository::formats::pinpoint::Located;
 use crate::repository::formats::plain::SchemaBody;
 use crate::repository::formats::source::InputError;
+use crate::repository::paths;
 use crate::repository::project::names_a_subject;
 use crate::repository::tree::changes::Changes;
 use crate::repository::tree::{MAX_MIB, Tree, TreeEntry, TreeListing};
@@ -189,8 +190,11 @@ fn read_file(
 
 fn compile_bodies(tree: &dyn Tree, path: &Path, sources: &idl::IdlFiles) -> Result<SchemaBodies, Located> {
     let mut bodies = SchemaBodies::new();
+    let originals = sources.paths.iter().zip(&sources.originals);
+    let originals: Rc<[_]> =
+        originals.map(|(path, text)| IdlText { name: paths::display(path), text: text.clone() }).collect();
     for (record, text) in idl::compile_idl(tree, sources)? {
-        let mut body = SchemaBody::new(SchemaType::Avro, &text, Some(OriginalText::Idl(sources.own_text.clone())));
+        let mut body = SchemaBody::new(SchemaType::Avro, &text, Some(OriginalText::Idl(originals.clone())));
         // Only a schema with a multi-line doc, and so an escaped line break in its JSON, is affected.
         body.had_crlf_in_doc = sources.has_crlf_in_doc && text.contains("\\n");
         bodies.push((record, Rc::new(body)));

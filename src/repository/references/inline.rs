@@ -10,7 +10,9 @@ use std::rc::Rc;
 use super::imports::{ImportIndex, ambiguity};
 use crate::api::SchemaType;
 use crate::repository::formats::outline::{CopiedPart, OriginalText, SchemaFile};
-use crate::repository::formats::plain::{PlainFile, SchemaBody, defined_avro_name, full_avro_name, namespace_of};
+use crate::repository::formats::plain::{
+    PlainFile, SchemaBody, collect_definitions, defined_avro_name, full_avro_name, inner_types, namespace_of,
+};
 use crate::schema::json_text::Json;
 
 /// The limit on nested types in the result, which bounds the recursion.
@@ -224,27 +226,6 @@ impl<'i, 'a> Writer<'i, 'a> {
 /// The name in `"Money"` or `{"type": "Money"}`.
 fn used_name<'j>(node: &'j Json) -> Option<&'j str> {
     node.as_text().or_else(|| node.get_text("type").filter(|name| !matches!(*name, "array" | "map")))
-}
-
-/// The types of a record's fields, of an array's items, of a map's values, or of a union's branches.
-fn inner_types<'j, 't>(node: &'j Json<'t>) -> impl Iterator<Item = &'j Json<'t>> {
-    let only = match node.get_text("type") {
-        Some("array") => node.get("items"),
-        Some("map") => node.get("values"),
-        Some(_) => None,
-        None => node.get("type"),
-    };
-    let fields = node.get("fields").filter(|_| only.is_none()).and_then(Json::as_list).into_iter().flatten();
-    fields.filter_map(|field| field.get("type")).chain(only).chain(node.as_list().into_iter().flatten())
-}
-
-fn collect_definitions<'j, 't>(node: &'j Json<'t>, namespace: &str, all: &mut HashMap<String, &'j Json<'t>>) {
-    let name = defined_avro_name(node, namespace);
-    if let Some(name) = &name {
-        all.entry(name.clone()).or_insert(node);
-    }
-    let namespace = name.as_deref().map_or(namespace, namespace_of);
-    inner_types(node).for_each(|inner| collect_definitions(inner, namespace, all));
 }
 
 #[cfg(test)]

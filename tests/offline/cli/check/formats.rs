@@ -13,7 +13,7 @@ async fn avro_idl_is_compiled_with_its_imports_at_each_revision() {
     let generated = it.expect("generate .", 0, "subject: shop.Order").await;
     assert_eq!(generated.matches("kind: Schema").count(), 1);
     it.write("types/money.avdl", money("string"));
-    it.expect(CHECK, 1, "order.avdl:6:11: error[TYPE_MISMATCH]").await;
+    it.expect(CHECK, 1, "types/money.avdl:1:55: error[TYPE_MISMATCH]").await;
 }
 
 #[rstest]
