@@ -26,6 +26,38 @@ pub(super) fn remove_java_properties(schema: &mut Value) {
     }
 }
 
+/// The attributes that Avro's parser reserves. It keeps each only on the types that define it.
+const RESERVED: [&str; 7] = ["doc", "aliases", "fields", "items", "values", "symbols", "size"];
+
+/// Removes the attributes that Avro's Java parser drops, such as the `doc` of a map.
+pub(super) fn remove_dropped_attributes(schema: &mut Value) {
+    let object = match schema {
+        Value::Array(branches) => return branches.iter_mut().for_each(remove_dropped_attributes),
+        Value::Object(object) => object,
+        _ => return,
+    };
+    let defined: &[&str] = match object.get("type").and_then(Value::as_str) {
+        Some("record" | "error") => &["doc", "aliases", "fields"],
+        Some("enum") => &["doc", "aliases", "symbols"],
+        Some("fixed") => &["doc", "aliases", "size"],
+        Some("array") => &["items"],
+        Some("map") => &["values"],
+        // The use of a named type keeps nothing but the name.
+        Some(name) if !PRIMITIVES.contains(&name) => return object.retain(|key, _| key == "type"),
+        _ => &[],
+    };
+    object.retain(|key, _| !RESERVED.contains(&key.as_str()) || defined.contains(&key.as_str()));
+    for (key, inner) in object {
+        match (key.as_str(), inner) {
+            ("fields", Value::Array(fields)) => {
+                fields.iter_mut().filter_map(|field| field.get_mut("type")).for_each(remove_dropped_attributes);
+            }
+            ("items" | "values", inner) => remove_dropped_attributes(inner),
+            _ => {}
+        }
+    }
+}
+
 fn fold_in(schema: Value, enclosing: &str) -> Value {
     match schema {
         Value::Array(branches) => branches.into_iter().map(|branch| fold_in(branch, enclosing)).collect(),

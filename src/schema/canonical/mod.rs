@@ -108,12 +108,18 @@ impl CanonicalForm {
 
     /// Removes the properties that only tell Java which classes to use. They change nothing in the data.
     pub(crate) fn without_java_properties(self) -> CanonicalForm {
-        if !self.has_java_properties() {
-            return self;
-        }
+        if self.has_java_properties() { self.edited(avro::remove_java_properties) } else { self }
+    }
+
+    /// Removes the attributes that Avro's Java parser drops, and that Confluent therefore never stores.
+    pub(crate) fn without_dropped_attributes(self) -> CanonicalForm {
+        if self.schema_type == SchemaType::Avro { self.edited(avro::remove_dropped_attributes) } else { self }
+    }
+
+    fn edited(self, edit: fn(&mut Value)) -> CanonicalForm {
         let Some(mut schema) = self.json() else { return self };
-        avro::remove_java_properties(&mut schema);
-        match CanonicalForm::read(SchemaType::Avro, &written(&schema)) {
+        edit(&mut schema);
+        match CanonicalForm::read(self.schema_type, &written(&schema)) {
             Ok(CanonicalForm { text, respelled, .. }) => CanonicalForm { text, respelled, ..self },
             Err(_) => self,
         }

@@ -110,7 +110,10 @@ impl<'a> FileIndex<'a> {
 }
 
 fn canonical_text(schema_type: SchemaType, text: &str) -> Option<(SchemaType, String)> {
-    Some((schema_type, CanonicalForm::read(schema_type, text).ok()?.canonical().to_owned()))
+    Some((
+        schema_type,
+        CanonicalForm::read(schema_type, text).ok()?.without_dropped_attributes().canonical().to_owned(),
+    ))
 }
 
 /// A subject, and the newest version that each matching file has. None if it has no live version.

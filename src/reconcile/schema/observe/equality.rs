@@ -1,6 +1,7 @@
 //! Decides whether a stored version is the spec: its resolved schema, its references and its declared contract.
 //! Reads only, and never asks the registry's lookup.
 
+use super::spelling;
 use crate::api::{Adoption, DriftPolicy};
 use crate::reconcile::Result;
 use crate::reconcile::history::references::{self, borrowed};
@@ -72,7 +73,9 @@ pub async fn compare(baseline: &Baseline<'_>, stored: &Stored) -> Result<Equalit
     let has_schema = match form_in(target, stored).await {
         Some(form) => {
             // `spelling` is the spec as the registry rewrites it, if that is known.
-            target.spelling.get() == Some(&form) || is_same_schema(target, &target.form, &form, stored).await?
+            target.spelling.get() == Some(&form)
+                || spelling::lacks_only_dropped_attributes(target, &form)
+                || is_same_schema(target, &target.form, &form, stored).await?
         }
         None => false,
     };

@@ -108,9 +108,8 @@ async fn version_before(latest: Version, target: &Target) -> Result<Option<Store
 /// Makes a three-way comparison of the schemas, without their contracts. None if they cannot be compared.
 fn diff_schemas(base: Option<CanonicalForm>, theirs: CanonicalForm, ours: CanonicalForm) -> Option<Review> {
     // Java producers register their own variant of each text, and nothing is lost with it.
-    let base = base.map(CanonicalForm::without_java_properties);
-    let theirs = &theirs.without_java_properties();
-    let ours = &ours.without_java_properties();
+    let significant = |form: CanonicalForm| form.without_java_properties().without_dropped_attributes();
+    let (base, theirs, ours) = (base.map(significant), &significant(theirs), &significant(ours));
 
     let their_content = Content::of(theirs)?;
     let our_content = Content::of(ours)?;

@@ -8,7 +8,7 @@ use crate::reconcile::Result;
 use crate::reconcile::schema::contract::{ContractEntry, accepted, completed};
 use crate::reconcile::schema::{Target, form_in};
 use crate::registry::Stored;
-use crate::schema::Version;
+use crate::schema::{CanonicalForm, Version};
 
 /// Whether a match of the registry's lookup proves that two texts are the same schema.
 pub fn is_exact(target: &Target) -> bool {
@@ -21,6 +21,13 @@ pub fn may_inline_types(target: &Target, latest: &Stored) -> bool {
     target.session.quirks().normalizes_like_confluent
         && target.candidate.schema_type == SchemaType::Avro
         && !(target.references.is_empty() && latest.references.is_empty())
+}
+
+/// Whether a stored text is what is left of the spec after Avro's parser, which drops the `doc` of a map, for example.
+pub fn lacks_only_dropped_attributes(target: &Target, stored: &CanonicalForm) -> bool {
+    target.session.quirks().normalizes_like_confluent
+        && target.candidate.schema_type == SchemaType::Avro
+        && (*target.form).clone().without_dropped_attributes() == *stored
 }
 
 /// Sets `Target::spelling`, if some version has the spec's schema. `looked_up` is the result of a lookup without a

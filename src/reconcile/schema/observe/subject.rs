@@ -300,7 +300,10 @@ async fn locate(
     let was_registered =
         !baseline.is_pending() && was_registered_as(baseline.applied.as_ref(), stored, stored_as.as_ref());
     let mut has_schema = match form {
-        Some(form) => equality::is_same_schema(target, &target.form, form, stored).await?,
+        Some(form) => {
+            equality::is_same_schema(target, &target.form, form, stored).await?
+                || spelling::lacks_only_dropped_attributes(target, form)
+        }
         None => false,
     };
     let contract = equality::compare_contract(baseline, stored.version).await?;

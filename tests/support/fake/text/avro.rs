@@ -74,7 +74,7 @@ impl Printer {
 
     fn of_type(&mut self, json: &Json, word: &str, space: &str) -> Result<Json, String> {
         if PRIMITIVES.contains(&word) {
-            let properties = self.properties(json, &["type"]);
+            let properties = self.properties(json, &["type", "doc"]);
             if properties.is_empty() {
                 return Ok(text(word));
             }
@@ -91,7 +91,7 @@ impl Printer {
     fn container(&mut self, json: &Json, word: &str, key: &str, space: &str) -> Result<Json, String> {
         let inner = self.schema(json.get(key).ok_or("No type")?, space)?;
         let mut fields = vec![("type".to_owned(), text(word)), (key.to_owned(), inner)];
-        fields.extend(self.properties(json, &["type", key]));
+        fields.extend(self.properties(json, &["type", key, "doc"]));
         Ok(Json::Object(fields))
     }
 
