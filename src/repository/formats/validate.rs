@@ -12,6 +12,9 @@ use crate::repository::error::CommandError;
 
 pub const API_VERSION: &str = "schemaregistrar.dev/v1alpha1";
 
+/// Only the fields that hold a schema's text have a `maxLength` of this size.
+const MIN_LIMIT_OF_A_SCHEMA: f64 = 500_000.0;
+
 /// The JSON pointer of a field, and what is wrong with it.
 pub type Problem = (String, String);
 
@@ -238,6 +241,12 @@ fn out_of_bounds(schema: &Value, value: &Value) -> Option<String> {
         Value::Object(members) => (members.len() as f64, ["minProperties", "maxProperties"], "number of keys"),
         other => (other.as_f64()?, ["minimum", "maximum"], "value"),
     };
+    if let Some(limit) = schema["maxLength"].as_f64().filter(|limit| *limit >= MIN_LIMIT_OF_A_SCHEMA && size > *limit) {
+        return Some(format!(
+            "the schema has {size} characters, and may have {limit}; remove its indentation, or move some of its types \
+             to schemas that it references"
+        ));
+    }
     let below =
         schema[min].as_f64().filter(|limit| size < *limit).map(|limit| format!("the {what} must be at least {limit}"));
     below.or_else(|| {

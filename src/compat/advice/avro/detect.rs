@@ -52,6 +52,8 @@ pub(super) enum RiskDetail {
     Loss(Direction),
     /// In this direction the writer lacks a field, and the reader's default for it is invalid.
     InvalidDefault(Direction),
+    /// The default changed, and the old one is not a value of the field's new type.
+    DefaultOfOtherType,
     /// A suspected field rename.
     Rename {
         /// Whether the similarity of the names indicates a rename.
@@ -323,7 +325,16 @@ impl<'s> RiskDetector<'s> {
     fn compare_defaults(&mut self, field: &Field, old: &Field, record: &Record, here: PathId, at: usize) {
         match (field.default.as_deref(), old.default.as_deref()) {
             (Some(new), Some(old)) if !equal_value(new, old) => {
-                self.report_field(Code::DefaultChanged, here, at, self.operands(field, record, new, old));
+                let mut with_old_default = field.clone();
+                with_old_default.default = Some(old.into());
+                let detail = match self.new.default_fit(&with_old_default, &mut self.steps_left) {
+                    Some(DefaultFit::NoSymbol | DefaultFit::Misfit | DefaultFit::Quoted) => {
+                        RiskDetail::DefaultOfOtherType
+                    }
+                    _ => RiskDetail::Plain,
+                };
+                let (path, operands) = (self.path_of_field(here, at), self.operands(field, record, new, old));
+                self.collector.push(Risk { code: Code::DefaultChanged, path, operands, detail });
             }
             (None, Some(old)) => {
                 self.report_field(Code::DefaultRemoved, here, at, self.operands(field, record, "", old))

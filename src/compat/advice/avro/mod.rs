@@ -55,7 +55,9 @@ fn is_relevant(change: &Change<'_>, risk: &Risk) -> bool {
         RiskDetail::InvalidDefault(direction) => direction == Direction::Forward && change.promises(direction),
         RiskDetail::Moved(_) => true,
         // A transitive level already checks a removed default against earlier versions.
-        RiskDetail::Plain => risk.code != Code::DefaultRemoved || !change.level.is_transitive(),
+        RiskDetail::Plain | RiskDetail::DefaultOfOtherType => {
+            risk.code != Code::DefaultRemoved || !change.level.is_transitive()
+        }
     }
 }
 
@@ -92,6 +94,16 @@ fn render(change: &Change<'_>, risk: Risk) -> Option<Advice> {
             }
         }
         RiskDetail::InvalidDefault(_) => invalid_default_message(&operands, change.old_name),
+        RiskDetail::DefaultOfOtherType => {
+            let (message, _keep_the_default) = message_and_remedy(code, &operands, change)?;
+            (
+                message,
+                format!(
+                    "the new type has no value {}, so make sure that readers expect {}",
+                    operands.writer, operands.reader
+                ),
+            )
+        }
         RiskDetail::Loss(_) | RiskDetail::Plain => message_and_remedy(code, &operands, change)?,
     };
     Some(advice(code, path, message, remedy))

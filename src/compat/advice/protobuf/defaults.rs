@@ -37,6 +37,7 @@ impl Adviser<'_> {
             describe(is.written)
         );
         let keep = match was.written {
+            Some(_) if kind_of_default(new, self.new) != kind_of_default(old, self.old) => "keep the type".to_owned(),
             Some(_) if self.new.main().proto3 => "stay on proto2, which supports defaults".to_owned(),
             Some(_) => format!("keep {}", describe(was.written)),
             None => "remove the default".to_owned(),
@@ -65,6 +66,24 @@ impl<'a> EffectiveDefault<'a> {
             written: written.or(constant.map(|constant| &*constant.name)),
             value: number.map(|number| number.to_string()),
         }
+    }
+}
+
+/// Fields of the same kind spell their defaults alike.
+#[derive(PartialEq)]
+enum DefaultKind {
+    Name,
+    Text,
+    Boolean,
+    Number,
+}
+
+fn kind_of_default(field: &Field, schema: &Schema) -> DefaultKind {
+    match ResolvedType::of(&field.field_type, schema) {
+        ResolvedType::Enum(..) => DefaultKind::Name,
+        ResolvedType::Scalar(Scalar::String | Scalar::Bytes) => DefaultKind::Text,
+        ResolvedType::Scalar(Scalar::Bool) => DefaultKind::Boolean,
+        _ => DefaultKind::Number,
     }
 }
 
