@@ -21,8 +21,7 @@ inputs:
   environment:
     description: Checks only this environment.
   fail-on:
-    description: error, advice, or a comma-separated list of advice codes.
-    default: error
+    description: error, advice, or a comma-separated list of advice codes. By default, a check takes failOn from registrar.yaml.
 runs:
   using: composite
   steps:

@@ -1,5 +1,6 @@
 # Checks each merge request, and shows the findings as a test report.
 # Set the variable REGISTRAR_REPOSITORY to this project's git URL.
+# If your registrar.yaml has failOn, remove --fail-on below, which would replace it.
 schemas:
   image: rust:1
   rules:

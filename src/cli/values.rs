@@ -3,7 +3,8 @@
 use crate::api::{Level, SchemaType};
 use crate::codes;
 use crate::compat::model::profile::{Policy, Profile};
-use crate::repository::formats::validate::{did_you_mean, is_object_name};
+use crate::gate::report::fail_on;
+use crate::repository::formats::validate::is_object_name;
 
 pub fn parse_schema_type(word: &str) -> Result<SchemaType, String> {
     word.to_ascii_uppercase().parse().map_err(|_| format!("unknown type {word:?}; expected AVRO, JSON or PROTOBUF"))
@@ -25,14 +26,11 @@ pub fn parse_policy(word: &str) -> Result<Policy, String> {
 }
 
 pub fn parse_fail_on(word: &str) -> Result<String, String> {
-    const GROUPS: [&str; 2] = ["error", "advice"];
-    if GROUPS.contains(&word) {
+    // A script passes an unset variable as the empty text.
+    if word.is_empty() || fail_on::GROUPS.contains(&word) {
         return Ok(word.to_owned());
     }
-    codes::find_in_any_case(word).map(|row| row.code.to_owned()).ok_or_else(|| {
-        let suggestion = did_you_mean(word, codes::all().map(|row| row.code).chain(GROUPS));
-        format!("expected error, advice, or the code of a warning{suggestion}")
-    })
+    codes::find_in_any_case(word).map(|row| row.code.to_owned()).ok_or_else(|| fail_on::expectation(word))
 }
 
 pub fn parse_object_name(name: &str) -> Result<String, &'static str> {

@@ -616,11 +616,16 @@ other_findings! {
         reporter: CommandLine, audience: Author,
         remedy: "check with `--registry`, or make the change compatible with that text too",
     }
-    /// The change breaks an earlier text in git, but so does the base, under the same declared level. One of those two
-    /// was never registered.
+    /// An earlier text in git was probably never registered. Either the change keeps the break of a recent commit, or it
+    /// breaks an older text that the base breaks too.
     DRAFT_IN_HISTORY = "DraftInHistory" {
         reporter: CommandLine, audience: Author,
-        remedy: "check once with `--registry`, and then acknowledge the warning",
+        remedy: "check with `--registry`. [Correct a rejected commit](check.md#after-a-rejected-commit), or else acknowledge the warning",
+    }
+    /// A new file is incompatible with [the one that has the next lower number](check.md#one-file-for-each-version) in its path.
+    BREAKS_LOWER_VERSION = "BreaksLowerVersion" {
+        reporter: CommandLine, audience: Author,
+        remedy: "follow the hint if both files are for one topic. If each number is a topic of its own, acknowledge the warning",
     }
     /// A generated resource is missing, or differs from its source, in the result of the merge.
     STALE_OUTPUT = "StaleOutput" {

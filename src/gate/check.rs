@@ -8,7 +8,7 @@ use crate::gate::input::options::Options;
 use crate::gate::input::read::read_input;
 use crate::gate::plan::{preview, warnings};
 use crate::gate::remote::Connect;
-use crate::gate::report::Report;
+use crate::gate::report::{Report, fail_on};
 use crate::gate::verdict::file_outcomes;
 use crate::gate::verdict::result::UnitResult;
 use crate::gate::verdict::review::Review;
@@ -25,6 +25,9 @@ pub fn run(options: &Options, is_plan: bool, connect: &dyn Connect) -> Result<Re
         disk = disk.with_absent_files(&paths::absolute(checked))?;
     }
     let input = read_input(options, &disk, options.asks_a_registry(is_plan), is_plan)?;
+    if options.uses_fail_on_of_projects {
+        fail_on::require_known_values(&input.projects)?;
+    }
     let review = Review { options, is_plan, connect, disk: &disk, input: &input };
     let results = results_of_units(&review)?;
     let unchecked = unchecked_parts(&review, &results)?;
@@ -53,6 +56,9 @@ pub fn run(options: &Options, is_plan: bool, connect: &dyn Connect) -> Result<Re
         report.coverage = Some(coverage);
     }
 
+    if options.uses_fail_on_of_projects {
+        report.apply_fail_on_of_projects(options, &input.projects);
+    }
     report.finish(/* is_apply */ false);
     // The process is about to end, and freeing a large repository piece by piece takes a tenth of the command's time.
     std::mem::forget(input);

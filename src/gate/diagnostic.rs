@@ -34,6 +34,9 @@ pub struct Diagnostic {
     /// Whether it is a violation of the compatibility level.
     #[serde(skip)]
     pub is_violation: bool,
+    /// Whether `failOn` in its registrar.yaml selects it.
+    #[serde(skip)]
+    pub fails_project: bool,
 }
 
 impl Severity {
@@ -59,13 +62,14 @@ impl Diagnostic {
             is_old: false,
             is_tentative: false,
             is_violation: false,
+            fails_project: false,
         }
     }
 
-    /// Whether it fails the command: it is an error, or a value of `--fail-on` selects it.
+    /// Whether it fails the command: it is an error, or `failOn` or a value of `--fail-on` selects it.
     pub fn fails(&self, fail_on: &[String]) -> bool {
         let selects = |value: &String| (value == "advice" && !self.is_tentative) || *value == self.code;
-        self.severity == Severity::Error || fail_on.iter().any(selects)
+        self.severity == Severity::Error || self.fails_project || fail_on.iter().any(selects)
     }
 
     /// A suffix that names its environments, unless they are the `known` ones.

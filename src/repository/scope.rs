@@ -14,8 +14,17 @@ use crate::repository::error::CommandError;
 const MISNAMED_FILE: &str = "registrar.yml";
 
 /// The top-level keys that tell a misnamed project file from another tool's file.
-const PROJECT_KEYS: [&str; 8] =
-    ["include:", "output:", "compatibility:", "rules:", "exclude:", "environments:", "consumers:", "policies:"];
+const PROJECT_KEYS: [&str; 9] = [
+    "include:",
+    "output:",
+    "compatibility:",
+    "rules:",
+    "exclude:",
+    "environments:",
+    "consumers:",
+    "policies:",
+    "failOn:",
+];
 
 /// What a command was asked to read. The paths are absolute, except `-` for standard input.
 #[derive(Clone, Default)]

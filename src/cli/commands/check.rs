@@ -60,8 +60,9 @@ pub struct CheckArguments {
     pub output: Format,
     /// The findings that cause exit code 1.
     ///
-    /// Either error, advice for all warnings too, or the codes of some warnings.
-    #[arg(long, value_name = "WHAT", value_delimiter = ',', value_parser = values::parse_fail_on, default_value = "error")]
+    /// Either error, advice for all warnings too, or the codes of some warnings. Default: error, and for check also
+    /// failOn of registrar.yaml.
+    #[arg(long, value_name = "WHAT", value_delimiter = ',', value_parser = values::parse_fail_on)]
     pub fail_on: Vec<String>,
     /// Also prints every file, warning, difference and override.
     #[arg(long, short)]
@@ -87,6 +88,7 @@ impl CheckArguments {
             level: self.level,
             profile: self.profile,
             fail_on: self.fail_on.clone(),
+            uses_fail_on_of_projects: false,
             verbose: self.verbose,
             has_registry: self.connection.is_given(),
             cluster: self.cluster.cluster.then(|| self.cluster.reader()),
@@ -98,7 +100,8 @@ pub fn run(arguments: &CheckArguments, is_plan: bool) -> Result<u8, CommandError
     // `plan` shows the operator's view and the pipeline's, which must rest on the same state.
     let answers = is_plan.then(Arc::default);
     let connect = async || arguments.connection.connect_with_answers(answers.clone()).await;
-    let report = check::run(&arguments.options(), is_plan, &connect)?;
+    let uses_fail_on_of_projects = !is_plan && arguments.fail_on.iter().all(String::is_empty);
+    let report = check::run(&Options { uses_fail_on_of_projects, ..arguments.options() }, is_plan, &connect)?;
     output::print(&render_report(&report, arguments.output)?)?;
     Ok(report.exit_code(is_plan))
 }

@@ -39,10 +39,14 @@ pub fn was_reverted_and_overridden(versions: &[Version], position: usize) -> boo
 
 /// Whether an earlier revision was read with settings that it did not have, such as a later registrar.yaml.
 fn has_todays_settings(old: &PlacedSchema, current: &PlacedSchema) -> bool {
-    let has_todays_project = match (&old.resource.source.project, &current.resource.source.project) {
+    has_todays_project(old, current)
+        || levels::config_resources(old).any(|config| matches!(config.source.role, Role::Context | Role::Cluster))
+}
+
+/// Whether an earlier revision had no registrar.yaml, and was read with that of the working tree.
+pub fn has_todays_project(old: &PlacedSchema, current: &PlacedSchema) -> bool {
+    match (&old.resource.source.project, &current.resource.source.project) {
         (Some(used), Some(todays)) => Rc::ptr_eq(used, todays),
         _ => false,
-    };
-    has_todays_project
-        || levels::config_resources(old).any(|config| matches!(config.source.role, Role::Context | Role::Cluster))
+    }
 }

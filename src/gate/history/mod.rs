@@ -1,7 +1,7 @@
 //! What was deployed before, as far as git shows it.
 //!
 //! `applied` reads it for `plan` and `apply`, and `pasts` for `check`. Both ask `repository::past::history`. Without a
-//! registry, `check` has to infer which of those texts were registered, with `reverts` and `drafts`.
+//! registry, `check` has to infer which of those texts were registered, with `reverts`, `drafts` and `suspects`.
 
 pub mod applied;
 pub mod applied_ref;
@@ -10,5 +10,6 @@ pub mod drafts;
 pub mod pasts;
 pub mod returns;
 pub mod reverts;
+pub mod suspects;
 pub mod tags;
 pub mod trigger;

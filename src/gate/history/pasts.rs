@@ -108,7 +108,11 @@ pub fn whole_past(base: &Base, placed: &PlacedSchema, past: &SchemaPast) -> Resu
     Ok(whole)
 }
 
-fn set_versions(past: &mut SchemaPast, newest_first: Vec<Version>) {
+fn set_versions(past: &mut SchemaPast, mut newest_first: Vec<Version>) {
+    // The base's text keeps its name, so that a finding reads the same whether or not history was needed.
+    if let (Some(in_base), Some(newest)) = (past.versions().last(), newest_first.first_mut()) {
+        newest.label.clone_from(&in_base.label);
+    }
     if !newest_first.is_empty() {
         past.past = EarlierSubject::Versions(newest_first.into_iter().rev().collect());
     }

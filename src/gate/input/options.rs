@@ -1,10 +1,11 @@
 //! What to check, and what to compare it with.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use crate::api::Level;
 use crate::compat::model::profile::Profile;
 use crate::repository::cluster::ClusterReader;
+use crate::repository::scope::Projects;
 
 pub struct Options {
     pub paths: Vec<PathBuf>,
@@ -28,7 +29,10 @@ pub struct Options {
     pub profile: &'static Profile,
     pub has_registry: bool,
     pub cluster: Option<ClusterReader>,
+    /// The values of `--fail-on`.
     pub fail_on: Vec<String>,
+    /// Whether `failOn` of registrar.yaml applies instead.
+    pub uses_fail_on_of_projects: bool,
     pub verbose: bool,
 }
 
@@ -36,6 +40,17 @@ impl Options {
     /// Whether the verdicts come from a registry. `plan` needs one unless it reads a cluster.
     pub fn asks_a_registry(&self, is_plan: bool) -> bool {
         self.has_registry || (is_plan && self.cluster.is_none())
+    }
+
+    /// What fails the command in a file. One outside every project, such as a manifest, gets the lists of all projects.
+    pub fn fail_on_for(&self, file: &Path, projects: &Projects) -> Vec<String> {
+        if !self.uses_fail_on_of_projects {
+            return self.fail_on.clone();
+        }
+        match projects.all().iter().find(|project| file.starts_with(project.directory())) {
+            Some(own) => own.fail_on.clone(),
+            None => projects.all().iter().flat_map(|project| project.fail_on.clone()).collect(),
+        }
     }
 
     /// Whether the input is compared with one registry or one cluster.

@@ -37,7 +37,7 @@ use crate::repository::renderers::outputs::Outputs;
 use crate::repository::renderers::renderer::PlainResource;
 use crate::repository::resources::place::Place;
 use crate::repository::resources::resource::{Resource, ResourceSource, Role, TypedResource};
-use crate::repository::scope::InputScope;
+use crate::repository::scope::{InputScope, Projects};
 use crate::repository::tree::Tree;
 use crate::repository::tree::disk::Disk;
 
@@ -60,6 +60,8 @@ pub struct CheckInput {
     /// The changes that get no verdict. None unless the base is a copy of the repository.
     pub gaps: Option<Gaps>,
     pub other_rules: OtherRules,
+    /// The project files of the working tree.
+    pub projects: Rc<Projects>,
     pub warnings: Vec<Diagnostic>,
     /// Shown only if the change updates a Schema that they concern.
     pub conditional_warnings: Vec<ConditionalWarning>,
@@ -367,6 +369,7 @@ impl CheckInput {
                 && !found.other_tools.deploys_anything(),
             gaps,
             other_rules: OtherRules::default(),
+            projects: loader.scope.working_tree_projects.clone().unwrap_or_default(),
             warnings: std::mem::take(&mut environments.warnings),
             conditional_warnings: std::mem::take(&mut environments.conditional_warnings),
             notes: std::mem::take(&mut environments.notes),

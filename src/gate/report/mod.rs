@@ -3,6 +3,7 @@
 mod combine;
 pub mod coverage;
 pub mod entry;
+pub mod fail_on;
 mod finish;
 
 use std::collections::HashSet;

@@ -39,23 +39,29 @@ pub fn judge(new: Side<'_>, old: Side<'_>) -> Edit {
     if new.1.source.deployed_registry == new.1.registry_key() {
         return Edit::Accepted;
     }
+    let how_to_move = how_to_move(new.1);
     match may_correct_registry_ref(new.1) {
         Some(true) => Edit::Accepted,
-        None if !has_registry(old) && looks_like_a_correction(new, old) => Edit::Uncertain(
-            "registryRef changes, which the API server accepts only if this resource reports RegistryNotFound and has \
-             never used a registry; check that with kubectl get, or add --cluster"
-                .to_owned(),
-        ),
-        None if !has_registry(old) => Edit::Rejected(
+        None if !has_registry(old) && looks_like_a_correction(new, old) => Edit::Uncertain(format!(
+            "registryRef changes, which the API server refuses unless this resource reports RegistryNotFound and has never \
+             used a registry; check that with kubectl get, or add --cluster; to move a resource that is in use, \
+             {how_to_move}"
+        )),
+        None if !has_registry(old) => Edit::Rejected(format!(
             "registryRef is immutable unless this resource reports RegistryNotFound, which only --cluster can show; \
-             restore it, or create a resource with another name"
-                .to_owned(),
-        ),
-        _ => Edit::Rejected(
-            "registryRef is immutable; restore it, or remove this resource with deletionPolicy: Retain, and add it again \
-             once it is gone"
-                .to_owned(),
-        ),
+             restore it, or {how_to_move}"
+        )),
+        _ => Edit::Rejected(format!("registryRef is immutable; restore it, or {how_to_move}")),
+    }
+}
+
+/// The two commits that give a resource another registry.
+fn how_to_move(resource: &Resource) -> &'static str {
+    if resource.source.project.is_some() {
+        "take two commits, each after generate: first list its file under exclude in registrar.yaml, and once the resource \
+         is gone, remove that entry and change registryRef"
+    } else {
+        "take two commits: first remove it with deletionPolicy: Retain, and once it is gone, add it with the new registryRef"
     }
 }
 

@@ -5,6 +5,7 @@
 //!
 //! The first set is the *main* one. Further sets hold what cannot join it, such as a second overlay's copy of a Schema.
 
+use std::cell::LazyCell;
 use std::collections::{HashMap, HashSet};
 use std::rc::Rc;
 use std::sync::mpsc;
@@ -15,12 +16,13 @@ use super::consumer_entries::{self, LatestVersion};
 use super::details::EntryDetails;
 use super::immutable::{self, Edit};
 use super::live::{self, BaseResources};
+use super::numbered_files::NumberedFiles;
 use super::offline::{self, Assumptions, SchemaReview};
 use super::policies::{self, OfflineReview};
 use super::precedents::{UnchangedSchemas, content_of};
 use super::preflight::{self, CheckedResources};
 use super::producers::ProducerAdvice;
-use super::{moved_files, offer, old_warnings, parts, warnings};
+use super::{corrections, moved_files, offer, old_warnings, parts, warnings};
 use crate::api::{Level, Reason};
 use crate::codes;
 use crate::compat::model::profile::CONFLUENT_8_3;
@@ -491,8 +493,15 @@ impl<'a> Judge<'a> {
     /// Finishes the results: drops the resources that were only context, adds the warnings, and sorts by file.
     pub fn add_warnings_and_drop_unreported(&self, mut all: CheckedResources) -> CheckedResources {
         all.retain(|(resource, _)| resource.is_reported());
+        let numbered_files = LazyCell::new(|| NumberedFiles::new(&self.head.schemas));
         for (resource, entry) in &mut all {
             if let Some(placed) = self.placed_schema(resource) {
+                if let Some(past) = self.past_of(resource) {
+                    corrections::explain(placed, past, self.head, self.assumptions, entry);
+                    if entry.action == Action::Create && past.predecessors.is_empty() && past.versions().is_empty() {
+                        numbered_files.compare_with_lower(placed, self.assumptions, entry);
+                    }
+                }
                 offer::mark_if_denied(placed, entry);
                 offer::name_key_for_policy(placed, entry);
                 if let Some(past) = self.past_of(resource) {

@@ -84,6 +84,23 @@ pub fn review_schema(
     }
 }
 
+/// The result of a Schema after another past than its own.
+pub fn result_of(placed: &PlacedSchema, past: &SchemaPast, assumptions: Assumptions) -> Change {
+    let mut entry = preflight::empty_entry(&placed.catalog, &placed.resource);
+    review_schema(placed, Some(past), assumptions, &mut entry, &mut SearchBudget::default());
+    entry
+}
+
+/// Whether a text certainly breaks the level that `placed` has after `versions`, and has no override for that.
+pub fn breaks_level(placed: &PlacedSchema, text: &Snapshot, versions: &[Version], assumptions: Assumptions) -> bool {
+    let Some(schema) = placed.resource.schema() else { return false };
+    let review = SchemaReview { placed, schema, snapshot: text.clone(), past: None, assumptions };
+    let EngineResult { latest, work, evaluation } = review.evaluate_levels(versions, review.levels_to_pass());
+    evaluation.answer == Answer::Incompatible
+        && review.override_effect(latest, &work) == OverrideEffect::Absent
+        && placed.catalog.external_reference(text).is_none()
+}
+
 /// Whether a text passes after `versions`, with the settings that `placed` has.
 pub fn passes_after(placed: &PlacedSchema, text: &Snapshot, versions: &[Version], assumptions: Assumptions) -> bool {
     let Some(schema) = placed.resource.schema() else { return false };
@@ -144,6 +161,14 @@ impl<'a> SchemaReview<'a> {
         self.schema.spec.ready_when == Some(ReadyWhen::Registered) && !self.is_unchanged()
     }
 
+    /// Whether this changes the one text that the base has for its subject, at a level that can reject a text.
+    pub fn may_follow_a_rejection(&self) -> bool {
+        self.is_registered()
+            && !self.is_unchanged()
+            && self.past.is_some_and(|past| past.other_latest_versions.is_empty())
+            && self.levels_to_pass() != [Level::None]
+    }
+
     /// Compares the Schema with `versions`, at the given level or else at its own.
     pub fn compatibility_with(&self, versions: &[Version], level: Option<Level>) -> Compatibility {
         let levels = match level {
@@ -181,7 +206,7 @@ impl<'a> SchemaReview<'a> {
         }
 
         // The name of a reference whose text only the registry has.
-        let external_reference = catalog.external_reference(&self.snapshot);
+        let external_reference = self.needed_external_reference();
         let has_all_references = external_reference.is_none();
         if let Some(invalid) = invalid::find_first_error(&self.snapshot, self.assumptions.profile, has_all_references) {
             let location = location_in_text(catalog, resource, invalid.offset);
@@ -235,12 +260,17 @@ impl<'a> SchemaReview<'a> {
         if let Some((accepted, earlier)) = accepted.as_ref().zip(reverted_to)
             && let Some(cause) = accepted.doubt_about(earlier, verdict == Verdict::EarlierVersion)
         {
-            let message = format!(
-                "this returns to the text in {}, which {cause} may have rejected; git cannot know whether it is \
-                 registered, so check with --registry",
-                earlier.label
+            let doubt = format!(
+                "{cause} may have rejected that text, and git cannot know whether it is registered, so check with --registry"
             );
-            details.entry.warn_tentatively(codes::EARLIER_VERSION, message, location_in_text(catalog, resource, None));
+            match details.entry.findings.iter_mut().find(|finding| finding.code == codes::EARLIER_VERSION) {
+                Some(warning) => warning.message += &format!("; {doubt}"),
+                None => {
+                    let message = format!("this returns to the text in {}; {doubt}", earlier.label);
+                    let location = location_in_text(catalog, resource, None);
+                    details.entry.warn_tentatively(codes::EARLIER_VERSION, message, location);
+                }
+            }
         }
         self.review_consumers(latest, override_effect, &work, &mut details);
         // No version is registered, so the advice on a change does not apply.
@@ -251,6 +281,19 @@ impl<'a> SchemaReview<'a> {
         let mut advice: Vec<_> = evaluation.advice.iter().map(advice_status).collect();
         advice.retain(|advice| !self.schema.spec.acknowledge.iter().any(|known| acknowledges(known, advice)));
         details.add_advice(advice);
+    }
+
+    /// The first reference without a text here that the comparison needs, for this text or an earlier one.
+    fn needed_external_reference(&self) -> Option<String> {
+        let catalog = &self.placed.catalog;
+        catalog.external_references(&self.snapshot).next()?;
+        let of_earlier = |old: &Version| old.placed.catalog.external_reference(&old.snapshot);
+        catalog.external_reference(&self.snapshot).or_else(|| self.earlier_versions().iter().find_map(of_earlier))
+    }
+
+    /// Whether the fingerprints of a change depend on a reference that only the registry has.
+    fn lacks_fingerprints(&self) -> bool {
+        self.placed.catalog.external_references(&self.snapshot).next().is_some()
     }
 
     /// Replays git history, if the change is a revert, or passes although it conflicts with a reverted text.
@@ -339,6 +382,9 @@ impl<'a> SchemaReview<'a> {
         let PlacedSchema { catalog, resource, subject, .. } = self.placed;
         let Some(request) = &self.schema.spec.breaking_change else { return OverrideEffect::Absent };
         let Some(old) = latest else { return OverrideEffect::Absent };
+        if self.lacks_fingerprints() {
+            return OverrideEffect::Unknown;
+        }
         match offer::override_names_change(request, &self.snapshot, &old.snapshot, work) {
             None => OverrideEffect::Unknown,
             Some(false) => OverrideEffect::Absent,
@@ -397,7 +443,8 @@ impl<'a> SchemaReview<'a> {
     }
 
     fn offer_override(&self, old: &Version, work: &ComparisonInput, entry: &mut Change) {
-        let fingerprints = offer::fingerprints_of_change(&self.snapshot, &old.snapshot, work);
+        let fingerprints =
+            offer::fingerprints_of_change(&self.snapshot, &old.snapshot, work).filter(|_| !self.lacks_fingerprints());
         entry.offer = fingerprints
             .and_then(|pair| offer::build_override_offer(&self.placed.resource, &self.placed.subject, pair));
     }

@@ -5,8 +5,8 @@ use std::collections::HashMap;
 
 use super::offline::SchemaReview;
 use super::policies::{self, Policies};
-use super::precedents;
 use super::review::Review;
+use super::{corrections, precedents};
 use crate::gate::history;
 use crate::gate::history::pasts::Need;
 use crate::gate::input::units::ReviewUnit;
@@ -45,6 +45,7 @@ impl Review<'_> {
                 needs.push(self.need_of(placed, past, scope, || *has_full_history));
             }
             notes.extend(history::pasts::extend(base, &head.schemas, &mut pasts, needs, self.disk)?);
+            notes.extend(corrections::prepare(base, head, &mut pasts, self.assumptions())?);
         }
         if let Some(deployed) = &unit.deployed {
             deployed.fill_missing_pasts(head, self.disk, &mut pasts)?;
@@ -56,10 +57,10 @@ impl Review<'_> {
     fn policy_scopes(&self, unit: &ReviewUnit, pasts: &[SchemaPast]) -> Result<Vec<PolicyScope>, CommandError> {
         let in_base = unit.base.as_ref().map(|base| DeclaredPolicies::new(&base.tip, base.tree()));
         let declared = Policies::new(DeclaredPolicies::new(&unit.head, Some(self.disk)), in_base);
-        let of_flag = PolicySet::of_flag(&self.options.fail_on);
         let mut policy_scopes = Vec::new();
         for (index, placed) in unit.head.schemas.iter().enumerate() {
-            policy_scopes.push(declared.scope_with(placed, pasts.get(index), of_flag.clone())?);
+            let of_flag = PolicySet::of_flag(&self.options.fail_on_for(placed.path(), &self.input.projects));
+            policy_scopes.push(declared.scope_with(placed, pasts.get(index), of_flag)?);
         }
         Ok(policy_scopes)
     }

@@ -1,6 +1,7 @@
 //! The results for the resources and files of one unit. No IO.
 
 use super::change::{Action, Change};
+use super::corrections::rejected_commit;
 use super::file_entry::FileEntry;
 use super::preflight::CheckedResources;
 use crate::codes;
@@ -41,7 +42,10 @@ pub fn without_acknowledged(revision: &Revision, mut checked: CheckedResources) 
     for (resource, entry) in &mut checked {
         let project = revision.inventory.project_of(resource);
         let subject = entry.subject.as_ref().unwrap_or(&entry.name);
-        let is_acknowledged = |code: &str| project.acknowledgements_of(subject).any(|known| known.code == code);
+        // An entry that names a rejected commit is no reason to hide that a change keeps its break.
+        let is_acknowledged = |code: &str| {
+            project.acknowledgements_of(subject).any(|known| known.code == code && rejected_commit(&known).is_none())
+        };
         entry
             .findings
             .retain(|finding| !codes::is_command_line_warning(&finding.code) || !is_acknowledged(&finding.code));

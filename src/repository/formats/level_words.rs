@@ -29,6 +29,11 @@ pub fn has_level(text: &str) -> bool {
     text.contains("NONE") || find_levels(text).next().is_some()
 }
 
+/// The lines that may decide whether a registry accepts a break.
+pub fn lines_with_settings(text: &str) -> impl Iterator<Item = &str> {
+    text.lines().filter(|line| has_level(line) || line.contains("LENIENT") || line.contains("replacesFingerprint"))
+}
+
 #[cfg(test)]
 mod tests {
     use rstest::rstest;

@@ -18,6 +18,8 @@ use crate::api::{DeletionPolicy, Level, Override};
 use crate::repository::error::CommandError;
 use crate::repository::formats::document::API_GROUP_PREFIX;
 use crate::repository::formats::file_names::is_candidate;
+use crate::repository::formats::level_words::lines_with_settings;
+use crate::repository::formats::source::extension;
 use crate::repository::paths;
 use crate::repository::project::FILE_NAME;
 use crate::repository::tree::commit::Commit;
@@ -27,6 +29,14 @@ use crate::repository::tree::{MAX_MIB, Tree};
 /// The value of `is_enough` for a question that needs every version.
 pub fn never_enough(_: usize, _: &[Version]) -> bool {
     false
+}
+
+/// Ends a pass over the history, whatever its searches still lack.
+#[derive(Clone, Copy)]
+pub struct ReadLimit {
+    pub commits: usize,
+    /// The commits whose resources are loaded.
+    pub revisions: usize,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
@@ -256,6 +266,16 @@ impl GitHistory<'_> {
         searches: &mut [HistorySearch],
         is_enough: impl Fn(usize, &[Version]) -> bool,
     ) -> Result<(), CommandError> {
+        self.extend_within(ReadLimit { commits: usize::MAX, revisions: usize::MAX }, searches, is_enough)
+    }
+
+    /// Like [`extend`](Self::extend). The searches that reach the limit cannot be continued.
+    pub fn extend_within(
+        &self,
+        mut limit: ReadLimit,
+        searches: &mut [HistorySearch],
+        is_enough: impl Fn(usize, &[Version]) -> bool,
+    ) -> Result<(), CommandError> {
         let is_open = |search_id: usize, search: &HistorySearch| {
             search.position != SearchPosition::Finished && !is_enough(search_id, &search.versions)
         };
@@ -275,15 +295,38 @@ impl GitHistory<'_> {
                 step.advance(searches, &affected)?;
                 open.retain(|id| !affected.contains(id) || is_open(*id, &searches[*id]));
                 index = SearchIndex::of_searches(searches, &open);
+                limit.revisions -= 1;
             }
-            Ok(if open.is_empty() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) })
+            let is_done = open.is_empty() || limit.revisions == 0 || step.number >= limit.commits;
+            Ok(if is_done { ControlFlow::Break(()) } else { ControlFlow::Continue(()) })
         })?;
 
-        // These have reached the first commit.
+        // These have reached the first commit, or the limit.
         for search_id in open {
             searches[search_id].position = SearchPosition::Finished;
         }
         Ok(())
+    }
+
+    /// Loads the state before each commit that has edited a level or an override, back to the oldest of `since`. A search
+    /// misses such a commit unless it touches the Schema's own files. Each state comes with the commits of `since` that it
+    /// contains.
+    pub fn states_with_other_settings<'c>(
+        &self,
+        mut since: BTreeSet<&'c str>,
+    ) -> Result<Vec<(Revision, BTreeSet<&'c str>)>, CommandError> {
+        let mut states = Vec::new();
+        self.walk(|step| {
+            since.remove(step.entry.commit.as_str());
+            if since.is_empty() {
+                return Ok(ControlFlow::Break(()));
+            }
+            if step.entry.changes.iter().any(|change| step.edits_settings(&change.path)) {
+                states.push((self.loader.load(step.parent)?, since.clone()));
+            }
+            Ok(ControlFlow::Continue(()))
+        })?;
+        Ok(states)
     }
 
     /// Whether each Schema may have had one of its recent texts before. This reads only its files, and loads no revision.
@@ -335,6 +378,12 @@ struct Step<'a> {
 }
 
 impl Step<'_> {
+    fn edits_settings(&self, file: &Path) -> bool {
+        let text_in = |tree: &Commit| tree.text(file, MAX_MIB).and_then(Result::ok).unwrap_or_default();
+        matches!(&*extension(file), "yaml" | "yml" | "json")
+            && !lines_with_settings(&text_in(self.commit)).eq(lines_with_settings(&text_in(self.parent)))
+    }
+
     /// Moves the affected searches to the parent commit.
     fn advance(&self, searches: &mut [HistorySearch], affected: &BTreeSet<usize>) -> Result<(), CommandError> {
         let mut continuing = Vec::new();

@@ -140,8 +140,12 @@ pub fn retained_message(placed: &PlacedSchema, level: Level) -> String {
     let registry = placed.catalog.registry_of(&placed.resource);
     let resets = registry.map_or(placed.project_resets, |registry| registry.spec.resets_removed_settings());
     let remedy = retained_remedy(!resets && level == Level::None, registry.is_some());
-    format!("the level {level} is no longer declared, but the registry keeps it; {remedy}")
+    let doubt = if registry.is_some() { "" } else { UNLESS_RESET };
+    format!("the level {level} is no longer declared, but the registry keeps it{doubt}; {remedy}")
 }
+
+/// The condition on a retained level if the input lacks the registry resource.
+pub const UNLESS_RESET: &str = " unless the operator's registry resource has resetRemovedSettings: true";
 
 /// What to do about a level that outlives its declaration.
 pub fn retained_remedy(would_field_help: bool, has_registry_resource: bool) -> String {

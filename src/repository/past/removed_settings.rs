@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use super::levels::{assumed_global, declared_in, retained_remedy};
+use super::levels::{UNLESS_RESET, assumed_global, declared_in, retained_remedy};
 use super::revision::Revision;
 use crate::api::{
     AdviceStatus, AppliedSettings, ConfigDeletionPolicy, DeletionPolicy, Level, LevelEntry, Mode, SchemaRegistry,
@@ -94,7 +94,9 @@ impl RemovedSetting {
         // Without the registry, another direction may be what the subject always had.
         for level in levels.into_iter().filter(|level| !resets && level.is_weaker_than(self.inherited)) {
             let remedy = retained_remedy(self.is_resettable, self.registry_resets.is_some());
-            let message = format!("{scope} keeps the level {level}, which is no longer declared; {remedy}");
+            let may_be_reset = self.is_resettable && self.registry_resets.is_none();
+            let doubt = if may_be_reset { format!(",{UNLESS_RESET}") } else { String::new() };
+            let message = format!("{scope} keeps the level {level}, which is no longer declared{doubt}; {remedy}");
             warnings.push(AdviceStatus { code: LEVEL_RETAINED.to_owned(), message, path: None });
         }
         if !resets || removal == Removal::Deletion {

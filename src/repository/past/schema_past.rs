@@ -23,11 +23,30 @@ pub struct SchemaPast {
     pub predecessors: Vec<PlacedSchema>,
     /// The same subject in other files, which still declare it.
     pub others: Vec<Version>,
+    /// One suspect whose break the base still has, or else those that were undone and that the change breaks.
+    pub suspects: Vec<SuspectCommit>,
+}
+
+/// A commit whose text broke its level, so that the registry has probably rejected it.
+#[derive(Clone)]
+pub struct SuspectCommit {
+    pub hash: String,
+    /// Its text, and the following ones that kept its break.
+    pub texts: Vec<Version>,
+    /// The versions that the registry had before it, oldest first.
+    pub before: Vec<Version>,
+    /// Whether a later commit has ended the break.
+    pub is_undone: bool,
+    /// Whether it is suspect for other changed subjects too.
+    pub is_shared: bool,
+    /// Whether registrar.yaml was added after it, so that its text may be the first that was ever applied.
+    pub predates_project: bool,
 }
 
 impl SchemaPast {
     pub fn without_relatives(past: EarlierSubject) -> SchemaPast {
-        SchemaPast { past, other_latest_versions: Vec::new(), predecessors: Vec::new(), others: Vec::new() }
+        let (other_latest_versions, predecessors, others, suspects) = Default::default();
+        SchemaPast { past, other_latest_versions, predecessors, others, suspects }
     }
 
     /// The known versions, oldest first.

@@ -104,7 +104,7 @@ impl Base {
             others.iter().filter_map(|old| Version::declared_by(old, placed, &self.label_with_file(old))).collect();
 
         if let Some(past) = predecessors.first().and_then(past_of_outdated_text) {
-            return SchemaPast { past, other_latest_versions: Vec::new(), predecessors, others };
+            return SchemaPast { predecessors, others, ..SchemaPast::without_relatives(past) };
         }
 
         let mut versions = predecessors.iter().filter_map(|old| {
@@ -116,7 +116,7 @@ impl Base {
             None => absence.past_without_versions(placed, &predecessors),
         };
         let other_latest_versions = versions.collect();
-        SchemaPast { past, other_latest_versions, predecessors, others }
+        SchemaPast { past, other_latest_versions, predecessors, others, suspects: Vec::new() }
     }
 
     fn label_with_file(&self, old: &PlacedSchema) -> String {

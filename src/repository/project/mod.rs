@@ -100,6 +100,9 @@ pub struct Project {
     /// Settings for some files. For each setting, the first matching rule that has it wins. Rules with the same `files`
     /// each give those files a subject.
     rules: Vec<FileRule>,
+    /// The warnings that make `check` fail, by their codes, or `advice` for all. `--fail-on` replaces this list. `plan` and
+    /// `apply` do not read it.
+    pub fail_on: Vec<String>,
     /// Intended incompatible changes, at most one for each subject.
     overrides: Vec<SubjectOverride>,
     /// Advice that should no longer be reported.

@@ -2,7 +2,7 @@
 //!
 //! The CLI looks up here what the operator would get from the API server.
 
-use std::cell::OnceCell;
+use std::cell::{LazyCell, OnceCell};
 use std::collections::{HashMap, HashSet};
 use std::rc::Rc;
 use std::sync::Arc;
@@ -11,7 +11,7 @@ use super::parsed;
 use super::resource::{Resource, Role, TypedResource};
 use crate::api::{Schema, SchemaReference, SchemaRegistry, SchemaType};
 use crate::compat::formats::{self, Parsed, Unreadable};
-use crate::compat::model::profile::Profile;
+use crate::compat::model::profile::{CONFLUENT_8_3, Profile};
 use crate::reconcile::common::input_error::InputError;
 use crate::reconcile::common::naming::{config_subject, consumer_subject, context_of, schema_subject};
 use crate::reconcile::common::object::ObjectKey;
@@ -222,9 +222,18 @@ impl Catalog {
         all
     }
 
-    /// The name of the first of the [`external_references`](Self::external_references).
+    /// The name of the first of the [`external_references`](Self::external_references) that a comparison needs. It needs
+    /// no Protobuf import from which no type is used, such as one with options.
     pub fn external_reference(&self, snapshot: &Snapshot) -> Option<String> {
-        self.external_references(snapshot).next().map(|reference| reference.name.clone())
+        let resolves_without = LazyCell::new(|| {
+            snapshot.stored.schema_type == SchemaType::Protobuf && snapshot.parse(Reading::New, &CONFLUENT_8_3).is_ok()
+        });
+        let is_unused = |reference: &SchemaReference| {
+            snapshot.references.iter().all(|known| known.name != reference.name) && *resolves_without
+        };
+        self.external_references(snapshot)
+            .find(|reference| !is_unused(reference))
+            .map(|reference| reference.name.clone())
     }
 
     /// The direct and indirect references whose text only the registry knows: they are pinned, or not in this set.

@@ -86,7 +86,11 @@ fn generate_manifests(
     }
     inventory.resources.retain(|resource| resource.source.role != Role::Incidental);
     let revision = Revision::new(inventory, None);
-    if revision.schemas.is_empty() && project.consumers.is_empty() && errors.is_empty() {
+    // Excluding every file removes the Schemas on purpose, as before a move to another registry.
+    let has_excluded =
+        is_whole && revision.inventory.files.values().any(|file| matches!(file.state, FileState::Excluded(_)));
+    let is_removal = has_excluded && project.output.as_ref().is_some_and(|output| output.exists());
+    if revision.schemas.is_empty() && project.consumers.is_empty() && errors.is_empty() && !is_removal {
         return Err(CommandError::Usage(
             "found no Avro, Protobuf or JSON Schema file; name a directory, or run schema-registrar init".into(),
         ));

@@ -160,3 +160,32 @@ async fn file_name_that_init_left_as_a_subject_is_pointed_out() {
 
     assert!(!setting.apply("", 0, "1 unchanged").await.contains("serializers"));
 }
+
+#[tokio::test]
+async fn plan_and_apply_do_not_read_fail_on() {
+    let setting = Setting::with_history(&["id:string note:int=0"]).await;
+    setting.workspace.write("registrar.yaml", "include: [schemas]\nfailOn: [advice, CodeOfANewerRelease]\n");
+    setting.commit_orders("id:string notes:int=0");
+
+    let plan = format!("plan --against-git HEAD~1 {}", super::flags(&setting.fake.url()));
+    setting.workspace.expect(&plan, 3, "RenameWithoutAlias").await;
+    setting.apply("", 0, "RenameWithoutAlias").await;
+}
+
+#[tokio::test]
+async fn attribute_that_avros_parser_drops_is_no_difference() {
+    let setting = Setting::new().await;
+    let order = |doc: &str| {
+        let counts = serde_json::json!({"type": "map", "values": {"type": "int", "doc": doc}, "doc": doc});
+        serde_json::json!({"type": "record", "name": "Order", "fields": [{"name": "counts", "type": counts}]})
+            .to_string()
+    };
+    setting.workspace.write(super::ORDERS, order("a"));
+    setting.workspace.commit();
+    setting.apply("--new-registry --verbose", 0, "; 0 warnings").await;
+
+    setting.workspace.write(super::ORDERS, order("b"));
+    setting.workspace.commit();
+
+    setting.apply("--verbose", 0, "1 unchanged; 0 warnings").await;
+}

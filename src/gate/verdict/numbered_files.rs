@@ -1,0 +1,121 @@
+//! Compares a new schema file with the one before it, in a repository that keeps one file for each version. No IO.
+//!
+//! `v2` often means a new topic, so a break is only a warning, and each file keeps its own subject.
+
+use std::collections::{BTreeMap, HashMap};
+use std::sync::LazyLock;
+
+use regex::Regex;
+
+use super::change::Change;
+use super::offline::{self, Assumptions};
+use crate::api::SchemaType;
+use crate::codes;
+use crate::gate::diagnostic::Diagnostic;
+use crate::repository::past::lineage::Version;
+use crate::repository::past::revision::PlacedSchema;
+use crate::repository::past::schema_past::{EarlierSubject, SchemaPast};
+
+/// A JSON Schema has no name that would show a false match, so its number must look like a version: `v3`, `OrderV3`,
+/// `order-3` or `1.2.0`, but not `sha256` or `error-404`.
+const JSON_NUMBER: &str = r"(?:(?:\b|_)(?:v|version)|V|Version)\d+|(?:\b|_)0*\d{1,2}\b";
+
+/// What the files of one schema's versions have in common.
+#[derive(PartialEq, Eq, Hash)]
+struct Series<'a> {
+    /// The parts of the path around its numbers.
+    path: Vec<String>,
+    schema_type: SchemaType,
+    avro_name: Option<&'a str>,
+}
+
+pub struct NumberedFiles<'a>(HashMap<Series<'a>, BTreeMap<Vec<u64>, &'a PlacedSchema>>);
+
+impl<'a> NumberedFiles<'a> {
+    pub fn new(schemas: &'a [PlacedSchema]) -> NumberedFiles<'a> {
+        let mut by_series = HashMap::<_, BTreeMap<_, _>>::new();
+        for placed in schemas {
+            if let Some((series, numbers)) = series_of(placed) {
+                by_series.entry(series).or_default().entry(numbers).or_insert(placed);
+            }
+        }
+        NumberedFiles(by_series)
+    }
+
+    /// Compares a new file with the highest lower one of its series.
+    pub fn compare_with_lower(&self, placed: &'a PlacedSchema, assumptions: Assumptions, entry: &mut Change) {
+        let Some((series, numbers)) = series_of(placed) else { return };
+        let Some(files) = self.0.get(&series) else { return };
+        let mut lower_ones = files.range(..numbers).rev().map(|(_, lower)| *lower);
+        let Some(lower) =
+            lower_ones.find_map(|lower| Version::declared_by(lower, lower, lower.resource.document.file_name()))
+        else {
+            return;
+        };
+        let file = lower.label.clone();
+        let past = SchemaPast::without_relatives(EarlierSubject::Versions(vec![lower]));
+        let compared = offline::result_of(placed, &past, assumptions);
+        let Some(level) = compared.broken_level.filter(|_| compared.is_incompatible) else {
+            if compared.writes_a_version() {
+                entry.summary += &format!("; it does not break {file}");
+            }
+            return;
+        };
+
+        entry.summary += &format!("; not {level} compatible with {file}");
+        let mut violations = compared.findings.into_iter().filter(|finding| finding.is_violation);
+        let Some(first) = violations.next() else { return };
+        let message = match violations.count() {
+            0 => first.message,
+            more => format!("{} (and {more} more)", first.message),
+        };
+        let remedy = first.hint.unwrap_or_else(|| "keep them compatible".to_owned());
+        let hint = format!("if both files are for one topic, {remedy}; a new topic needs no change");
+        let warning = Diagnostic::warning(codes::BREAKS_LOWER_VERSION, message, first.location);
+        entry.findings.push(Diagnostic { hint: Some(hint), ..warning });
+    }
+}
+
+/// The series of an Avro or JSON Schema file, and the numbers in its path.
+fn series_of(placed: &PlacedSchema) -> Option<(Series<'_>, Vec<u64>)> {
+    let plain = placed.resource.source.plain.as_deref()?;
+    let schema_type = plain.body.schema_type;
+    let avro_name = match schema_type {
+        SchemaType::Avro => Some(plain.body.record.as_deref()?),
+        SchemaType::Json => None,
+        SchemaType::Protobuf => return None,
+    };
+    let (path, numbers) = split_at_numbers(&plain.path.to_string_lossy(), schema_type)?;
+    Some((Series { path, schema_type, avro_name }, numbers))
+}
+
+fn split_at_numbers(path: &str, schema_type: SchemaType) -> Option<(Vec<String>, Vec<u64>)> {
+    static OF_JSON: LazyLock<Option<Regex>> = LazyLock::new(|| Regex::new(JSON_NUMBER).ok());
+    static OF_AVRO: LazyLock<Option<Regex>> = LazyLock::new(|| Regex::new(r"\d+").ok());
+    let pattern = if schema_type == SchemaType::Json { OF_JSON.as_ref() } else { OF_AVRO.as_ref() }?;
+    let number =
+        |found: regex::Match<'_>| found.as_str().trim_start_matches(|c: char| !c.is_ascii_digit()).parse().ok();
+    let numbers = pattern.find_iter(path).map(number).collect::<Option<_>>()?;
+    Some((pattern.split(path).map(str::to_owned).collect(), numbers))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[rstest::rstest]
+    #[case::folder("order/v9/a.json", "order/v10/a.json", true)]
+    #[case::suffix("order_v1.json", "order_v2.json", true)]
+    #[case::camel_case("OrderV1.json", "OrderV2.json", true)]
+    #[case::semantic("order/1-0-9", "order/1-1-0", true)]
+    #[case::minor_after_an_underscore("order_v1_9.json", "order_v2_0.json", true)]
+    #[case::leading_zeros("order.009.json", "order.010.json", true)]
+    #[case::part_of_a_word("sha256.json", "sha512.json", false)]
+    #[case::word_that_ends_in_v("ipv4.json", "ipv6.json", false)]
+    #[case::status_code("error-404.json", "error-500.json", false)]
+    #[case::other_name("v1/order.json", "v2/refund.json", false)]
+    fn json_schema_follows_another(#[case] lower: &str, #[case] higher: &str, #[case] expected: bool) {
+        let [lower, higher] = [lower, higher].map(|path| split_at_numbers(path, SchemaType::Json).unwrap());
+        assert_eq!(lower.0 == higher.0 && lower.1 < higher.1, expected);
+    }
+}

@@ -1,0 +1,63 @@
+//! In a repository with one file for each version, a new file is compared with the one before it.
+
+use rstest::rstest;
+use test_support::harness::workspace::record;
+
+use crate::cli::repository::{CHECK, avro, committed, json_schema};
+
+const WARNING: &str = "warning[BreaksLowerVersion]";
+
+#[rstest]
+#[case::folder(["Parcel/v1/Parcel.avsc", "Parcel/v2/Parcel.avsc", "Parcel/v3/Parcel.avsc"])]
+#[case::beyond_nine(["a-v8.avsc", "a-v9.avsc", "a-v10.avsc"])]
+#[case::number_twice(["v1/a1.avsc", "v2/a2.avsc", "v4/a4.avsc"])]
+#[case::between_two(["3/0/a.avsc", "1/0/a.avsc", "1/1/a.avsc"])]
+#[tokio::test]
+async fn new_file_is_compared_with_the_highest_lower_one(
+    #[case] files: [&str; 3],
+    #[values(false, true)] has_project: bool,
+) {
+    let [other, lower, new] = files.map(|file| format!("schemas/{file}"));
+    let workspace = committed(&[(&other, &avro("id:string")), (&lower, &avro("id:int"))]);
+    if has_project {
+        workspace.expect("init", 0, "").await;
+        workspace.commit();
+    }
+
+    workspace.write(&new, avro("id:string"));
+    let output = workspace.expect(CHECK, 0, WARNING).await;
+    assert!(output.contains(&format!("new; not BACKWARD compatible with {lower}")), "{output}");
+    workspace.expect(&format!("{CHECK} --fail-on BreaksLowerVersion"), 1, "").await;
+
+    workspace.write(&new, avro("id:long"));
+    workspace.expect(CHECK, 0, &format!("new; it does not break {lower}")).await;
+}
+
+#[rstest]
+#[case::json_schema("", "v1/a.json", json_schema("integer"), json_schema("string"), true)]
+#[case::other_avro_name("", "v1/a.avsc", record("v1.A", "id:int"), record("v2.A", "id:string"), false)]
+#[case::level_is_none("compatibility: NONE", "v1/a.avsc", avro("id:int"), avro("id:string"), false)]
+#[case::level_is_forward("compatibility: FORWARD", "v1/a.avsc", avro("id:int"), avro("id:long"), true)]
+#[case::acknowledged(
+    "acknowledge: [{subject: '*', code: BreaksLowerVersion, reason: r}]",
+    "v1/a.avsc",
+    avro("id:int"),
+    avro("id:string"),
+    false
+)]
+#[case::protobuf("", "v1/a.proto", "message A { optional int32 a = 1; }".into(), "message A { optional string a = 1; }".into(), false)]
+#[tokio::test]
+async fn warning_depends_on_the_format_and_the_settings(
+    #[case] settings: &str,
+    #[case] file: &str,
+    #[case] old: String,
+    #[case] new: String,
+    #[case] warns: bool,
+) {
+    let workspace = committed(&[("registrar.yaml", &format!("include: [.]\n{settings}")), (file, &old)]);
+    workspace.write(&file.replace("v1", "v2"), new);
+
+    let output = workspace.expect(CHECK, 0, "1 new").await;
+
+    assert_eq!(output.contains(WARNING), warns, "{output}");
+}

@@ -1,0 +1,141 @@
+//! A finding is printed once, in the edited file, and with a remedy that works.
+
+use rstest::rstest;
+use test_support::harness::workspace::{Workspace, record};
+
+use crate::cli::repository::{CHECK, avro, committed};
+
+const FULL: &str = "include: [.]\ncompatibility: FULL\navroTypes: Inline\n";
+const INT: &str = "id:int";
+const ORDER_IDL: &str = "protocol O {\n  import idl \"money.avdl\";\n  record Order { Money total; }\n}\n";
+
+#[tokio::test]
+async fn field_that_is_removed_from_a_shared_type_is_located_there() {
+    let workspace = committed(&[
+        ("registrar.yaml", FULL),
+        ("orders-value.avsc", &avro("total:Money")),
+        ("Money.avsc", &record("Money", "a:int b:int")),
+    ]);
+    workspace.write("Money.avsc", record("Money", "a:int"));
+    workspace.expect(CHECK, 1, "Money.avsc:1:1: error[READER_FIELD_MISSING_DEFAULT_VALUE]").await;
+}
+
+#[rstest]
+#[case::removed("", "money.avdl:2:10: error")]
+#[case::changed("\n    string b;", "money.avdl:4:12: error")]
+#[tokio::test]
+async fn edit_of_an_imported_idl_file_is_located_there(#[case] field: &str, #[case] place: &str) {
+    let money = |field: &str| format!("protocol M {{\n  record Money {{\n    int a;{field}\n  }}\n}}\n");
+    let workspace =
+        committed(&[("registrar.yaml", FULL), ("orders-value.avdl", ORDER_IDL), ("money.avdl", &money(" int b;"))]);
+    workspace.write("money.avdl", money(field));
+    workspace.expect(CHECK, 1, place).await;
+}
+
+#[rstest]
+#[case::word_for_word("A, B", 0, "1 valid")]
+#[case::with_other_symbols("A", 1, "duplicate schema name")]
+#[tokio::test]
+async fn idl_file_may_repeat_an_imported_type(#[case] symbols: &str, #[case] code: i32, #[case] part: &str) {
+    let order = ORDER_IDL.replace("  record", &format!("  enum Money {{ {symbols} }}\n  record"));
+    let money = "protocol M { enum Money { A, B } }";
+    let workspace = committed(&[("registrar.yaml", FULL), ("orders-value.avdl", &order), ("money.avdl", money)]);
+    workspace.expect("check", code, part).await;
+}
+
+#[rstest]
+#[case::avro("a-value.avsc", avro("a:int=0"), avro(r#"a:string="x""#), "the new type has no value 0")]
+#[case::same_type("a-value.avsc", avro("a:int=0"), avro("a:long=1"), "keep the default 0")]
+#[tokio::test]
+async fn old_default_is_advised_only_if_it_fits(
+    #[case] file: &str,
+    #[case] old: String,
+    #[case] new: String,
+    #[case] remedy: &str,
+) {
+    let workspace = committed(&[(file, &old)]);
+    workspace.write(file, new);
+    workspace.expect(&format!("{CHECK} --level NONE"), 0, remedy).await;
+}
+
+#[tokio::test]
+async fn large_file_is_told_how_to_shrink() {
+    let text = avro("id:int").replace('\n', &" ".repeat(200_000));
+    committed(&[("a-value.avsc", &text)]).expect("check", 1, "and may have 524288; remove its indentation").await;
+}
+
+#[tokio::test]
+async fn revert_has_one_warning() {
+    let workspace = Workspace::new();
+    let policy = "policies: [{name: p, subjects: ['*'], enforcement: Block, fieldNames: snake_case}]";
+    workspace.write("registrar.yaml", format!("include: [.]\nreadyWhen: Registered\n{policy}"));
+    for fields in [INT, "id:long", INT] {
+        workspace.commit();
+        workspace.write("a-value.avsc", avro(fields));
+    }
+
+    let output = workspace.expect(CHECK, 0, "a policy may have rejected").await;
+
+    assert_eq!(output.matches("[EarlierVersion]").count(), 1, "{output}");
+}
+
+#[tokio::test]
+async fn removed_level_is_not_said_to_stay_if_the_operator_may_reset_it() {
+    let project = "include: [.]\nresetRemovedSettings: true\n";
+    let with_level = format!("{project}compatibility: FULL\n");
+    let workspace = committed(&[("registrar.yaml", &with_level), ("a-value.avsc", &avro(INT))]);
+    workspace.write("registrar.yaml", project);
+    workspace.expect(CHECK, 0, "keeps it unless the operator's registry resource has resetRemovedSettings").await;
+}
+
+#[tokio::test]
+async fn move_to_a_shared_registry_passes_in_the_two_commits_that_its_warning_names() {
+    let project = "include: [s]\noutput: manifests\nfailOn: [advice]\n";
+    let moved = format!("{project}registryRef: {{kind: ClusterSchemaRegistry, name: main}}\n");
+    let workspace = committed(&[("s/a-value.avsc", &avro(INT))]);
+    let check_with = async |project: &str, part: &str| {
+        workspace.write("registrar.yaml", project);
+        workspace.expect("generate", 0, "").await;
+        workspace.expect(CHECK, 0, part).await
+    };
+    check_with(project, "").await;
+    workspace.commit();
+
+    let output = check_with(&moved, "which the API server refuses unless").await;
+    assert!(output.contains("take two commits, each after generate: first list its file under exclude"), "{output}");
+
+    check_with(&format!("{project}exclude: [a-value.avsc]\n"), "1 removed; 0 warnings").await;
+    workspace.commit();
+    check_with(&moved, "1 new; 0 warnings").await;
+}
+
+#[rstest]
+#[case::compatible("string a = 1 [(rules.min) = 2]; string b = 2;", 0, "BACKWARD compatible")]
+#[case::incompatible("int32 a = 1;", 1, "not BACKWARD compatible")]
+#[case::uses_a_type("rules.Range a = 1;", 2, "only the registry has the text")]
+#[tokio::test]
+async fn import_without_a_file_matters_only_if_a_type_is_used(
+    #[case] fields: &str,
+    #[case] code: i32,
+    #[case] part: &str,
+) {
+    let project = "include: [.]\nrules: [{files: a-value.proto, references: [{name: rules.proto, subject: rules}]}]";
+    let text = |fields| format!("syntax = \"proto3\";\nimport \"rules.proto\";\nmessage A {{ {fields} }}\n");
+    let workspace =
+        committed(&[("registrar.yaml", project), ("a-value.proto", &text("string a = 1 [(rules.min) = 1];"))]);
+    workspace.write("a-value.proto", text(fields));
+
+    let output = workspace.expect(CHECK, code, part).await;
+
+    // The fingerprints of an override would need the import.
+    assert!(!output.contains("prints the override"), "{output}");
+}
+
+#[tokio::test]
+async fn import_without_a_file_matters_if_the_base_used_a_type() {
+    let project = "include: [.]\nrules: [{files: a-value.proto, references: [{name: rules.proto, subject: rules}]}]";
+    let text = |kind| format!("syntax = \"proto3\";\nimport \"rules.proto\";\nmessage A {{ {kind} a = 1; }}\n");
+    let workspace = committed(&[("registrar.yaml", project), ("a-value.proto", &text("rules.Range"))]);
+    workspace.write("a-value.proto", text("int32"));
+    workspace.expect(CHECK, 2, "only the registry has the text").await;
+}
