@@ -1,5 +1,5 @@
 # A service that ships with its schema; docs/guides/ship-a-service.md explains each file.
-# These are the settings that `schema-registrar init` writes beside an application, with a registry and a subject.
+# These are the settings that `schema-registrar init` writes beside an application with Avro and Protobuf files, and with a registry and a subject.
 include: [schemas]
 output: manifests
 resetRemovedSettings: true
@@ -11,3 +11,4 @@ rules:
   - {files: "schemas/Receipt.avsc", subject: "shop.receipts-value"}
 readyWhen: Registered
 adoption: IfAdditive
+failOn: [StaleOutput, NotDeployed, SubjectChanged, InvalidElsewhere, BreaksRevertedVersion, NumberReused]

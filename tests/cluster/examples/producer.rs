@@ -42,7 +42,7 @@ pub async fn check_out_platform(workspace: &Workspace, manifest: &str) {
 /// Commits the service's files. The platform's checkout is none of them.
 pub fn commit(workspace: &Workspace) {
     workspace.git("add --all -- :!.platform");
-    workspace.git("commit --quiet --message=change");
+    workspace.git("commit --quiet --allow-empty --message=change");
 }
 
 pub async fn render_all(workspace: &Workspace, command: &str) -> Vec<Value> {
@@ -57,10 +57,8 @@ async fn render(workspace: &Workspace, command: &str, kind: &str) -> Value {
 
 /// The check of the example's workflow.
 pub async fn check(workspace: &Workspace) -> (i32, String) {
-    let [paths, fail_on] =
-        ["paths", "fail-on"].map(|input| script_in(WORKFLOW, &format!("/jobs/check/steps/2/with/{input}")));
-    let line =
-        format!("schema-registrar check --render --against-git main --fail-on {fail_on} {}", paths.replace('\n', " "));
+    let paths = script_in(WORKFLOW, "/jobs/check/steps/2/with/paths");
+    let line = format!("schema-registrar check --render --against-git main {}", paths.replace('\n', " "));
     let ran = bash(workspace, &line, &[]).await;
     (ran.code, ran.stdout)
 }
@@ -271,4 +269,33 @@ async fn consumer_chart_names_a_user_except_on_openshift(#[case] flags: &str, #[
     let rendered = render_all(&Workspace::new(), &format!("helm template a {} {flags}", chart.display())).await;
 
     assert_eq!(Value::from(rendered).to_string().contains("runAsUser"), has_user);
+}
+
+#[tokio::test]
+async fn check_prints_a_break_once() {
+    let workspace = example().await;
+    for field in [" a:int=0", " a:int=0 b:int=0", " vat:long"] {
+        commit(&workspace);
+        workspace.write("schemas/Money.avsc", record("shop.Money", &format!("cents:long currency:string{field}")));
+        workspace.expect("generate", 0, "").await;
+    }
+
+    let (code, output) = check(&workspace).await;
+
+    assert!(code == 1 && output.matches("error[").count() == 1, "{output}");
+}
+
+#[tokio::test]
+async fn check_passes_both_commits_of_a_move_to_another_registry() {
+    let workspace = example().await;
+    let on_shared = workspace.read("registrar.yaml");
+    let on_own = on_shared.replace("registryRef:", "# registryRef:");
+    let excluded = format!("{on_own}exclude: ['schemas/*']\n");
+    for (position, project) in [on_own, excluded, on_shared].into_iter().enumerate() {
+        workspace.write("registrar.yaml", project);
+        workspace.expect("generate", 0, "").await;
+        let (code, output) = check(&workspace).await;
+        assert!(code == 0 || position == 0, "{output}");
+        commit(&workspace);
+    }
 }

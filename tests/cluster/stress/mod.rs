@@ -25,5 +25,6 @@ mod pipelines;
 mod plan_histories;
 mod recreated_objects;
 mod release_histories;
+mod repair_histories;
 mod rollout_histories;
 mod scale;

@@ -143,9 +143,66 @@ async fn import_path_that_two_modules_have_gets_no_rule_for_one_subject() {
         workspace.write(&format!("{module}/shop/money.proto"), MONEY.replace("units", module));
         workspace.write(&format!("{module}/{module}-value.proto"), ORDER);
     }
-    workspace.expect("init", 0, "").await;
+    workspace.expect("init", 0, "give each import a path of its own").await;
 
     let checked = workspace.expect("check", 0, "that path is taken by a/shop/money.proto too").await;
 
     assert!(!checked.contains("start the rules"), "{checked}");
+}
+
+#[tokio::test]
+async fn root_that_an_import_proves_replaces_the_guess_below_it() {
+    let text = |import: &str, name: &str| format!("syntax = \"proto3\"; package billing; {import} message {name} {{}}");
+    let workspace = committed(&[
+        ("proto/v1/billing/bill.proto", &text("", "Bill")),
+        ("proto/v1/billing/bills-value.proto", &text("import \"v1/billing/bill.proto\";", "Billed")),
+    ]);
+    workspace.expect("init", 0, "  proto: 2 schema files").await;
+
+    workspace.write("proto/v1/billing/tax.proto", text("", "Tax"));
+    workspace.write("proto/v1/billing/taxes-value.proto", text("import \"v1/billing/tax.proto\";", "Taxed"));
+
+    let expected = json!(["v1/billing/bill.proto", "bills-value", "v1/billing/tax.proto", "taxes-value"]);
+    assert_eq!(subjects(&workspace, ".").await, expected);
+}
+
+#[tokio::test]
+async fn init_names_an_import_that_has_no_file() {
+    let order = ORDER.replace("message", "import \"google/protobuf/any.proto\"; message");
+    let printed =
+        committed(&[("proto/orders-value.proto", &order)]).expect("init", 0, r#""shop/money.proto" has no file"#).await;
+    assert!(!printed.contains("any.proto"), "{printed}");
+}
+
+#[rstest]
+#[case::avro("schemas/a-value.avsc", &*avro(GOOD), "avroTypes", "normalize")]
+#[case::protobuf("schemas/a-value.proto", MONEY, "normalize", "avroTypes")]
+#[tokio::test]
+async fn init_writes_only_the_keys_that_the_formats_need(
+    #[case] file: &str,
+    #[case] text: &str,
+    #[case] needed: &str,
+    #[case] other: &str,
+) {
+    let workspace = committed(&[(file, text), ("Dockerfile", "")]);
+
+    let printed = workspace.expect("init", 0, "generate --kustomization").await;
+
+    let project = workspace.read("registrar.yaml");
+    assert!(project.contains(needed) && !project.contains(other), "{project}");
+    assert!(printed.contains("check --render --against-git origin/main") && !printed.contains("apply"), "{printed}");
+}
+
+#[tokio::test]
+async fn init_prints_only_the_settings_of_the_languages_that_use_kafka() {
+    let workspace = committed(&[
+        ("schemas/a-value.avsc", &avro(GOOD)),
+        ("go.mod", "require github.com/confluentinc/confluent-kafka-go/v2 v2.14.1"),
+        ("web/package.json", "{}"),
+        ("docs/requirements.txt", "sphinx"),
+    ]);
+
+    let printed = workspace.expect("init", 0, "Settings for Go").await;
+
+    assert_eq!(printed.matches("Settings for").count(), 1, "{printed}");
 }

@@ -10,6 +10,7 @@ use crate::cli::repository::{GOOD, avro, committed};
 #[tokio::test]
 async fn init_writes_the_recommended_settings_beside_an_application(#[values("pom.xml", "Dockerfile")] build: &str) {
     let repository = committed(&[(build, ""), ("src/main/avro/orders-value.avsc", &*avro(GOOD))]);
+    repository.write("src/main/proto/visits-value.proto", "syntax = \"proto3\"; message Visit {}");
 
     repository.expect("init", 0, "").await;
 
@@ -17,6 +18,16 @@ async fn init_writes_the_recommended_settings_beside_an_application(#[values("po
     written.retain(|key, _| !["include", "output"].contains(&key.as_str()));
     let recommended: Map<String, Value> = serde_saphyr::from_str(&Preset::Recommended.project_file("")).unwrap();
     assert_eq!(written, recommended);
+}
+
+#[test]
+fn example_of_a_service_has_the_recommended_settings() {
+    let text = std::fs::read_to_string(format!("{}/examples/producer/registrar.yaml", test_support::ROOT)).unwrap();
+    let mut example: Map<String, Value> = serde_saphyr::from_str(&text).unwrap();
+
+    example.retain(|key, _| !["include", "output", "registryRef", "rules"].contains(&key.as_str()));
+
+    assert_eq!(example, serde_saphyr::from_str::<Map<_, _>>(&Preset::Recommended.project_file("")).unwrap());
 }
 
 /// `own_fields` are those that every user chooses.

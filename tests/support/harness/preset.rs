@@ -12,6 +12,7 @@ avroTypes: Inline
 subject: '{default}'
 readyWhen: Registered
 adoption: IfAdditive
+failOn: [StaleOutput, NotDeployed, SubjectChanged, InvalidElsewhere, BreaksRevertedVersion, NumberReused]
 ";
 const REGISTRY_SPEC: &str = "resetRemovedSettings: true\n";
 const SCHEMA_SPEC: &str = "readyWhen: Registered\nadoption: IfAdditive\n";

@@ -20,4 +20,3 @@ jobs:
           paths: |
             .
             .platform/shared-registry.yaml
-          fail-on: StaleOutput,NotDeployed,SubjectChanged,InvalidElsewhere,BreaksRevertedVersion,NumberReused

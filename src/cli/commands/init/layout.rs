@@ -4,9 +4,10 @@ use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::path::{Path, PathBuf};
 
 use super::adoption::{Adoption, RegistrySource};
+use super::clients::CLIENTS;
 use super::openapi;
 use super::plugins::Declarations;
-use super::recipe::{Recipe, import_paths, is_built_in_copy};
+use super::recipe::{Builds, Recipe, import_paths, is_built_in_copy};
 use super::rules::{Member, SubjectRule, format_rules, idl_rules, subject_rules};
 use super::shared_types::Usages;
 use super::survey::{ExistingResources, File, relative_path_text, schema_files, schemas_in};
@@ -23,7 +24,7 @@ use crate::repository::references::buf::Modules;
 use crate::repository::renderers::definition::Environment;
 use crate::repository::resources::resource::Usage;
 use crate::repository::tree::disk::{Disk, is_hidden};
-use crate::repository::tree::{Tree, TreeListing};
+use crate::repository::tree::{MAX_MIB, Tree, TreeListing};
 
 /// Directories whose schemas are usually not meant for a registry.
 const NON_SOURCE_FOLDERS: [&str; 9] =
@@ -34,6 +35,8 @@ const BUILD_FILES: [&str; 3] = ["pom.xml", "build.gradle", "build.gradle.kts"];
 /// Directories that are meant to hold all schemas, including those in later subfolders.
 const SCHEMA_FOLDERS: [&str; 9] =
     ["schemas", "schema", "avro", "proto", "protos", "protobuf", "contracts", "jsonschema", "json-schemas"];
+
+const ROOT_OF_IMPORTS: &str = " (root of the imports)";
 
 /// Paths are relative to the project's directory.
 #[derive(Default)]
@@ -241,8 +244,8 @@ impl Layout {
             Some(adoption) => adoption.normalizes(format),
             None => is_new_project && (declarations.normalizes || format == SchemaType::Protobuf),
         };
-        let file_names = listing.keys().map(|path| paths::file_name(path)).collect();
-        layout.recipe = Recipe::new(&schemas, &layout.subjects, &usages, normalizes, inlines, &file_names);
+        layout.recipe =
+            Recipe::new(&schemas, &layout.subjects, &usages, normalizes, inlines, &builds_in(&disk, &listing));
         if adoption.is_none() {
             let has_rule = |member: &&Member| layout.subjects.iter().any(|rule| rule.path == member.path);
             layout.files_without_rule =
@@ -252,6 +255,18 @@ impl Layout {
         layout.unplaced_levels = declarations.levels;
         layout.unplaced_levels.retain(|subject, _| layout.subjects.iter().all(|rule| rule.subject != *subject));
         Ok(Layout { adoption, is_new: is_new_project, ..layout })
+    }
+}
+
+fn builds_in<'a>(disk: &Disk, listing: &'a TreeListing) -> Builds<'a> {
+    let mentions_kafka = |path: &&PathBuf| {
+        let text = || disk.text(path, MAX_MIB).and_then(Result::ok).unwrap_or_default().to_lowercase();
+        CLIENTS.iter().any(|client| client.build_files.contains(&paths::file_name(path)))
+            && ["kafka", "confluent"].iter().any(|word| text().contains(word))
+    };
+    Builds {
+        file_names: listing.keys().map(|path| paths::file_name(path)).collect(),
+        with_kafka: listing.keys().filter(mentions_kafka).map(|path| paths::file_name(path)).collect(),
     }
 }
 
@@ -296,6 +311,7 @@ fn package_root(file: &File) -> Option<&Path> {
 /// The include directories, inner ones first, each with where it comes from.
 fn include_directories(top: &Path, files: &[File], modules: &Modules, disk: &Disk) -> Vec<(PathBuf, &'static str)> {
     let mut roots: BTreeMap<PathBuf, &'static str> = BTreeMap::new();
+    let mut guessed_from_packages = BTreeSet::new();
     let mut folders: BTreeMap<_, PathBuf> = BTreeMap::new();
     for file in files {
         let is_protobuf = extension(&file.path) == "proto";
@@ -310,10 +326,13 @@ fn include_directories(top: &Path, files: &[File], modules: &Modules, disk: &Dis
         });
         let found = (module.map(|root| (&**root, " (buf module)")))
             .or(source_root(&file.path).map(|root| (root, " (Maven or Gradle sources)")))
-            .or(imported.or(package_root(file).filter(|_| is_protobuf)).map(|root| (root, " (root of the imports)")));
-        match found.filter(|(root, _)| root.starts_with(top)) {
-            Some((root, origin)) => drop(roots.entry(root.to_owned()).or_insert(origin)),
-            None => {
+            .or(imported.map(|root| (root, ROOT_OF_IMPORTS)));
+        let is_inside = |root: &&Path| root.starts_with(top);
+        match (found.filter(|(root, _)| is_inside(root)), package_root(file).filter(|_| is_protobuf).filter(is_inside))
+        {
+            (Some((root, origin)), _) => drop(roots.entry(root.to_owned()).or_insert(origin)),
+            (None, Some(root)) => drop(guessed_from_packages.insert(root)),
+            (None, None) => {
                 let directory = paths::parent(&file.path);
                 let common = folders
                     .entry(directory.strip_prefix(top).ok().and_then(|rest| rest.iter().next()))
@@ -322,6 +341,9 @@ fn include_directories(top: &Path, files: &[File], modules: &Modules, disk: &Dis
             }
         }
     }
+    // A package's name only suggests a root, so one that is known replaces those below it.
+    guessed_from_packages.retain(|guess| !roots.keys().any(|root| guess.starts_with(root)));
+    roots.extend(guessed_from_packages.into_iter().map(|root| (root.to_owned(), ROOT_OF_IMPORTS)));
     let is_uncovered = |folder: &PathBuf| !roots.keys().any(|root| folder.starts_with(root));
     let folders: Vec<_> =
         folders.into_values().filter(is_uncovered).map(|folder| folder_for_later_schemas(&folder, top)).collect();

@@ -13,12 +13,13 @@ mod rules;
 mod shared_types;
 mod survey;
 mod template;
+mod trial;
 mod unrelated;
 
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
-use self::adoption::{Adoption, RegistrySource};
+use self::adoption::RegistrySource;
 use self::layout::Layout;
 use crate::cli::connect::RegistryFlags;
 use crate::cli::output::{self, message_line};
@@ -90,30 +91,40 @@ pub fn run(arguments: &InitArguments) -> Result<u8, CommandError> {
             layout.files_without_rule
         ));
     }
-    lines.extend(layout.adoption.iter().flat_map(Adoption::report));
+    match &layout.adoption {
+        Some(adoption) => lines.extend(adoption.report()),
+        None => lines.extend(trial::unresolved_imports(&text, &directory)?),
+    }
     lines.extend(layout.recipe.report(layout.adoption.as_ref()));
     lines.extend([String::new(), if place == "." { "Next:".into() } else { format!("Next, in {place}:") }]);
-    let apply = format!("kubectl apply --server-side -f {}", layout.output);
-    let check = if layout.needs_rendering { "schema-registrar check --render" } else { "schema-registrar check" };
-    let steps = [
-        (&*format!("{check} --verbose"), "validate the files, and see which ones are read", true),
-        ("schema-registrar plan --registry URL", "see what would change", layout.adoption.is_some()),
-        (
-            "schema-registrar apply --registry URL",
-            "register them without a cluster; at first with --new-registry",
-            !layout.roots.is_empty(),
-        ),
-        (
-            "schema-registrar generate",
-            "or write a Schema resource for each; for kustomize, add --kustomization",
-            !layout.roots.is_empty(),
-        ),
-        (&apply, "needs the operator; for a shared registry, first set registryRef", !layout.roots.is_empty()),
-        (&format!("{check} --against-git {}", default_branch(&directory)), "in each pull request", true),
-    ];
-    lines.extend(steps.iter().filter(|step| step.2).map(|(command, why, _)| format!("  {command:<50} # {why}")));
+    let steps = next_steps(&layout, &default_branch(&directory));
+    let width = steps.iter().map(|(command, _)| command.len()).max().unwrap_or_default();
+    lines.extend(steps.iter().map(|(command, why)| format!("  {command:<width$}  # {why}")));
     output::print(&lines.iter().map(|line| message_line(line) + "\n").collect::<String>())?;
     Ok(0)
+}
+
+/// The commands of the walkthrough, each with its purpose. A repository without an application may have no cluster.
+fn next_steps(layout: &Layout, base: &str) -> Vec<(String, &'static str)> {
+    let has_files = !layout.roots.is_empty();
+    let is_service = has_files && layout.recipe.has_applications();
+    let render = if is_service || layout.needs_rendering { " --render" } else { "" };
+    let steps = [
+        (layout.adoption.is_some(), "plan --registry URL", "see what would change"),
+        (
+            has_files,
+            "generate --kustomization",
+            "write the Schemas, and commit them; for a shared registry, first set registryRef",
+        ),
+        (
+            has_files && !is_service,
+            "apply --registry URL",
+            "or register the files without a cluster; at first with --new-registry",
+        ),
+        (true, &format!("check{render} --against-git {base}"), "in each pull request"),
+    ];
+    let needed = steps.into_iter().filter(|(is_needed, ..)| *is_needed);
+    needed.map(|(_, command, why)| (format!("schema-registrar {command}"), why)).collect()
 }
 
 fn reminder_of_subjects(files: usize) -> Option<String> {

@@ -31,8 +31,17 @@ pub struct Recipe {
     inlined_files: Vec<String>,
     /// Whether the repository has the build file of an application.
     has_applications: bool,
-    /// The clients of the repository's languages, each with its settings.
+    needs_no_lookups: bool,
+    /// The clients of the languages whose builds use Kafka, or else of all languages, each with its settings.
     clients: Vec<(&'static Client, Vec<Group>)>,
+}
+
+/// What shows the languages of a repository.
+pub struct Builds<'a> {
+    /// The names of all its files.
+    pub file_names: HashSet<&'a str>,
+    /// The names of the build files that mention Kafka or Confluent.
+    pub with_kafka: HashSet<&'a str>,
 }
 
 /// Files whose clients have the same settings.
@@ -43,36 +52,38 @@ struct Group {
 }
 
 impl Recipe {
-    /// `file_names` has the names of all files in the repository.
     pub fn new(
         schemas: &[SchemaFile],
         rules: &[SubjectRule],
         usages: &Usages,
         normalizes: impl Fn(SchemaType) -> bool,
         inlines_avro_types: bool,
-        file_names: &HashSet<&str>,
+        builds: &Builds<'_>,
     ) -> Recipe {
         let has = |format| schemas.iter().any(|schema| schema.body.schema_type == format);
-        // Protobuf is listed even without a file, so that the first one is right.
-        let is_listed = |format: &SchemaType| normalizes(*format) && (has(*format) || *format == SchemaType::Protobuf);
+        // Without any file the format is open, and the first one should be right.
+        let may_have = |format| has(format) || schemas.is_empty();
+        let is_listed = |format: &SchemaType| normalizes(*format) && may_have(*format);
         let mut recipe = Recipe {
             normalized: [SchemaType::Avro, SchemaType::Json, SchemaType::Protobuf]
                 .into_iter()
                 .filter(is_listed)
                 .collect(),
             has_unnormalized_protobuf: has(SchemaType::Protobuf) && !normalizes(SchemaType::Protobuf),
-            inlines_avro_types,
+            inlines_avro_types: inlines_avro_types && may_have(SchemaType::Avro),
             ..Recipe::default()
         };
-        let is_used = |client: &&Client| client.build_files.iter().any(|name| file_names.contains(name));
-        let mut clients: Vec<_> = CLIENTS.into_iter().filter(is_used).collect();
-        recipe.has_applications = !clients.is_empty() || IMAGE_FILES.iter().any(|name| file_names.contains(name));
+        let with_build_file = |names: &HashSet<&str>| -> Vec<_> {
+            CLIENTS.into_iter().filter(|client| client.build_files.iter().any(|name| names.contains(name))).collect()
+        };
+        let all = with_build_file(&builds.file_names);
+        recipe.has_applications = !all.is_empty() || IMAGE_FILES.iter().any(|name| builds.file_names.contains(name));
+        recipe.needs_no_lookups = !all.is_empty() && all.iter().all(|client| !client.looks_up);
+        let candidates = [with_build_file(&builds.with_kafka), all, vec![&JAVA]];
+        let clients = candidates.into_iter().find(|clients| !clients.is_empty()).unwrap_or_default();
         let names = schemas.iter().map(|schema| &schema.name);
         recipe.inlined_files = names.filter(|name| usages.of(name) == Usage::Part).cloned().collect();
         recipe.inlined_files.sort();
-        if clients.is_empty() {
-            clients.push(&JAVA);
-        }
         recipe.clients = clients.into_iter().map(|client| (client, recipe.groups(client, schemas, rules))).collect();
         recipe
     }
@@ -116,17 +127,16 @@ impl Recipe {
 
     /// Whether every producer is given its id, so that no lookup of the registry matters.
     pub fn needs_no_lookups(&self) -> bool {
-        self.clients.iter().all(|(client, _)| !client.looks_up)
+        self.needs_no_lookups
+    }
+
+    pub fn inlines_avro_types(&self) -> bool {
+        self.inlines_avro_types
     }
 
     /// The line of registrar.yaml.
-    pub fn avro_types_line(&self) -> &'static str {
-        if self.inlines_avro_types { "avroTypes: Inline" } else { "# avroTypes: Inline" }
-    }
-
-    /// The line of registrar.yaml.
-    pub fn normalize_line(&self) -> String {
-        if self.normalized.is_empty() { "# normalize: [PROTOBUF]".to_owned() } else { normalize_line(&self.normalized) }
+    pub fn normalize_line(&self) -> Option<String> {
+        (!self.normalized.is_empty()).then(|| normalize_line(&self.normalized))
     }
 
     pub fn report(&self, adoption: Option<&Adoption>) -> Vec<String> {

@@ -263,13 +263,14 @@ async fn plan_warns_of_the_releases_that_the_operator_skips() {
 #[rstest]
 #[case("v1.2.0", "\nreleases: \"v*\"")]
 #[case("1.2.0", "\nreleases: \"*.*\"")]
-#[case("vendor", "\n# releases:")]
+#[case("vendor", "")]
 #[tokio::test]
 async fn init_writes_the_key_if_tags_are_version_numbers(#[case] tag: &str, #[case] line: &str) {
     let setting = Setting::new().await;
     setting.release(tag, A);
     setting.workspace.expect("init", 0, "Wrote").await;
-    assert!(setting.workspace.read("registrar.yaml").contains(line));
+    let project = setting.workspace.read("registrar.yaml");
+    assert!(project.contains(line) && project.contains("releases:") != line.is_empty(), "{project}");
 }
 
 #[tokio::test]
