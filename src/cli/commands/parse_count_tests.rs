@@ -132,8 +132,9 @@ fn check_parses_an_old_text_once_at_most(
     let [short, long] =
         [SHORT, LONG].map(|commits| Repository::new(format, settings, commits).run("check", "--against-git HEAD~1"));
 
-    let of_old_texts: Vec<_> = (0..LONG - 2).map(|fields| count_of_order(&long, format, fields)).collect();
-    assert_eq!(of_old_texts, [expected; LONG - 2]);
+    // The engine compares the change, the base, and the three texts before it.
+    let of_old_texts: Vec<_> = (0..LONG - 5).map(|fields| count_of_order(&long, format, fields)).collect();
+    assert_eq!(of_old_texts, [expected; LONG - 5]);
     assert_eq!(counts_of_unedited(&long, format), counts_of_unedited(&short, format));
 }
 

@@ -3,6 +3,7 @@
 //! Git cannot prove a rejection, because somebody may have lowered the level by hand. So such a commit is only a
 //! *suspect*. Lists of versions are oldest first.
 
+use std::collections::HashSet;
 use std::ops::Range;
 
 use super::drafts::has_todays_project;
@@ -10,7 +11,7 @@ use crate::repository::error::CommandError;
 use crate::repository::past::history::{GitHistory, HistoryDepth, HistorySearch, ReadLimit};
 use crate::repository::past::levels;
 use crate::repository::past::lineage::Version;
-use crate::repository::past::revision::{PlacedSchema, is_same_version};
+use crate::repository::past::revision::{PlacedSchema, Revision, is_same_version};
 use crate::repository::past::schema_past::{SchemaPast, SuspectCommit};
 use crate::repository::resources::catalog::Snapshot;
 
@@ -53,7 +54,7 @@ pub fn find(
             Err(_) => suspects_in(past.versions(), placed, breaks),
         });
     }
-    clear_those_permitted_meanwhile(history, changed, &mut suspects, breaks)?;
+    clear_permitted(history, changed, &mut suspects, breaks)?;
 
     let hashes: Vec<_> = suspects.iter().flatten().map(|suspect| suspect.hash.clone()).collect();
     for suspect in suspects.iter_mut().flatten() {
@@ -79,6 +80,10 @@ fn suspects_in(versions: &[Version], current: &PlacedSchema, breaks: Breaks<'_>)
             predates_project,
         })
     };
+    // A transitive level would reject a change that keeps a break.
+    if is_transitive(current) && current.snapshot().is_none_or(|change| !breaks(current, &change, versions)) {
+        return Vec::new();
+    }
     match position(versions, breaks) {
         Some(first) => Vec::from_iter(suspect_at(first..versions.len())),
         None => undone_breaks(versions, current, breaks).into_iter().filter_map(suspect_at).collect(),
@@ -88,14 +93,15 @@ fn suspects_in(versions: &[Version], current: &PlacedSchema, breaks: Breaks<'_>)
 /// The breaks that were undone, and whose texts a transitive level would hold against the change.
 fn undone_breaks(versions: &[Version], current: &PlacedSchema, breaks: Breaks<'_>) -> Vec<Range<usize>> {
     let mut found: Vec<Range<usize>> = Vec::new();
-    let Some(change) = current.snapshot().filter(|change| is_transitive(current) && breaks(current, change, versions))
-    else {
-        return found;
-    };
+    let Some(change) = current.snapshot().filter(|_| is_transitive(current)) else { return found };
     for first in 1..versions.len() {
         if found.last().is_none_or(|known| known.end <= first) && breaks(current, &change, &versions[first..=first]) {
             let range = with_break_of(versions, first, breaks);
-            found.extend(Some(range).filter(|range| !range.is_empty() && range.end < versions.len()));
+            // An override that replaces a text shows that it was registered.
+            let is_undone = |next: &Version| next.own_override(&versions[range.end - 1]).is_none();
+            if !range.is_empty() && versions.get(range.end).is_some_and(is_undone) {
+                found.push(range);
+            }
         }
     }
     found
@@ -119,11 +125,9 @@ fn position(versions: &[Version], breaks: Breaks<'_>) -> Option<usize> {
 /// The versions from `first` on that break those before it. Empty if `first` broke nothing.
 pub fn with_break_of(versions: &[Version], first: usize, breaks: Breaks<'_>) -> Range<usize> {
     let is_rejected = |at: usize, before: &[Version]| {
-        let (version, previous) = (&versions[at], &versions[at - 1]);
-        // A level that is no longer declared may have stayed in force.
-        let retained = levels::declared_level(&version.as_first_committed).is_none().then_some(&previous.placed);
-        version.own_override(previous).is_none()
-            && version.revisions().chain(retained).all(|placed| breaks(placed, &version.snapshot, before))
+        let version = &versions[at];
+        version.own_override(&versions[at - 1]).is_none()
+            && version.revisions().all(|placed| breaks(placed, &version.snapshot, before))
     };
     if first == 0 || !is_rejected(first, &versions[..first]) {
         return first..first;
@@ -141,28 +145,52 @@ fn registered_before(versions: &[Version], first: usize, breaks: Breaks<'_>) -> 
     older.iter().filter(|old| !is_broken(old)).chain([previous]).cloned().collect()
 }
 
-/// Clears each suspect whose break some commit has permitted, as with a SubjectConfig that was removed again.
-fn clear_those_permitted_meanwhile(
+/// Clears each suspect whose break some commit has permitted, as with a SubjectConfig that was removed again. One that
+/// lies beyond the limit is cleared too.
+fn clear_permitted(
     history: &GitHistory<'_>,
     changed: &[(&PlacedSchema, &SchemaPast)],
     suspects: &mut [Vec<SuspectCommit>],
     breaks: Breaks<'_>,
 ) -> Result<(), CommandError> {
-    let hashes: Vec<_> = suspects.iter().flatten().map(|suspect| suspect.hash.clone()).collect();
-    if hashes.is_empty() {
+    let mut open: Vec<_> =
+        changed.iter().map(|(current, _)| *current).zip(suspects).filter(|(_, own)| !own.is_empty()).collect();
+    let schemas: Vec<_> = open.iter().map(|(current, _)| *current).collect();
+    if schemas.is_empty() {
         return Ok(());
     }
-    for (state, contained) in history.states_with_other_settings(hashes.iter().map(String::as_str).collect())? {
-        for ((current, _), suspects) in changed.iter().zip(&mut *suspects).filter(|(_, suspects)| !suspects.is_empty())
-        {
-            let old = state.counterpart_in_same_file(current).or(state.schemas_of_subject(&current.subject).next());
-            let Some((old, text)) = old.and_then(|old| Some((old, old.snapshot()?))) else { continue };
-            suspects.retain(|suspect| {
-                let has_its_break = contained.contains(suspect.hash.as_str())
-                    && suspect.texts.iter().any(|version| is_same_version(&version.snapshot, &text));
-                !has_its_break || breaks(old, &text, &suspect.before)
-            });
+    let mut passed = HashSet::new();
+    history.visit_settings(LIMIT, &schemas, |hash, states| {
+        passed.insert(hash.to_owned());
+        for (current, suspects) in &mut open {
+            for old in states.iter().filter_map(|state| counterpart_in(state, current)) {
+                suspects.retain(|suspect| !is_permitted_by(old, suspect, passed.contains(&suspect.hash), breaks));
+            }
         }
-    }
+        let mut remaining = open.iter().flat_map(|(_, suspects)| suspects.iter());
+        remaining.any(|suspect| !passed.contains(&suspect.hash) || may_have_retained_level(suspect))
+    })?;
+    open.iter_mut().for_each(|(_, suspects)| suspects.retain(|suspect| passed.contains(&suspect.hash)));
     Ok(())
+}
+
+fn counterpart_in<'a>(state: &'a Revision, current: &PlacedSchema) -> Option<&'a PlacedSchema> {
+    state.counterpart_in_same_file(current).or(state.schemas_of_subject(&current.subject).next())
+}
+
+fn may_have_retained_level(suspect: &SuspectCommit) -> bool {
+    levels::declared_level(&suspect.texts[0].as_first_committed).is_none()
+}
+
+/// Whether the settings of `old` have let the suspect's break pass. `is_earlier` says whether `old` is from before it.
+fn is_permitted_by(old: &PlacedSchema, suspect: &SuspectCommit, is_earlier: bool, breaks: Breaks<'_>) -> bool {
+    let first = &suspect.texts[0];
+    if is_earlier {
+        return levels::undeclared_level(&first.as_first_committed, old, None).is_some()
+            && !breaks(old, &first.snapshot, &suspect.before);
+    }
+    old.snapshot().is_some_and(|text| {
+        suspect.texts.iter().any(|version| is_same_version(&version.snapshot, &text))
+            && !breaks(old, &text, &suspect.before)
+    })
 }

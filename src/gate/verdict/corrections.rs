@@ -2,13 +2,14 @@
 //!
 //! A change is still compared with the base, unless an entry of `acknowledge` names the [suspect](suspects) commit.
 
+use std::cell::LazyCell;
+
 use super::change::{Action, Change};
 use super::offline::{self, Assumptions, SchemaReview};
 use crate::api::Acknowledgement;
 use crate::codes::{self, Code};
 use crate::gate::diagnostic::Diagnostic;
 use crate::gate::history::suspects::{self, Breaks};
-use crate::repository::error::CommandError;
 use crate::repository::past::base::Base;
 use crate::repository::past::lineage::Version;
 use crate::repository::past::revision::{PlacedSchema, Revision};
@@ -16,6 +17,7 @@ use crate::repository::past::schema_past::{EarlierSubject, SchemaPast, SuspectCo
 use crate::repository::paths;
 use crate::repository::project::FILE_NAME;
 use crate::repository::resources::catalog::Snapshot;
+use crate::repository::tree::git;
 
 /// The length of git's shortest usual abbreviation.
 const MIN_HASH_LENGTH: usize = 7;
@@ -27,13 +29,8 @@ pub fn rejected_commit(entry: &Acknowledgement) -> Option<&str> {
 }
 
 /// Records the suspects of each changed Schema, and leaves the acknowledged commits out of its past. Returns notes on those.
-pub fn prepare(
-    base: &Base,
-    head: &Revision,
-    pasts: &mut [SchemaPast],
-    assumptions: Assumptions,
-) -> Result<Vec<String>, CommandError> {
-    let Some(history) = base.history() else { return Ok(Vec::new()) };
+pub fn prepare(base: &Base, head: &Revision, pasts: &mut [SchemaPast], assumptions: Assumptions) -> Vec<String> {
+    let Some(history) = base.history() else { return Vec::new() };
     let breaks = |placed: &PlacedSchema, text: &Snapshot, versions: &[Version]| {
         offline::breaks_level(placed, text, versions, assumptions)
     };
@@ -42,15 +39,22 @@ pub fn prepare(
         entries.any(|entry| rejected_commit(&entry).is_some_and(|start| hash.starts_with(start)))
     };
 
+    // A partial clone fetches each old commit separately, which is too slow for a change that passes.
+    let is_partial = LazyCell::new(|| git::is_partial(&history.commit.top));
+    let breaks_base = |placed: &PlacedSchema, past: &SchemaPast| {
+        placed.snapshot().is_some_and(|text| breaks(placed, &text, past.versions()))
+    };
+
     let mut indexes = Vec::new();
     for (index, (placed, past)) in head.schemas.iter().zip(&mut *pasts).enumerate() {
         if SchemaReview::new(placed, past, assumptions).is_some_and(|review| review.may_follow_a_rejection()) {
             leave_out_corrected(past, |hash| is_acknowledged(placed, hash), &breaks);
-            indexes.push(index);
+            indexes.extend((!*is_partial || breaks_base(placed, past)).then_some(index));
         }
     }
     let changed: Vec<_> = indexes.iter().map(|index| (&head.schemas[*index], &pasts[*index])).collect();
-    let found = suspects::find(&history, &changed, &breaks)?;
+    // Without a readable history, the comparison with the base stands.
+    let found = suspects::find(&history, &changed, &breaks).unwrap_or_default();
 
     let mut notes = Vec::new();
     for (index, suspects) in indexes.into_iter().zip(found) {
@@ -65,7 +69,7 @@ pub fn prepare(
             *past = without_suspects(past);
         }
     }
-    Ok(notes)
+    notes
 }
 
 /// Removes the texts of the acknowledged commits that an earlier change has corrected already.
@@ -113,11 +117,13 @@ pub fn explain(
     }
     let without_suspect = offline::result_of(placed, &without_suspects(past), assumptions);
     if entry.is_incompatible && fits(&without_suspect) {
-        let mut offers = past.suspects.iter().map(|suspect| offer_of_acknowledgement(suspect, placed, head));
+        let offers: Vec<_> =
+            past.suspects.iter().map(|suspect| offer_of_acknowledgement(suspect, placed, head)).collect();
+        let mut hint = Some(offers.join("; "));
         // The hints and the advice would all lead back to a rejected text.
         entry.findings.retain(|finding| finding.code.parse::<Code>().is_err());
         for violation in entry.findings.iter_mut().filter(|finding| finding.is_violation) {
-            violation.hint = offers.next();
+            violation.hint = hint.take();
             violation.fix.clear();
         }
     } else if without_suspect.is_incompatible && !suspect.predates_project {

@@ -263,7 +263,12 @@ pub fn unused_entries(project: &Project, head: &Revision, other_subjects: &[Stri
     let warning = |value: &str, message: String| Diagnostic::warning(codes::UNUSED_RULE, message, values.locate(value));
     let unused = |value: &str, why: String| warning(value, format!("{why}; correct or remove the entry"));
     let mut all = Vec::new();
-    for glob in project.unused_rules(&files) {
+    // A file that is excluded for a while needs its rule again afterwards.
+    let is_for_excluded_file = |glob: &&str| {
+        let mut files = head.inventory.files.iter();
+        files.any(|(path, file)| matches!(file.state, FileState::Excluded(_)) && project.rule_matches(glob, path))
+    };
+    for glob in project.unused_rules(&files).into_iter().filter(|glob| !is_for_excluded_file(glob)) {
         all.push(unused(glob, format!("the rule for {glob:?} matches no file, so its settings are not applied")));
     }
     for ShadowedRule { files, setting } in project.shadowed_rules(&files) {

@@ -95,7 +95,15 @@ pub fn result_of(placed: &PlacedSchema, past: &SchemaPast, assumptions: Assumpti
 pub fn breaks_level(placed: &PlacedSchema, text: &Snapshot, versions: &[Version], assumptions: Assumptions) -> bool {
     let Some(schema) = placed.resource.schema() else { return false };
     let review = SchemaReview { placed, schema, snapshot: text.clone(), past: None, assumptions };
-    let EngineResult { latest, work, evaluation } = review.evaluate_levels(versions, review.levels_to_pass());
+    let (levels, mut work) = (review.levels_to_pass(), review.comparison_with(versions));
+    let may_break = |level: &Level| {
+        work.level = *level;
+        work.may_be_incompatible()
+    };
+    if !levels.iter().any(may_break) {
+        return false;
+    }
+    let EngineResult { latest, work, evaluation } = review.evaluate_levels(versions, levels);
     evaluation.answer == Answer::Incompatible
         && review.override_effect(latest, &work) == OverrideEffect::Absent
         && placed.catalog.external_reference(text).is_none()
@@ -555,10 +563,10 @@ impl<'a> SchemaReview<'a> {
         are_all_old.then(|| first.message.clone())
     }
 
-    /// Evaluates at each level, and stops at the first that the change does not pass.
-    fn evaluate_levels<'v>(&self, versions: &'v [Version], levels: Vec<Level>) -> EngineResult<'v> {
+    /// The engine's input, without a level.
+    fn comparison_with(&self, versions: &[Version]) -> ComparisonInput {
         let Snapshot { stored, references, .. } = self.snapshot.clone();
-        let mut work = ComparisonInput {
+        ComparisonInput {
             is_key: is_key(self.schema, &stored.subject),
             schema_type: stored.schema_type,
             text: stored.text,
@@ -567,8 +575,12 @@ impl<'a> SchemaReview<'a> {
             history: self.registry_history(versions),
             level: Level::None,
             profile: self.assumptions.profile,
-        };
+        }
+    }
 
+    /// Evaluates at each level, and stops at the first that the change does not pass.
+    fn evaluate_levels<'v>(&self, versions: &'v [Version], levels: Vec<Level>) -> EngineResult<'v> {
+        let mut work = self.comparison_with(versions);
         // If every level is NONE, the engine still runs once, for its advice.
         let mut levels = levels.into_iter().filter(|level| *level != Level::None).peekable();
         loop {

@@ -45,7 +45,7 @@ impl Review<'_> {
                 needs.push(self.need_of(placed, past, scope, || *has_full_history));
             }
             notes.extend(history::pasts::extend(base, &head.schemas, &mut pasts, needs, self.disk)?);
-            notes.extend(corrections::prepare(base, head, &mut pasts, self.assumptions())?);
+            notes.extend(corrections::prepare(base, head, &mut pasts, self.assumptions()));
         }
         if let Some(deployed) = &unit.deployed {
             deployed.fill_missing_pasts(head, self.disk, &mut pasts)?;

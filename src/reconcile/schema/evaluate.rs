@@ -19,7 +19,7 @@ use crate::reconcile::history::History;
 use crate::reconcile::history::references::{NamedReference, borrowed};
 use crate::registry::Stored;
 use crate::schema::json::recursion::is_recursive_in_newer_draft;
-use crate::schema::{Reading, Version, is_plainly_another_type, json};
+use crate::schema::{Reading, Reference, Version, is_plainly_another_type, json};
 
 /// The number of violations for which a hint is searched.
 const MAX_HINTS: usize = 20;
@@ -302,20 +302,26 @@ impl ComparisonInput {
         }
     }
 
+    /// A cheaper test than [`evaluate`](Self::evaluate). If it is false, that does not answer `Incompatible` either.
+    pub(crate) fn may_be_incompatible(&self) -> bool {
+        let references = borrowed(&self.references);
+        EngineAnswer::from(&self.request(self.profile, &references).verdict()) == EngineAnswer::Incompatible
+    }
+
     pub(crate) fn assess_with(&self, profile: &Profile) -> Assessment {
-        assess(&Request {
-            candidate: Candidate {
-                schema_type: self.schema_type,
-                text: &self.text,
-                references: &borrowed(&self.references),
-            },
+        assess(&self.request(profile, &borrowed(&self.references)))
+    }
+
+    fn request<'a>(&'a self, profile: &'a Profile, references: &'a [Reference<'a>]) -> Request<'a> {
+        Request {
+            candidate: Candidate { schema_type: self.schema_type, text: &self.text, references },
             reading: self.reading,
             history: &self.history,
             terms: Terms { level: self.level, profile, policy: self.history.policy },
             is_key: self.is_key,
             detail: Detail::Violations,
             max_hints: MAX_HINTS,
-        })
+        }
     }
 
     fn evaluate_with(&self, profile: &Profile) -> Evaluation {

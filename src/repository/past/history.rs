@@ -15,6 +15,7 @@ use super::loader::Loader;
 use super::returns::ReturnSearches;
 use super::revision::{PlacedSchema, Revision, RevisionPair, is_new_version};
 use crate::api::{DeletionPolicy, Level, Override};
+use crate::matching::has_word;
 use crate::repository::error::CommandError;
 use crate::repository::formats::document::API_GROUP_PREFIX;
 use crate::repository::formats::file_names::is_candidate;
@@ -22,6 +23,7 @@ use crate::repository::formats::level_words::lines_with_settings;
 use crate::repository::formats::source::extension;
 use crate::repository::paths;
 use crate::repository::project::FILE_NAME;
+use crate::repository::renderers::kustomization;
 use crate::repository::tree::commit::Commit;
 use crate::repository::tree::git::{ChangedPath, Log, LogEntry};
 use crate::repository::tree::{MAX_MIB, Tree};
@@ -308,25 +310,30 @@ impl GitHistory<'_> {
         Ok(())
     }
 
-    /// Loads the state before each commit that has edited a level or an override, back to the oldest of `since`. A search
-    /// misses such a commit unless it touches the Schema's own files. Each state comes with the commits of `since` that it
-    /// contains.
-    pub fn states_with_other_settings<'c>(
+    /// Visits the commits, newest first, until `visit` returns false or the limit is reached. It gets each hash, and the
+    /// state before that commit if the commit may have changed the settings of one of the Schemas.
+    ///
+    /// A search misses such a commit unless it touches the Schema's own files.
+    pub fn visit_settings(
         &self,
-        mut since: BTreeSet<&'c str>,
-    ) -> Result<Vec<(Revision, BTreeSet<&'c str>)>, CommandError> {
-        let mut states = Vec::new();
+        mut limit: ReadLimit,
+        schemas: &[&PlacedSchema],
+        mut visit: impl FnMut(&str, &[Revision]) -> bool,
+    ) -> Result<(), CommandError> {
+        let names: HashSet<_> = schemas.iter().flat_map(|placed| identifying_words(placed)).collect();
         self.walk(|step| {
-            since.remove(step.entry.commit.as_str());
-            if since.is_empty() {
-                return Ok(ControlFlow::Break(()));
+            let mut states = Vec::new();
+            if step.entry.changes.iter().any(|change| step.may_edit_settings(&change.path, &names)) {
+                states.push(self.loader.load(step.parent)?);
+                // A SubjectConfig may lie outside the checked paths.
+                if !self.loader.loads_everything_at(&step.parent.top) {
+                    states.push(self.loader.load_all(step.parent, &step.parent.top)?);
+                }
+                limit.revisions -= 1;
             }
-            if step.entry.changes.iter().any(|change| step.edits_settings(&change.path)) {
-                states.push((self.loader.load(step.parent)?, since.clone()));
-            }
-            Ok(ControlFlow::Continue(()))
-        })?;
-        Ok(states)
+            let goes_on = visit(&step.entry.commit, &states) && limit.revisions > 0 && step.number < limit.commits;
+            Ok(if goes_on { ControlFlow::Continue(()) } else { ControlFlow::Break(()) })
+        })
     }
 
     /// Whether each Schema may have had one of its recent texts before. This reads only its files, and loads no revision.
@@ -378,10 +385,27 @@ struct Step<'a> {
 }
 
 impl Step<'_> {
-    fn edits_settings(&self, file: &Path) -> bool {
-        let text_in = |tree: &Commit| tree.text(file, MAX_MIB).and_then(Result::ok).unwrap_or_default();
-        matches!(&*extension(file), "yaml" | "yml" | "json")
-            && !lines_with_settings(&text_in(self.commit)).eq(lines_with_settings(&text_in(self.parent)))
+    /// `names` has the words by which a manifest could name the Schemas.
+    fn may_edit_settings(&self, file: &Path, names: &HashSet<&str>) -> bool {
+        let is_kustomization = kustomization::FILE_NAMES.contains(&paths::file_name(file));
+        if !is_kustomization && !matches!(&*extension(file), "yaml" | "yml" | "json") {
+            return false;
+        }
+        let [new, old] =
+            [self.commit, self.parent].map(|tree| tree.text(file, MAX_MIB).and_then(Result::ok).unwrap_or_default());
+        let mentions = |word: &str| has_word(&new, word) || has_word(&old, word);
+        if is_kustomization {
+            let is_about_an_image = |line: &&str| line.contains("newTag") || line.contains("digest");
+            let [new, old] = [&new, &old].map(|text| text.lines().filter(|line| !is_about_an_image(line)));
+            return !new.eq(old);
+        }
+        let is_named = names.iter().any(|name| mentions(name));
+        let has_own_subject =
+            ["kind: Schema\n", "kind: SubjectConfig\n"].iter().any(|kind| new.contains(kind) || old.contains(kind));
+        // A template may name any subject, and a registry resource has settings for all.
+        let is_for_other_subjects = has_own_subject && !is_named && !mentions("urls") && !new.contains("{{");
+        (is_named && mentions("SubjectConfig"))
+            || (!is_for_other_subjects && !lines_with_settings(&new).eq(lines_with_settings(&old)))
     }
 
     /// Moves the affected searches to the parent commit.

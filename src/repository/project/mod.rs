@@ -351,6 +351,17 @@ impl Project {
         !self.exclude.is_empty() && names.any(|name| self.exclude.iter().any(|glob| glob_matches(glob, &name)))
     }
 
+    pub fn without_exclude(&self) -> Project {
+        Project { exclude: Vec::new(), ..self.clone() }
+    }
+
+    /// Whether the `files` of a rule match a path. The record of an IDL file is ignored.
+    pub fn rule_matches(&self, files: &str, path: &Path) -> bool {
+        let root = self.include_directory_of(path).unwrap_or(self.directory());
+        let glob = files.split_once(".avdl#").map_or(files.to_owned(), |(stem, _record)| format!("{stem}.avdl"));
+        self.relative_paths_of(path, root).iter().any(|name| glob_matches(&glob, name))
+    }
+
     /// The type that a rule gives a file, whatever its extension.
     pub fn schema_type(&self, path: &Path, root: &Path) -> Option<SchemaType> {
         let mut typed = self.rules.iter().filter(|rule| rule.schema_type.is_some());

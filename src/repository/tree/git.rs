@@ -120,6 +120,11 @@ pub fn is_shallow(top: &Path) -> bool {
     !run(top, &["rev-parse", "--is-shallow-repository"]).is_ok_and(|answer| answer == "false")
 }
 
+/// Whether the clone fetches objects only when they are read, as after `git clone --filter`.
+pub fn is_partial(top: &Path) -> bool {
+    run(top, &["config", "--get-regexp", r"^remote\..*\.partialclonefilter$"]).is_ok()
+}
+
 /// A git process that is ended on drop.
 struct GitProcess(Child);
 

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 use std::path::PathBuf;
 use std::rc::Rc;
 
-use self::output_directory::OutputDirectory;
+use self::output_directory::{OutputDirectory, generated_manifests};
 use crate::cli::output::{self, files, message_line, print_warning};
 use crate::compat::diff::listed;
 use crate::compat::model::profile::CONFLUENT_8_3;
@@ -86,11 +86,8 @@ fn generate_manifests(
     }
     inventory.resources.retain(|resource| resource.source.role != Role::Incidental);
     let revision = Revision::new(inventory, None);
-    // Excluding every file removes the Schemas on purpose, as before a move to another registry.
-    let has_excluded =
-        is_whole && revision.inventory.files.values().any(|file| matches!(file.state, FileState::Excluded(_)));
-    let is_removal = has_excluded && project.output.as_ref().is_some_and(|output| output.exists());
-    if revision.schemas.is_empty() && project.consumers.is_empty() && errors.is_empty() && !is_removal {
+    let is_empty = revision.schemas.is_empty() && project.consumers.is_empty() && errors.is_empty();
+    if is_empty && !(is_whole && has_only_manifests_of_excluded_files(scope, project)?) {
         return Err(CommandError::Usage(
             "found no Avro, Protobuf or JSON Schema file; name a directory, or run schema-registrar init".into(),
         ));
@@ -118,6 +115,14 @@ fn generate_manifests(
         .iter()
         .map(|(resource, _)| (resource.generated_file_name(), files::to_lossless_yaml(&resource.document.value)))
         .collect())
+}
+
+/// Whether `exclude` removes all Schemas on purpose, as before a move to another registry.
+fn has_only_manifests_of_excluded_files(scope: &InputScope, project: &Project) -> Result<bool, CommandError> {
+    let Some(output) = project.output.as_ref().filter(|output| output.exists()) else { return Ok(false) };
+    let excluded = Inventory::of_plain_files(&Disk::default(), scope, Rc::new(project.without_exclude()))?.resources;
+    let names: HashSet<_> = excluded.iter().map(|resource| output.join(resource.generated_file_name())).collect();
+    Ok(!names.is_empty() && generated_manifests(output).iter().all(|manifest| names.contains(manifest)))
 }
 
 /// Says which manifests are no longer needed. Without earlier output, it names the files that get none.

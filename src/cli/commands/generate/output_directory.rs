@@ -28,7 +28,7 @@ impl OutputDirectory<'_> {
         let count = resources.len();
         let mut wanted: BTreeMap<_, _> =
             resources.into_iter().map(|(name, yaml)| (self.path.join(name), with_header(&yaml))).collect();
-        let mut without_source = self.generated_manifests();
+        let mut without_source = generated_manifests(self.path);
         without_source.retain(|path| !wanted.contains_key(path));
         let (obsolete, kept) = if self.prunes { (without_source, Vec::new()) } else { (Vec::new(), without_source) };
 
@@ -66,12 +66,6 @@ impl OutputDirectory<'_> {
         Ok(is_stale.into())
     }
 
-    fn generated_manifests(&self) -> Vec<PathBuf> {
-        let present = std::fs::read_dir(self.path).into_iter().flatten().flatten().map(|entry| entry.path());
-        let is_manifest = |path: &Path| extension(path) == "yaml" && !FILE_NAMES.contains(&paths::file_name(path));
-        present.filter(|path| path.is_file() && is_manifest(path) && is_ours(path)).collect()
-    }
-
     /// The path and the text of the kustomization, if it is ours to write.
     fn kustomization(&self, manifests: &BTreeSet<PathBuf>) -> Result<Option<(PathBuf, String)>, CommandError> {
         let file = match Kustomization::file_in(Disk::WHOLE, self.path) {
@@ -92,6 +86,12 @@ impl OutputDirectory<'_> {
             json!({"apiVersion": "kustomize.config.k8s.io/v1beta1", "kind": "Kustomization", "resources": names});
         Ok(Some((file, with_header(&files::to_lossless_yaml(&value)))))
     }
+}
+
+pub fn generated_manifests(directory: &Path) -> Vec<PathBuf> {
+    let present = std::fs::read_dir(directory).into_iter().flatten().flatten().map(|entry| entry.path());
+    let is_manifest = |path: &Path| extension(path) == "yaml" && !FILE_NAMES.contains(&paths::file_name(path));
+    present.filter(|path| path.is_file() && is_manifest(path) && is_ours(path)).collect()
 }
 
 /// Warns of the new manifests that a handwritten kustomization lacks. An older one may be left out on purpose.

@@ -173,6 +173,59 @@ async fn break_that_was_ever_permitted_gets_no_line(
     assert!(!output.contains("DraftInHistory"), "{output}");
 }
 
+/// Each commit has a text, and the files below `config` that it keeps.
+#[rstest]
+#[case::outside_the_checked_paths(" schemas", &[(INT, ""), (STRING, NO_LEVEL), (STRING, "")])]
+#[case::retained("", &[(INT, &*NO_LEVEL.replace(", deletionPolicy: Reset", "")), (INT, ""), (STRING, "")])]
+#[case::for_another_subject_first("", &[(INT, ""), (STRING, &*for_users()), (STRING, NO_LEVEL), (STRING, &*for_users())])]
+#[tokio::test]
+async fn break_that_a_subject_config_permitted_gets_no_line(#[case] path: &str, #[case] commits: &[(&str, &str)]) {
+    let workspace = committed(&[("registrar.yaml", PROJECT)]);
+    for (fields, config) in commits {
+        workspace.write(ORDERS, avro(fields));
+        workspace.write("config/level.yaml", config);
+        workspace.commit();
+    }
+
+    workspace.write(ORDERS, avro(LONG));
+    let output = workspace.expect(&format!("{CHECK}{path}"), 1, "not BACKWARD compatible").await;
+
+    assert!(!output.contains("DraftInHistory"), "{output}");
+}
+
+fn for_users() -> String {
+    NO_LEVEL.replace("orders-value", "users-value")
+}
+
+#[tokio::test]
+async fn text_that_an_override_replaced_gets_no_line() {
+    let workspace = history("", &[INT, STRING, LONG]);
+    let offer = workspace.report(CHECK).await;
+    let block = offer["resources"][0]["override"]["block"].as_str().expect("an offer").replace("WHY THIS", "it");
+    workspace
+        .write("registrar.yaml", format!("{PROJECT}globalCompatibility: BACKWARD_TRANSITIVE\noverrides:\n{block}"));
+    workspace.commit();
+
+    workspace.write(ORDERS, avro("id:long a:int=0"));
+
+    assert!(!workspace.expect(CHECK, 1, "not BACKWARD_TRANSITIVE").await.contains(OFFER));
+}
+
+#[tokio::test]
+async fn clone_that_cannot_fetch_its_history_still_passes_an_edit() {
+    let origin = history("", &[INT, "id:int a:int=0", "id:int b:int=0", "id:int c:int=0"]);
+    origin.git("config uploadpack.allowFilter true");
+    let clone = Workspace::new();
+    clone.git(&format!("remote add origin file://{}", origin.0.path().display()));
+    clone.git("fetch --quiet --filter=tree:0 origin HEAD");
+    clone.git("checkout --quiet FETCH_HEAD");
+    drop(origin);
+
+    clone.write(ORDERS, avro(LONG));
+
+    clone.expect(CHECK, 0, "1 changed").await;
+}
+
 #[tokio::test]
 async fn one_line_passes_the_correction_of_a_shared_type_in_all_its_users() {
     let user = |name| record(name, "total:Money");

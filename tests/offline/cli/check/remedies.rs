@@ -90,9 +90,9 @@ async fn removed_level_is_not_said_to_stay_if_the_operator_may_reset_it() {
 
 #[tokio::test]
 async fn move_to_a_shared_registry_passes_in_the_two_commits_that_its_warning_names() {
-    let project = "include: [s]\noutput: manifests\nfailOn: [advice]\n";
+    let project = "include: [s]\noutput: manifests\nfailOn: [advice]\nrules: [{files: s/a.avsc, subject: a-value}]\n";
     let moved = format!("{project}registryRef: {{kind: ClusterSchemaRegistry, name: main}}\n");
-    let workspace = committed(&[("s/a-value.avsc", &avro(INT))]);
+    let workspace = committed(&[("s/a.avsc", &avro(INT))]);
     let check_with = async |project: &str, part: &str| {
         workspace.write("registrar.yaml", project);
         workspace.expect("generate", 0, "").await;
@@ -104,9 +104,20 @@ async fn move_to_a_shared_registry_passes_in_the_two_commits_that_its_warning_na
     let output = check_with(&moved, "which the API server refuses unless").await;
     assert!(output.contains("take two commits, each after generate: first list its file under exclude"), "{output}");
 
-    check_with(&format!("{project}exclude: [a-value.avsc]\n"), "1 removed; 0 warnings").await;
+    check_with(&format!("{project}exclude: [a.avsc]\n"), "1 removed; 0 warnings").await;
+    workspace.expect("generate --check", 0, "up to date: 0").await;
     workspace.commit();
     check_with(&moved, "1 new; 0 warnings").await;
+}
+
+#[tokio::test]
+async fn excluded_draft_does_not_let_generate_remove_every_manifest() {
+    let project = "include: [s]\nexclude: [drafts/*]\noutput: manifests";
+    let files = [("registrar.yaml", project), ("s/a-value.avsc", &avro(INT)), ("s/drafts/b.avsc", &avro(INT))];
+    let workspace = committed(&files);
+    workspace.expect("generate", 0, "up to date: 1").await;
+    workspace.remove("s/a-value.avsc");
+    workspace.expect("generate", 2, "found no").await;
 }
 
 #[rstest]
