@@ -33,6 +33,8 @@ pub enum Audience {
     UntouchedFile,
     /// It matters only for clients with `use.latest.version`.
     LatestVersionClients,
+    /// It matters only where Protobuf messages are converted to JSON.
+    JsonReaders,
     /// It only gives the background of an error, so it is not even counted.
     RepeatsError,
     /// It would appear on nearly every resource, so only `compare` shows it.

@@ -22,6 +22,9 @@ pub struct Diagnostic {
     /// The hint as lines of a diff, if it is short.
     #[serde(skip)]
     pub fix: Vec<String>,
+    /// How to accept this advice, for the case that it fails the command.
+    #[serde(skip)]
+    pub acknowledgement: Option<String>,
     pub location: Location,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub environments: Vec<String>,
@@ -57,6 +60,7 @@ impl Diagnostic {
             message: message.to_string(),
             hint: None,
             fix: Vec::new(),
+            acknowledgement: None,
             location,
             environments: Vec::new(),
             is_old: false,

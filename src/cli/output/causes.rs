@@ -30,9 +30,14 @@ impl<'a> Causes<'a> {
         let mut counted = BTreeMap::<_, BTreeMap<_, _>>::new();
         let mut printed = Vec::new();
         let errors =
-            report.findings().map(|(_, finding)| finding).filter(|finding| finding.severity == Severity::Error);
-        let places_of_errors: HashSet<_> = errors.map(|error| error.location.to_string()).collect();
+            || report.findings().map(|(_, finding)| finding).filter(|finding| finding.severity == Severity::Error);
+        let has_invalid_schema = errors().any(|error| error.code == Reason::InvalidSchema.as_str());
+        let places_of_errors: HashSet<_> = errors().map(|error| error.location.to_string()).collect();
         for (entry, finding) in report.findings() {
+            // `generate` fails until that error is corrected.
+            if has_invalid_schema && finding.code == codes::STALE_OUTPUT && !report.is_verbose {
+                continue;
+            }
             match audience(report, entry, finding, &places_of_errors) {
                 Audience::RepeatsError => {}
                 Audience::Author | Audience::Informational => {
@@ -54,6 +59,7 @@ impl<'a> Causes<'a> {
             let counts: Vec<_> = counts.iter().map(|(code, count)| format!("{count} {code}")).collect();
             let group = match audience {
                 Audience::LatestVersionClients => "for clients with use.latest.version",
+                Audience::JsonReaders => "for readers of Protobuf's JSON",
                 _ => "with a cause from before this change",
             };
             format!("{group}: {}", counts.join(", "))
@@ -78,6 +84,10 @@ fn audience(
     // A file has moved away from this rule, which is an error already.
     if finding.code == codes::UNUSED_RULE && places_of_errors.contains(&finding.location.to_string()) {
         return Audience::RepeatsError;
+    }
+    // An author who sets json_name wants that name.
+    if finding.code == Code::Renamed.as_str() && finding.message.starts_with("the JSON name of") {
+        return Audience::JsonReaders;
     }
     // The producers of an Avro union need use.latest.version.
     if finding.code == Code::FieldsShift.as_str() && entry.is_some_and(|entry| entry.is_union) {

@@ -108,11 +108,12 @@ impl Page<'_> {
         let source = entry.and_then(|entry| self.source_of(finding, entry));
         let excerpt = source.as_ref().and_then(|source| source.excerpt_at(location.position, self.terminal.width));
         let level = if *severity == Severity::Error { Level::ERROR } else { Level::WARNING };
+        let acknowledgement = finding.acknowledgement.as_deref().filter(|_| self.report.has_failing_findings(finding));
         let shown = DisplayedDiagnostic {
             location: Some(location),
             excerpts: Vec::from_iter(excerpt),
             notes: Vec::from_iter(cause.note_on_others()),
-            hint: finding.hint.as_deref(),
+            hint: finding.hint.as_deref().or(acknowledgement),
             fix: &finding.fix,
             ..DisplayedDiagnostic::new(level, code, &message)
         };

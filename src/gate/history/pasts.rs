@@ -2,7 +2,10 @@
 
 use std::cell::LazyCell;
 
+use super::drafts::has_todays_project;
+use super::rejections::is_transitive;
 use super::reverts::MAX_VERSIONS;
+use super::suspects::LIMIT;
 use crate::repository::error::CommandError;
 use crate::repository::past::base::Base;
 use crate::repository::past::history::{GitHistory, HistoryDepth, HistorySearch, never_enough};
@@ -92,6 +95,43 @@ pub fn extend(
         set_versions(&mut pasts[index], versions);
     }
     Ok(is_shallow.then(|| SHALLOW_CLONE_NOTE.to_owned()))
+}
+
+/// Gives each file that returns to a former subject the versions that it had there. The registry still has those, and
+/// none of the texts in between.
+pub fn restore_former_subjects(base: &Base, schemas: &[PlacedSchema], pasts: &mut [SchemaPast]) {
+    let Some(history) = base.history() else { return };
+    let mut renamed: Vec<_> = schemas.iter().zip(pasts).collect();
+    renamed.retain(|(placed, past)| {
+        let is_declared = |schema: &PlacedSchema| !schema.resource.is_outside_project();
+        is_declared(placed)
+            && past.predecessors.first().is_some_and(|old| old.subject != placed.subject && is_declared(old))
+    });
+    let under_subject_of = |placed: &PlacedSchema, version: &Version| {
+        let own = version.revisions().find(|old| old.subject == placed.subject && !has_todays_project(old, placed))?;
+        Version::declared_by(own, placed, &version.label)
+    };
+    let search_of = |(placed, past): &(&PlacedSchema, &mut SchemaPast)| {
+        HistorySearch::new(placed, past.predecessors.first(), HistoryDepth::File)
+    };
+    let mut searches: Vec<_> = renamed.iter().map(search_of).collect();
+    let is_enough = |search_id: usize, versions: &[Version]| {
+        let placed = renamed[search_id].0;
+        // The last version has no label yet.
+        !is_transitive(placed) && versions.iter().rev().skip(1).any(|old| under_subject_of(placed, old).is_some())
+    };
+    // Without a readable history, the comparison with the base stands.
+    if history.extend_within(LIMIT, &mut searches, is_enough).is_err() {
+        return;
+    }
+    for ((placed, past), search) in renamed.into_iter().zip(searches) {
+        let labelled = search.versions.iter().rev().filter(|old| !old.label.is_empty());
+        let own: Vec<_> = labelled.filter_map(|old| under_subject_of(placed, old)).collect();
+        if !own.is_empty() {
+            past.past = EarlierSubject::Versions(own);
+            past.has_returned = true;
+        }
+    }
 }
 
 /// The past of a Schema that the base has, with all its versions in git. A shallow clone adds none.

@@ -4,28 +4,18 @@
 //! *suspect*. Lists of versions are oldest first.
 
 use std::collections::HashSet;
-use std::ops::Range;
 
 use super::drafts::has_todays_project;
+use super::rejections::{Breaks, RECENT_CHANGES, Rejection, VERSIONS_AROUND_A_BREAK, is_transitive, replay};
 use crate::repository::error::CommandError;
 use crate::repository::past::history::{GitHistory, HistoryDepth, HistorySearch, ReadLimit};
 use crate::repository::past::levels;
 use crate::repository::past::lineage::Version;
 use crate::repository::past::revision::{PlacedSchema, Revision, is_same_version};
 use crate::repository::past::schema_past::{SchemaPast, SuspectCommit};
-use crate::repository::resources::catalog::Snapshot;
-
-/// How many of a Schema's last changes can be the suspect.
-const RECENT_CHANGES: usize = 3;
-
-/// How many versions are read to find out whether a recent break is a revert or a correction.
-const VERSIONS_AROUND_A_BREAK: usize = 12;
 
 /// Every changed Schema is searched, so an edit of many files must not read the whole history.
-const LIMIT: ReadLimit = ReadLimit { commits: 5_000, revisions: 30 };
-
-/// Whether a text certainly breaks the level that a revision gives it after some versions, and has no override.
-pub type Breaks<'a> = &'a dyn Fn(&PlacedSchema, &Snapshot, &[Version]) -> bool;
+pub(super) const LIMIT: ReadLimit = ReadLimit { commits: 5_000, revisions: 30 };
 
 /// Finds the suspects of each changed Schema.
 pub fn find(
@@ -41,7 +31,8 @@ pub fn find(
     let oldest_first = |search: &HistorySearch| search.versions.iter().rev().cloned().collect::<Vec<_>>();
 
     history.extend_within(LIMIT, &mut searches, |_, versions| versions.len() > RECENT_CHANGES)?;
-    let has_break: Vec<_> = searches.iter().map(|search| position(&oldest_first(search), breaks).is_some()).collect();
+    let has_break: Vec<_> =
+        searches.iter().map(|search| !replay(&oldest_first(search), 0, breaks).is_empty()).collect();
     history.extend_within(LIMIT, &mut searches, |search_id, versions| {
         !has_break[search_id] || versions.len() > VERSIONS_AROUND_A_BREAK
     })?;
@@ -64,85 +55,36 @@ pub fn find(
 }
 
 fn suspects_in(versions: &[Version], current: &PlacedSchema, breaks: Breaks<'_>) -> Vec<SuspectCommit> {
-    let suspect_at = |range: Range<usize>| {
-        let hash = versions[range.start].commit.clone();
-        let mut before = registered_before(versions, range.start, breaks);
+    let suspect_of = |Rejection { positions, mut before }| {
+        let hash = versions[positions.start].commit.clone();
         before.last_mut()?.label = format!("the commit before {hash:.8}");
-        let predates_project = has_todays_project(&versions[range.start].as_first_committed, current)
+        let predates_project = has_todays_project(&versions[positions.start].as_first_committed, current)
             && !has_todays_project(&versions.last()?.placed, current);
-        let is_undone = range.end < versions.len();
-        Some(SuspectCommit {
-            hash,
-            texts: versions[range].to_vec(),
-            before,
-            is_undone,
-            is_shared: false,
-            predates_project,
-        })
+        let is_undone = positions.end < versions.len();
+        let texts = versions[positions].to_vec();
+        Some(SuspectCommit { hash, texts, before, is_undone, is_shared: false, predates_project })
     };
+    let change = current.snapshot();
+    let is_broken = |old: &[Version]| change.as_ref().is_some_and(|change| breaks(current, change, old));
     // A transitive level would reject a change that keeps a break.
-    if is_transitive(current) && current.snapshot().is_none_or(|change| !breaks(current, &change, versions)) {
+    if is_transitive(current) && !is_broken(versions) {
         return Vec::new();
     }
-    match position(versions, breaks) {
-        Some(first) => Vec::from_iter(suspect_at(first..versions.len())),
-        None => undone_breaks(versions, current, breaks).into_iter().filter_map(suspect_at).collect(),
+
+    let mut recent = replay(versions, versions.len().saturating_sub(VERSIONS_AROUND_A_BREAK), breaks);
+    if let Some(last) = recent.pop().filter(|last| last.positions.end == versions.len()) {
+        return Vec::from_iter(suspect_of(last).filter(|suspect| suspect.texts.len() <= RECENT_CHANGES));
     }
-}
-
-/// The breaks that were undone, and whose texts a transitive level would hold against the change.
-fn undone_breaks(versions: &[Version], current: &PlacedSchema, breaks: Breaks<'_>) -> Vec<Range<usize>> {
-    let mut found: Vec<Range<usize>> = Vec::new();
-    let Some(change) = current.snapshot().filter(|_| is_transitive(current)) else { return found };
-    for first in 1..versions.len() {
-        if found.last().is_none_or(|known| known.end <= first) && breaks(current, &change, &versions[first..=first]) {
-            let range = with_break_of(versions, first, breaks);
-            // An override that replaces a text shows that it was registered.
-            let is_undone = |next: &Version| next.own_override(&versions[range.end - 1]).is_none();
-            if !range.is_empty() && versions.get(range.end).is_some_and(is_undone) {
-                found.push(range);
-            }
-        }
+    // Such a level also holds the texts of undone breaks against the change. That only matters if it fits the base.
+    if !is_transitive(current) || is_broken(&versions[versions.len() - 1..]) {
+        return Vec::new();
     }
-    found
-}
-
-fn is_transitive(placed: &PlacedSchema) -> bool {
-    levels::levels_to_pass(placed, None, None).iter().any(|level| level.is_transitive())
-}
-
-/// The oldest of the recent versions that broke its level, is no revert or correction, and whose break the last one has.
-fn position(versions: &[Version], breaks: Breaks<'_>) -> Option<usize> {
-    let is_revert = |at: usize| versions[..at].iter().any(|old| is_same_version(&old.snapshot, &versions[at].snapshot));
-    let is_correction = |at: usize| {
-        position(&versions[..at], breaks).is_some_and(|earlier| with_break_of(versions, earlier, breaks).end == at)
-    };
-    let mut recent = versions.len().saturating_sub(RECENT_CHANGES).max(1)..versions.len();
-    recent
-        .find(|at| with_break_of(versions, *at, breaks).end == versions.len() && !is_revert(*at) && !is_correction(*at))
-}
-
-/// The versions from `first` on that break those before it. Empty if `first` broke nothing.
-pub fn with_break_of(versions: &[Version], first: usize, breaks: Breaks<'_>) -> Range<usize> {
-    let is_rejected = |at: usize, before: &[Version]| {
-        let version = &versions[at];
-        version.own_override(&versions[at - 1]).is_none()
-            && version.revisions().all(|placed| breaks(placed, &version.snapshot, before))
-    };
-    if first == 0 || !is_rejected(first, &versions[..first]) {
-        return first..first;
-    }
-    let before = registered_before(versions, first, breaks);
-    first..(first..versions.len()).find(|at| !is_rejected(*at, &before)).unwrap_or(versions.len())
-}
-
-/// The versions before `first`, without those that the one before it breaks at a transitive level. Such a break is older.
-fn registered_before(versions: &[Version], first: usize, breaks: Breaks<'_>) -> Vec<Version> {
-    let Some((previous, older)) = versions[..first].split_last() else { return Vec::new() };
-    let placed = &versions[first].placed;
-    let is_transitive = is_transitive(placed);
-    let is_broken = |old: &Version| is_transitive && breaks(placed, &previous.snapshot, std::slice::from_ref(old));
-    older.iter().filter(|old| !is_broken(old)).chain([previous]).cloned().collect()
+    let Some(oldest) = versions.chunks(1).position(is_broken) else { return Vec::new() };
+    let mut undone = replay(versions, oldest.saturating_sub(RECENT_CHANGES), breaks);
+    undone.retain(|Rejection { positions, .. }| {
+        positions.end < versions.len() && versions[positions.clone()].chunks(1).any(is_broken)
+    });
+    undone.into_iter().filter_map(suspect_of).collect()
 }
 
 /// Clears each suspect whose break some commit has permitted, as with a SubjectConfig that was removed again. One that

@@ -102,7 +102,8 @@ fn missing_import(snapshot: &Snapshot) -> Option<SchemaError> {
     let protobuf::ParseError::Undefined { name, .. } = error else { return None };
 
     let remedy = if snapshot.resource.source.plain.is_some() {
-        "add the file, or list the directory that the import is relative to in registrar.yaml or in a valid buf.yaml"
+        "add the file, or list the directory that the import is relative to in registrar.yaml or in a valid buf.yaml; \
+         if only the registry has it, list it under references in a rule"
     } else {
         "add it to spec.references"
     };

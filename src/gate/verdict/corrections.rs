@@ -9,7 +9,8 @@ use super::offline::{self, Assumptions, SchemaReview};
 use crate::api::Acknowledgement;
 use crate::codes::{self, Code};
 use crate::gate::diagnostic::Diagnostic;
-use crate::gate::history::suspects::{self, Breaks};
+use crate::gate::history::rejections::{self, Breaks, VERSIONS_AROUND_A_BREAK};
+use crate::gate::history::suspects;
 use crate::repository::past::base::Base;
 use crate::repository::past::lineage::Version;
 use crate::repository::past::revision::{PlacedSchema, Revision};
@@ -78,8 +79,9 @@ fn leave_out_corrected(past: &mut SchemaPast, is_acknowledged: impl Fn(&str) -> 
     let mut position = 1;
     while position < versions.len() {
         if is_acknowledged(&versions[position].commit) {
-            let rejected = suspects::with_break_of(versions, position, breaks);
-            if rejected.end < versions.len() {
+            let near = &versions[..versions.len().min(position + VERSIONS_AROUND_A_BREAK)];
+            let rejected = rejections::replay(near, position, breaks).into_iter().next().map(|first| first.positions);
+            if let Some(rejected) = rejected.filter(|range| range.start == position && range.end < near.len()) {
                 versions.drain(rejected);
             }
         }
@@ -173,7 +175,11 @@ fn warn_of_kept_break(suspect: &SuspectCommit, without_suspect: Change, entry: &
         suspect.hash, violation.message
     );
     let remedy = violation.hint.unwrap_or_else(|| "revert that commit".to_owned());
-    let hint = format!("{remedy}; if that commit is registered, acknowledge {} instead", codes::DRAFT_IN_HISTORY);
+    let hint = format!(
+        "{remedy}; if that commit is registered, acknowledge {} instead; to keep its break, add the override that check \
+         --registry --verbose prints",
+        codes::DRAFT_IN_HISTORY
+    );
     let warning = Diagnostic::warning(codes::DRAFT_IN_HISTORY, message, violation.location);
     entry.findings.push(Diagnostic { hint: Some(hint), is_tentative: true, ..warning });
 }

@@ -114,10 +114,23 @@ impl EntryDetails<'_> {
             self.entry.counterexamples.extend(self.searches.find_lost_value(&old, &new));
         }
         for AdviceStatus { code, message, path } in all.into_iter().take(MAX_LISTED) {
-            let offset = path.and_then(|path| self.offset_in_text(&path));
+            let offset = path.as_ref().and_then(|path| self.offset_in_text(path));
             let location = location_in_text(self.catalog, self.resource, offset);
-            self.entry.warn(&code, message, location);
+            let acknowledgement = self.acknowledgement(&code, path);
+            self.entry.findings.push(Diagnostic { acknowledgement, ..Diagnostic::warning(code, message, location) });
         }
+    }
+
+    fn acknowledgement(&self, code: &str, path: Option<String>) -> Option<String> {
+        let path = path.map(|path| format!(", path: {path:?}")).unwrap_or_default();
+        let fields = format!("code: {code}{path}, reason: intended");
+        Some(match self.entry.is_plain {
+            true => format!(
+                "if this is intended, add {{subject: {:?}, {fields}}} to the list \"acknowledge\" in registrar.yaml",
+                self.entry.subject.as_ref()?
+            ),
+            false => format!("if this is intended, add {{{fields}}} to the list spec.acknowledge"),
+        })
     }
 
     /// Finds an element of the schema by its path. None if the text cannot be resolved, or lacks the element.

@@ -37,7 +37,9 @@ pub fn reject_if_it_left_its_rule(old: &PlacedSchema, new: &PlacedSchema, head: 
          get no more edits",
         new.subject, old.subject
     );
-    let path = paths::with_slashes(file.path.strip_prefix(project.directory()).unwrap_or(&file.path));
+    let mut path = paths::with_slashes(file.path.strip_prefix(project.directory()).unwrap_or(&file.path));
+    // Each record of an IDL file has a rule of its own.
+    path.extend(file.part.iter().map(|record| format!("#{record}")));
     let hint = format!(
         "to keep the subject, let a rule with files: {path:?} name it; to start the new one, remove the old rule or \
          acknowledge SubjectChanged"

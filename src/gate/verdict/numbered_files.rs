@@ -26,17 +26,18 @@ struct Series<'a> {
     /// The parts of the path around its numbers.
     path: Vec<String>,
     schema_type: SchemaType,
-    avro_name: Option<&'a str>,
+    /// The same of an Avro type's full name.
+    avro_name: Vec<&'a str>,
 }
 
-pub struct NumberedFiles<'a>(HashMap<Series<'a>, BTreeMap<Vec<u64>, &'a PlacedSchema>>);
+pub struct NumberedFiles<'a>(HashMap<Series<'a>, BTreeMap<Vec<u64>, Vec<&'a PlacedSchema>>>);
 
 impl<'a> NumberedFiles<'a> {
     pub fn new(schemas: &'a [PlacedSchema]) -> NumberedFiles<'a> {
-        let mut by_series = HashMap::<_, BTreeMap<_, _>>::new();
+        let mut by_series = HashMap::<_, BTreeMap<_, Vec<_>>>::new();
         for placed in schemas {
             if let Some((series, numbers)) = series_of(placed) {
-                by_series.entry(series).or_default().entry(numbers).or_insert(placed);
+                by_series.entry(series).or_default().entry(numbers).or_default().push(placed);
             }
         }
         NumberedFiles(by_series)
@@ -46,10 +47,15 @@ impl<'a> NumberedFiles<'a> {
     pub fn compare_with_lower(&self, placed: &'a PlacedSchema, assumptions: Assumptions, entry: &mut Change) {
         let Some((series, numbers)) = series_of(placed) else { return };
         let Some(files) = self.0.get(&series) else { return };
-        let mut lower_ones = files.range(..numbers).rev().map(|(_, lower)| *lower);
+        let lower_ones = || files.range(..numbers.clone()).rev().flat_map(|(_, lower)| lower.iter().copied());
+        let mut namesakes = lower_ones().filter(|lower| avro_name_of(lower) == avro_name_of(placed));
         let Some(lower) =
-            lower_ones.find_map(|lower| Version::declared_by(lower, lower, lower.resource.document.file_name()))
+            namesakes.find_map(|lower| Version::declared_by(lower, lower, lower.resource.document.file_name()))
         else {
+            if let Some(other) = lower_ones().find(|lower| avro_name_of(lower) != avro_name_of(placed)) {
+                let file = other.resource.document.file_name();
+                entry.summary += &format!("; not compared with {file}, whose full name differs");
+            }
             return;
         };
         let file = lower.label.clone();
@@ -81,12 +87,17 @@ fn series_of(placed: &PlacedSchema) -> Option<(Series<'_>, Vec<u64>)> {
     let plain = placed.resource.source.plain.as_deref()?;
     let schema_type = plain.body.schema_type;
     let avro_name = match schema_type {
-        SchemaType::Avro => Some(plain.body.record.as_deref()?),
-        SchemaType::Json => None,
+        SchemaType::Avro => avro_name_of(placed)?.split(char::is_numeric).filter(|part| !part.is_empty()).collect(),
+        SchemaType::Json => Vec::new(),
         SchemaType::Protobuf => return None,
     };
     let (path, numbers) = split_at_numbers(&plain.path.to_string_lossy(), schema_type)?;
     Some((Series { path, schema_type, avro_name }, numbers))
+}
+
+fn avro_name_of(placed: &PlacedSchema) -> Option<&str> {
+    let body = &placed.resource.source.plain.as_deref()?.body;
+    body.record.as_deref().filter(|_| body.schema_type == SchemaType::Avro)
 }
 
 fn split_at_numbers(path: &str, schema_type: SchemaType) -> Option<(Vec<String>, Vec<u64>)> {

@@ -46,6 +46,7 @@ impl Review<'_> {
             }
             notes.extend(history::pasts::extend(base, &head.schemas, &mut pasts, needs, self.disk)?);
             notes.extend(corrections::prepare(base, head, &mut pasts, self.assumptions()));
+            history::pasts::restore_former_subjects(base, &head.schemas, &mut pasts);
         }
         if let Some(deployed) = &unit.deployed {
             deployed.fill_missing_pasts(head, self.disk, &mut pasts)?;

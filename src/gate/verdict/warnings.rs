@@ -38,6 +38,7 @@ pub fn add_schema_warnings(placed: &PlacedSchema, past: &SchemaPast, assumptions
     deployment::warn_of_assumed_level(placed, past, assumptions, entry);
     deployment::warn_of_substituted_text(&placed.resource, entry);
     warn_of_changed_subject(placed, past, entry);
+    explain_break_after_move(placed, past, entry);
     warn_of_unused_part(placed, past, entry);
     warn_of_shared_subject(placed, past, assumptions, entry);
 }
@@ -153,8 +154,9 @@ fn warn_of_changed_subject(placed: &PlacedSchema, past: &SchemaPast, entry: &mut
     }
 
     let file = old.resource.document.file_name();
+    let state = if past.has_returned { "it had before" } else { "starts without versions" };
     let mut message = format!(
-        "the subject of this file changes from {from:?} (in {file}) to {to:?}, which starts without versions; to keep the old one, set it in a rule in registrar.yaml"
+        "the subject of this file changes from {from:?} (in {file}) to {to:?}, which {state}; to keep the old one, set it in a rule in registrar.yaml"
     );
     if placed.resource.source.project.is_some() {
         message += &format!(
@@ -162,6 +164,17 @@ fn warn_of_changed_subject(placed: &PlacedSchema, past: &SchemaPast, entry: &mut
         );
     }
     entry.warn(codes::SUBJECT_CHANGED, message, location_in_text(&placed.catalog, &placed.resource, None));
+}
+
+/// A moved file is compared with its old text, although the registry would accept anything for its new subject.
+fn explain_break_after_move(placed: &PlacedSchema, past: &SchemaPast, entry: &mut Change) {
+    let Some(old) = past.predecessors.first() else { return };
+    if entry.is_incompatible && !keeps_subject(placed, past) && !past.has_returned && old.path() != placed.path() {
+        entry.summary += &format!(
+            " with {}; if it is for a new topic, keep that file in this change, and delete it in the next",
+            old.resource.document.file_name()
+        );
+    }
 }
 
 /// Warns of a type that was only inlined and has lost its last user, so that it gains a subject which is only its path.
@@ -185,7 +198,7 @@ fn warn_of_unused_part(placed: &PlacedSchema, past: &SchemaPast, entry: &mut Cha
 }
 
 fn keeps_subject(placed: &PlacedSchema, past: &SchemaPast) -> bool {
-    past.versions().last().is_none_or(|latest| placed.has_subject_of(&latest.snapshot))
+    !past.has_returned && past.versions().last().is_none_or(|latest| placed.has_subject_of(&latest.snapshot))
 }
 
 /// Warns if a new Schema is incompatible with another file that declares the same subject.

@@ -156,7 +156,8 @@ fn may_have_schema(bytes: &[u8]) -> bool {
     // As many as git looks at.
     const BINARY_PROBE_BYTES: usize = 8000;
     const WORDS: [&str; 6] = ["fields", "symbols", "properties", "schema", "Schema", "message "];
-    let is_binary = bytes.iter().take(BINARY_PROBE_BYTES).any(|byte| *byte == 0);
+    // An Avro data file starts with its schema, which may be longer than that.
+    let is_binary = bytes.starts_with(b"Obj\x01") || bytes.iter().take(BINARY_PROBE_BYTES).any(|byte| *byte == 0);
     let text = String::from_utf8_lossy(bytes);
     !is_binary && (bytes.len() as u64 >= MAX_MIB << 20 || WORDS.iter().any(|word| text.contains(word)))
 }

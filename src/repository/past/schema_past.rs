@@ -25,6 +25,8 @@ pub struct SchemaPast {
     pub others: Vec<Version>,
     /// One suspect whose break the base still has, or else those that were undone and that the change breaks.
     pub suspects: Vec<SuspectCommit>,
+    /// Whether the base gives the file another subject, and `past` is from before that.
+    pub has_returned: bool,
 }
 
 /// A commit whose text broke its level, so that the registry has probably rejected it.
@@ -46,7 +48,7 @@ pub struct SuspectCommit {
 impl SchemaPast {
     pub fn without_relatives(past: EarlierSubject) -> SchemaPast {
         let (other_latest_versions, predecessors, others, suspects) = Default::default();
-        SchemaPast { past, other_latest_versions, predecessors, others, suspects }
+        SchemaPast { past, other_latest_versions, predecessors, others, suspects, has_returned: false }
     }
 
     /// The known versions, oldest first.

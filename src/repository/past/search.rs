@@ -116,7 +116,7 @@ impl Base {
             None => absence.past_without_versions(placed, &predecessors),
         };
         let other_latest_versions = versions.collect();
-        SchemaPast { past, other_latest_versions, predecessors, others, suspects: Vec::new() }
+        SchemaPast { other_latest_versions, predecessors, others, ..SchemaPast::without_relatives(past) }
     }
 
     fn label_with_file(&self, old: &PlacedSchema) -> String {

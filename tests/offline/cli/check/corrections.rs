@@ -107,6 +107,8 @@ async fn printed_line_passes_no_other_break_and_hides_no_warning() {
 #[case::break_was_corrected(&[INT, STRING, LONG, "id:long a:int=0"], 0, false)]
 #[case::new_break_after_a_revert(&[INT, STRING, INT, "id:bytes"], 1, false)]
 #[case::new_break_after_a_correction(&[INT, STRING, LONG, "id:bytes"], 1, false)]
+#[case::correction_came_after_a_second_try(&[INT, "id:int c:string", "id:int c:int", "id:int c:int=0", "id:int c:int=0 d:int=0"], 0, false)]
+#[case::revert_left_the_later_text_as_the_latest(&[INT, LONG, INT, "id:int a:int=0", "id:int a:int=0 b:int=0"], 0, true)]
 #[case::break_is_old(&[INT, STRING, "id:string a:int=0", "id:string b:int=0", "id:string c:int=0", LONG], 1, false)]
 #[tokio::test]
 async fn change_gets_no_line(#[case] texts: &[&str], #[case] code: i32, #[case] warns: bool) {
@@ -258,4 +260,30 @@ async fn line_works_in_a_repository_that_has_no_project_file(#[case] file: &str,
     acknowledge(&workspace, &offered_line(&workspace.expect(CHECK, 1, "in a new registrar.yaml").await));
 
     workspace.expect(CHECK, 0, "1 changed; 0 warnings").await;
+}
+
+#[rstest]
+#[case::breaks_the_subjects_own_text("id:int a:string=\"\"", 1, "not BACKWARD compatible")]
+#[case::fits_it("id:int a:long=0", 0, "which it had before")]
+#[tokio::test]
+async fn file_that_returns_to_its_subject_is_compared_with_its_text_there(
+    #[case] fields: &str,
+    #[case] code: i32,
+    #[case] part: &str,
+) {
+    let project = |subject: &str| format!("{PROJECT}rules: [{{files: Order.avsc, subject: {subject}}}]");
+    let workspace = Workspace::new();
+    for (subject, fields) in [
+        ("orders-value", "id:int a:int=0"),
+        ("ordres-value", "id:int a:int=0"),
+        ("ordres-value", INT),
+        ("ordres-value", "id:int a:string=\"\""),
+        ("orders-value", fields),
+    ] {
+        workspace.commit();
+        workspace.write("registrar.yaml", project(subject));
+        workspace.write("schemas/Order.avsc", avro(fields));
+    }
+
+    assert!(workspace.expect(CHECK, code, part).await.contains("warning[SubjectChanged]"));
 }

@@ -61,3 +61,10 @@ async fn warning_depends_on_the_format_and_the_settings(
 
     assert_eq!(output.contains(WARNING), warns, "{output}");
 }
+
+#[tokio::test]
+async fn file_with_the_version_in_its_name_says_that_it_is_not_compared() {
+    let workspace = committed(&[("v1/order.avsc", &record("OrderV1", "id:int"))]);
+    workspace.write("v2/order.avsc", record("OrderV2", "id:string"));
+    assert!(!workspace.expect(CHECK, 0, "not compared with v1/order.avsc").await.contains(WARNING));
+}

@@ -150,3 +150,74 @@ async fn import_without_a_file_matters_if_the_base_used_a_type() {
     workspace.write("a-value.proto", text("int32"));
     workspace.expect(CHECK, 2, "only the registry has the text").await;
 }
+
+fn proto(fields: &str) -> String {
+    format!("syntax = \"proto3\";\nmessage Order {{ {fields} }}\n")
+}
+
+#[tokio::test]
+async fn advice_that_fails_the_check_prints_the_line_that_accepts_only_it() {
+    const PROJECT: &str = "include: [.]\nfailOn: [NumberReused]\n";
+    let workspace = committed(&[("registrar.yaml", PROJECT), ("o.proto", &proto("int32 a = 1; int32 b = 2;"))]);
+    workspace.write("o.proto", proto("int64 c = 1; int32 b = 2;"));
+    let output = workspace.expect(CHECK, 1, "1 selected by failOn").await;
+    let line = output.split("intended, add ").nth(1).and_then(|rest| rest.split(" to the list").next()).expect(&output);
+
+    workspace.write("registrar.yaml", format!("{PROJECT}acknowledge: [{line}]"));
+
+    workspace.expect(CHECK, 0, "1 changed").await;
+    workspace.write("o.proto", proto("int64 c = 1; int64 d = 2;"));
+    workspace.expect(CHECK, 1, "NumberReused").await;
+}
+
+#[tokio::test]
+async fn edit_of_a_json_name_is_only_counted() {
+    let workspace = committed(&[("o.proto", &proto("int32 a_b = 1;"))]);
+    workspace.write("o.proto", proto("int32 a_b = 1 [json_name = \"x\"];"));
+    assert!(workspace.expect(CHECK, 0, "0 warnings").await.contains("1 Renamed"));
+}
+
+#[tokio::test]
+async fn avro_data_file_is_no_skipped_schema() {
+    let workspace = committed(&[("orders-value.avsc", &avro(INT))]);
+    let header = format!("avro.schema{}", avro(INT).repeat(200));
+    workspace.write("sample.avro", [b"Obj\x01\x04\xff", header.as_bytes(), b"\0"].concat());
+    workspace.expect(CHECK, 0, "0 warnings").await;
+}
+
+#[tokio::test]
+async fn generate_is_not_advised_while_it_would_fail() {
+    let workspace = committed(&[("registrar.yaml", "include: [s]\noutput: m"), ("s/orders-value.avsc", &avro(INT))]);
+    workspace.expect("generate", 0, "").await;
+    workspace.commit();
+    workspace.write("s/orders-value.avsc", avro("id:Unknown"));
+    assert!(!workspace.expect(CHECK, 1, "InvalidSchema").await.contains("StaleOutput"));
+}
+
+#[tokio::test]
+async fn moved_idl_file_is_told_the_rule_for_its_record() {
+    let idl = "protocol M { record A { int x; } record B { int y; } }";
+    let project = |path: &str| format!("include: [.]\nrules: [{{files: {path:?}, subject: a-value}}]");
+    let workspace = committed(&[("registrar.yaml", &project("a/M.avdl#A")), ("a/M.avdl", idl)]);
+    workspace.git("mv a b");
+    workspace.expect(CHECK, 1, "files: \"b/M.avdl#A\"").await;
+
+    workspace.write("registrar.yaml", project("b/M.avdl#A"));
+
+    workspace.expect(CHECK, 0, "0 warnings").await;
+}
+
+#[tokio::test]
+async fn moved_file_with_a_break_is_told_how_to_start_a_new_subject() {
+    let workspace = committed(&[("registrar.yaml", "include: [.]"), ("a/Order.avsc", &avro(INT))]);
+    workspace.git("mv a b");
+    workspace.write("b/Order.avsc", avro("id:string"));
+    workspace.expect(CHECK, 1, "keep that file in this change").await;
+
+    workspace.write("a/Order.avsc", avro(INT));
+
+    workspace.expect(CHECK, 0, "1 new").await;
+    workspace.commit();
+    workspace.git("rm -r a");
+    workspace.expect(CHECK, 0, "1 removed").await;
+}
