@@ -31,6 +31,7 @@ pub fn replay(versions: &[Version], start: usize, breaks: Breaks<'_>) -> Vec<Rej
     let mut registered = versions[..start].to_vec();
     let mut rejections = Vec::new();
     let mut open: Option<Rejection> = None;
+    let mut is_latest_overridden = false;
     for (position, version) in versions.iter().enumerate().skip(start) {
         let is_same = |old: &Version| is_same_version(&old.snapshot, &version.snapshot);
         let has_override = version.own_override(&versions[position - 1]).is_some();
@@ -55,13 +56,17 @@ pub fn replay(versions: &[Version], start: usize, breaks: Breaks<'_>) -> Vec<Rej
         }
 
         let before = is_rejected(&registered).then(|| without_older_breaks(&registered, &version.placed, breaks));
+        let is_registered = registered.iter().any(is_same);
         match before.filter(|before| is_rejected(before)) {
-            // The registry has this text already, and the later one stays its latest version.
-            Some(_) if registered.iter().any(is_same) => {}
-            Some(before) if !versions[..position].iter().any(is_same) => {
+            // The later text stays the registry's latest version. A return across an override is rejected too.
+            Some(_) if is_registered && !is_latest_overridden => {}
+            Some(before) if is_registered || !versions[..position].iter().any(is_same) => {
                 open = Some(Rejection { positions: position..position + 1, before });
             }
-            _ => registered.push(version.clone()),
+            _ => {
+                registered.push(version.clone());
+                is_latest_overridden = has_override;
+            }
         }
     }
     rejections.extend(open);

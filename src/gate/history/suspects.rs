@@ -31,8 +31,13 @@ pub fn find(
     let oldest_first = |search: &HistorySearch| search.versions.iter().rev().cloned().collect::<Vec<_>>();
 
     history.extend_within(LIMIT, &mut searches, |_, versions| versions.len() > RECENT_CHANGES)?;
-    let has_break: Vec<_> =
-        searches.iter().map(|search| !replay(&oldest_first(search), 0, breaks).is_empty()).collect();
+    // The advice for a change that fails must not lead to a rejected text, even an older one.
+    let fails = |(placed, past): (&PlacedSchema, &SchemaPast)| {
+        placed.snapshot().is_some_and(|text| breaks(placed, &text, past.versions()))
+    };
+    let is_worth_reading =
+        |(search, index): (_, &usize)| fails(changed[*index]) || !replay(&oldest_first(search), 0, breaks).is_empty();
+    let has_break: Vec<_> = searches.iter().zip(&unread).map(is_worth_reading).collect();
     history.extend_within(LIMIT, &mut searches, |search_id, versions| {
         !has_break[search_id] || versions.len() > VERSIONS_AROUND_A_BREAK
     })?;
@@ -61,8 +66,9 @@ fn suspects_in(versions: &[Version], current: &PlacedSchema, breaks: Breaks<'_>)
         let predates_project = has_todays_project(&versions[positions.start].as_first_committed, current)
             && !has_todays_project(&versions.last()?.placed, current);
         let is_undone = positions.end < versions.len();
+        let is_old = !is_undone && positions.len() > RECENT_CHANGES;
         let texts = versions[positions].to_vec();
-        Some(SuspectCommit { hash, texts, before, is_undone, is_shared: false, predates_project })
+        Some(SuspectCommit { hash, texts, before, is_undone, is_old, is_shared: false, predates_project })
     };
     let change = current.snapshot();
     let is_broken = |old: &[Version]| change.as_ref().is_some_and(|change| breaks(current, change, old));
@@ -73,7 +79,7 @@ fn suspects_in(versions: &[Version], current: &PlacedSchema, breaks: Breaks<'_>)
 
     let mut recent = replay(versions, versions.len().saturating_sub(VERSIONS_AROUND_A_BREAK), breaks);
     if let Some(last) = recent.pop().filter(|last| last.positions.end == versions.len()) {
-        return Vec::from_iter(suspect_of(last).filter(|suspect| suspect.texts.len() <= RECENT_CHANGES));
+        return Vec::from_iter(suspect_of(last));
     }
     // Such a level also holds the texts of undone breaks against the change. That only matters if it fits the base.
     if !is_transitive(current) || is_broken(&versions[versions.len() - 1..]) {

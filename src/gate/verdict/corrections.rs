@@ -62,6 +62,7 @@ pub fn prepare(base: &Base, head: &Revision, pasts: &mut [SchemaPast], assumptio
         let (placed, past) = (&head.schemas[index], &mut pasts[index]);
         past.suspects = suspects;
         if let [suspect] = &past.suspects[..]
+            && !suspect.is_old
             && is_acknowledged(placed, &suspect.hash)
             && fits(&offline::result_of(placed, &without_suspects(past), assumptions))
         {
@@ -128,7 +129,7 @@ pub fn explain(
             violation.hint = hint.take();
             violation.fix.clear();
         }
-    } else if without_suspect.is_incompatible && !suspect.predates_project {
+    } else if without_suspect.is_incompatible && !suspect.predates_project && !suspect.is_old {
         take_hints(&without_suspect, entry);
         if !suspect.is_undone {
             warn_of_kept_break(suspect, without_suspect, entry);
@@ -138,6 +139,12 @@ pub fn explain(
 
 fn offer_of_acknowledgement(suspect: &SuspectCommit, placed: &PlacedSchema, head: &Revision) -> String {
     let SuspectCommit { hash, is_shared, is_undone, .. } = suspect;
+    if suspect.is_old {
+        return format!(
+            "commit {hash:.8} was incompatible itself, and this change fits the text before it; if check --registry \
+             passes, the registry has rejected that commit, so add the override that --verbose prints"
+        );
+    }
     let subject = serde_json::Value::from(if *is_shared { "*" } else { &placed.subject });
     let project = &head.inventory.project_of(&placed.resource).file;
     let file = match project.as_os_str().is_empty() {

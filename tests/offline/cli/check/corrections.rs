@@ -287,3 +287,27 @@ async fn file_that_returns_to_its_subject_is_compared_with_its_text_there(
 
     assert!(workspace.expect(CHECK, code, part).await.contains("warning[SubjectChanged]"));
 }
+
+#[tokio::test]
+async fn correction_of_an_old_break_is_not_led_back_to_it() {
+    let workspace = history("", &[INT, STRING, "id:string a:int=0", "id:string b:int=0", "id:string c:int=0", LONG]);
+    assert!(!workspace.expect(CHECK, 1, "was incompatible itself").await.contains("keep "));
+}
+
+#[rstest]
+#[tokio::test]
+async fn merged_revert_of_an_override_is_a_suspect(#[values("", "readyWhen: Registered\n")] settings: &str) {
+    let workspace = history(settings, &[INT, STRING]);
+    let offer = workspace.report(CHECK).await;
+    let block = offer["resources"][0]["override"]["block"].as_str().expect("an offer").replace("WHY THIS", "it");
+    workspace.write("registrar.yaml", format!("{PROJECT}{settings}overrides:\n{block}"));
+    workspace.commit();
+    workspace.git("revert --no-edit HEAD");
+
+    workspace.write(ORDERS, avro("id:int a:int=0"));
+    workspace.expect(CHECK, 0, "warning[DraftInHistory]").await;
+
+    workspace.write(ORDERS, avro("id:string a:int=0"));
+    acknowledge(&workspace, &offered_line(&workspace.expect(CHECK, 1, "").await));
+    workspace.expect(CHECK, 0, "counts as rejected").await;
+}
