@@ -2,12 +2,14 @@
 //!
 //! Nine Protobuf files share a large import. Each commit edits one of them, and every twentieth edits the import. The
 //! eleventh commit is a revert, and 40 of the commits have a tag. The registry is the emulated Confluent.
+//!
+//! A second repository has 500 Avro files, and 100 releases of three edits each.
 
 #[path = "common/timing.rs"]
 mod timing;
 
 use test_support::fake::{Fake, Flavour};
-use test_support::harness::workspace::Workspace;
+use test_support::harness::workspace::{Workspace, record};
 use timing::{medians, processor_time};
 use tokio::runtime::Runtime;
 
@@ -112,6 +114,50 @@ fn apply(commits: usize, runtime: &Runtime) -> [[f64; 2]; 2] {
     })
 }
 
+/// Prints what `releases` adds to an `apply` that has nothing to write.
+fn apply_without_writes(runtime: &Runtime) {
+    const SUBJECTS: usize = 500;
+    const RELEASES: usize = 100;
+    const LOOKUP: &str = "POST /subjects/{}";
+    let registry = runtime.block_on(Fake::start(Flavour::Confluent));
+    let line = format!("apply --registry {} --timeout 120", registry.url());
+    let workspace = Workspace::new();
+    let set_key = |key: &str| workspace.write("registrar.yaml", format!("include: [schemas]\n{key}\n"));
+    let mut sizes = [10; SUBJECTS];
+    let mut edit = |file: usize| {
+        sizes[file] += 1;
+        let fields: Vec<_> = (0..sizes[file]).map(|field| format!("field{field}:int=0")).collect();
+        workspace.write(&format!("schemas/topic{file}-value.avsc"), record(&format!("Event{file}"), &fields.join(" ")));
+    };
+    set_key("releases: 'v*'");
+    (0..SUBJECTS).for_each(&mut edit);
+    for release in 0..RELEASES {
+        for number in 0..3 {
+            // Some files get several versions.
+            edit((3 * release + number).pow(2) % SUBJECTS);
+            workspace.commit();
+        }
+        workspace.git(&format!("tag v1.{release}"));
+    }
+    processor_time(workspace.command(&format!("{line} --new-registry")), "500 new");
+
+    let run = |key: &str| {
+        set_key(key);
+        registry.clear_log();
+        processor_time(workspace.command(&line), "500 unchanged") / 100.0
+    };
+    let [without, with] = medians(5, [&|| run(""), &|| run("releases: 'v*'")]);
+    let [lookups_without, lookups_with] = ["", "releases: 'v*'"].map(|key| (run(key), registry.count(LOOKUP)).1);
+    let backup = registry.backup();
+    let texts: usize = (0..SUBJECTS).map(|file| backup.live(&format!("topic{file}-value")).count()).sum();
+    println!(
+        "apply without writes, 500 files and 100 releases: {without:.2} s, and {with:.2} s with releases, ratio {:.2}; {} \
+         further lookups for {texts} distinct texts",
+        with / without,
+        lookups_with - lookups_without
+    );
+}
+
 fn print(command: &str, key: &str, [without, with]: [f64; 2], [long_without, long_with]: [f64; 2]) {
     println!(
         "{command}, 80 commits: {without:.3} s, and {with:.3} s with {key}, ratio {:.2}; 800 commits: {long_without:.3} s \
@@ -122,10 +168,12 @@ fn print(command: &str, key: &str, [without, with]: [f64; 2], [long_without, lon
 }
 
 fn main() {
+    let runtime = Runtime::new().expect("a runtime");
+    apply_without_writes(&runtime);
+
     let [short, long] = [80, 800].map(|commits| check(["", "readyWhen: Registered"], commits));
     print("check", "readyWhen", short, long);
 
-    let runtime = Runtime::new().expect("a runtime");
     let [short, long] = [80, 800].map(|commits| apply(commits, &runtime));
     print("apply of a release", "releases", short[0], long[0]);
     print("apply of a release and a later edit", "releases", short[1], long[1]);

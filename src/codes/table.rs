@@ -602,7 +602,7 @@ other_findings! {
     /// The text of a [release](apply.md#releases) is not registered, so its producers do not find their schema.
     RELEASE_SKIPPED = "ReleaseSkipped" {
         reporter: CommandLine, audience: Author,
-        remedy: "move those producers to a later release. To stop such a run before it writes, add `--fail-on ReleaseSkipped`",
+        remedy: "follow the message. To stop such a run before it writes, add `--fail-on ReleaseSkipped`",
     }
     /// With [`readyWhen: Registered`](schema.md#earlier-versions), the text is an earlier version that does not become
     /// the latest. Without a registry, git history must show that it passed its level.
@@ -632,7 +632,7 @@ other_findings! {
         reporter: CommandLine, audience: Author,
         remedy: "bring the branch up to date, and run `schema-registrar generate`",
     }
-    /// An entry of `registrar.yaml` matches no file, subject or advice code, or an earlier rule keeps it from being
+    /// An entry of `registrar.yaml` matches no file, subject, tag or advice code, or an earlier rule keeps it from being
     /// applied.
     UNUSED_RULE = "UnusedRule" {
         reporter: CommandLine, audience: Author,

@@ -24,7 +24,8 @@ pub fn run(options: &Options, is_plan: bool, connect: &dyn Connect) -> Result<Re
         let checked = options.paths.first().map_or(paths::current_directory(), |path| path);
         disk = disk.with_absent_files(&paths::absolute(checked))?;
     }
-    let input = read_input(options, &disk, options.asks_a_registry(is_plan), is_plan)?;
+    let of_promotion = if is_plan { preview::options_of_promotion(options) } else { None };
+    let input = read_input(of_promotion.as_ref().unwrap_or(options), &disk, options.asks_a_registry(is_plan), is_plan)?;
     if options.uses_fail_on_of_projects {
         fail_on::require_known_values(&input.projects)?;
     }

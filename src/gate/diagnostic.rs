@@ -34,6 +34,9 @@ pub struct Diagnostic {
     /// Whether it may not apply to this user, so that `--fail-on` selects it only by its code.
     #[serde(skip)]
     pub is_tentative: bool,
+    /// Whether `--fail-on` does not select it even by its code.
+    #[serde(skip)]
+    pub never_fails: bool,
     /// Whether it is a violation of the compatibility level.
     #[serde(skip)]
     pub is_violation: bool,
@@ -65,6 +68,7 @@ impl Diagnostic {
             environments: Vec::new(),
             is_old: false,
             is_tentative: false,
+            never_fails: false,
             is_violation: false,
             fails_project: false,
         }
@@ -73,7 +77,7 @@ impl Diagnostic {
     /// Whether it fails the command: it is an error, or `failOn` or a value of `--fail-on` selects it.
     pub fn fails(&self, fail_on: &[String]) -> bool {
         let selects = |value: &String| (value == "advice" && !self.is_tentative) || *value == self.code;
-        self.severity == Severity::Error || self.fails_project || fail_on.iter().any(selects)
+        self.severity == Severity::Error || self.fails_project || (!self.never_fails && fail_on.iter().any(selects))
     }
 
     /// A suffix that names its environments, unless they are the `known` ones.

@@ -13,6 +13,7 @@ pub mod lookup;
 pub mod matching;
 pub mod plan;
 pub mod progress;
+pub mod release_table;
 pub mod remote;
 pub mod report;
 pub mod verdict;

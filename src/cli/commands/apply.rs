@@ -6,6 +6,7 @@ use super::check::CheckArguments;
 use crate::cli::output;
 use crate::cli::output::render::render_report;
 use crate::gate::history::applied_ref::{AppliedRef, WriteRight};
+use crate::gate::history::tags;
 use crate::gate::history::trigger::Trigger;
 use crate::gate::plan::permissions::Permissions;
 use crate::gate::report::Report;
@@ -20,6 +21,7 @@ use crate::repository::error::CommandError;
     mut_arg("against", |flag| flag.help("A directory or file with the manifests that were last applied. It stands in for git history")),
     mut_arg("against_git", |flag| flag.help("The git revision that was last applied").long_help("The git revision that was last applied. Subjects that were added since count as new. Default, also if it is empty or all zeros: the parent of HEAD, or HEAD if a schema has uncommitted changes")),
     mut_arg("allow_empty_base", |flag| flag.help("Accepts an --against that is empty")),
+    group(clap::ArgGroup::new("pipeline").args(["applied_ref", "catch_up"]).multiple(true)),
     mut_arg("cluster", |flag| flag.hide_short_help(true)),
     mut_arg("level", |flag| flag.hide(true)),
     mut_arg("profile", |flag| flag.hide(true)),
@@ -32,12 +34,12 @@ pub struct ApplyArguments {
     /// Until the ref exists, --against-git stands in for it.
     #[arg(long, value_name = "REF", conflicts_with = "against")]
     pub applied_ref: Option<String>,
-    /// With --applied-ref: a further branch that may write; * is any text. Repeatable.
+    /// With --applied-ref or --catch-up: a further branch that may write; * is any text. Repeatable.
     ///
     /// On GitHub and GitLab, a run only checks unless it is for a tag, the default branch, a protected branch, or the
     /// branch that has applied the recorded commit, while that is not merged. A pull request only checks there, and on
-    /// Azure Pipelines, Bitbucket and Jenkins.
-    #[arg(long, hide_short_help = true, value_name = "NAME", requires = "applied_ref")]
+    /// Azure Pipelines, Bitbucket, CircleCI and Jenkins. With releases, a tag that is not merged must be a release.
+    #[arg(long, hide_short_help = true, value_name = "NAME", requires = "pipeline")]
     pub branch: Vec<String>,
     /// Confirms that no message carries an id that this registry has lost.
     ///
@@ -85,9 +87,15 @@ pub fn run(arguments: &ApplyArguments) -> Result<u8, CommandError> {
     let applied_ref = arguments.applied_ref.as_ref().map(|name| AppliedRef::fetch(name, &first_path)).transpose()?;
 
     let trigger = Trigger::from_variables(|name| std::env::var(name).ok());
-    let right = applied_ref.as_ref().map(|applied| applied.right_to_write(&trigger, &arguments.branch)).transpose()?;
-    if let (Some(applied_ref), Some(WriteRight::Denied(warning))) = (&applied_ref, &right) {
-        options.against_git = applied_ref.default_revision();
+    let right = match &applied_ref {
+        Some(applied_ref) => {
+            applied_ref.right_to_write(&trigger, &arguments.branch, || tags::patterns_for(&options))?
+        }
+        None if catch_up => WriteRight::without_ref(&trigger, &arguments.branch),
+        None => WriteRight::Granted,
+    };
+    if let WriteRight::Denied(warning) = &right {
+        options.against_git = applied_ref.and_then(|applied_ref| applied_ref.default_revision());
         let is_plan = false;
         let report = Report { warnings: vec![warning.clone()], ..check::run(&options, is_plan, &connect)? };
         output::print(&render_report(&report, input.output)?)?;
@@ -95,7 +103,7 @@ pub fn run(arguments: &ApplyArguments) -> Result<u8, CommandError> {
     }
 
     let mut report = apply::run(options, permissions, applied_ref.as_ref(), &connect)?;
-    if let Some(WriteRight::Doubtful(warning)) = right {
+    if let WriteRight::Doubtful(warning) = right {
         report.warnings.push(warning);
     }
     let code = exit_code(&report);

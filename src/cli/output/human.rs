@@ -51,6 +51,9 @@ pub fn lines(report: &Report, terminal: Terminal) -> Vec<String> {
     }
     report.closing_notes.iter().for_each(|note| page.add_note(note));
 
+    if report.error.is_some() && report.entries.is_empty() {
+        return page.lines;
+    }
     let summary = summary_line(report, &causes);
     match report.coverage {
         Some(coverage) if !report.is_verbose => page.add_text(&format!("{coverage} {summary}"), ""),

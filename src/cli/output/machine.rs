@@ -20,7 +20,7 @@ const SARIF_SCHEMA: &str = "https://schemastore.azurewebsites.net/schemas/json/s
 const URI: &AsciiSet = &NON_ALPHANUMERIC.remove(b'/').remove(b'.').remove(b'-').remove(b'_');
 
 pub fn render_json(report: &Report) -> String {
-    let all = json!({
+    let mut all = json!({
         "version": 1,
         "resources": Vec::from_iter(report.entries.iter().map(ReportEntry::of)),
         "removed": Vec::from_iter(report.removed.iter().map(ReportEntry::of)),
@@ -29,6 +29,9 @@ pub fn render_json(report: &Report) -> String {
         "coverage": report.coverage,
         "notes": Vec::from_iter(report.warnings.iter().chain(&report.notes).chain(&report.closing_notes)),
     });
+    if let Some(releases) = &report.releases {
+        all["releases"] = json!(releases);
+    }
     escape_controls_in_json(&format!("{all:#}"))
 }
 

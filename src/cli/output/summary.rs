@@ -2,6 +2,7 @@
 
 use super::causes::Causes;
 use crate::gate::diagnostic::Severity;
+use crate::gate::release_table::ReleaseTable;
 use crate::gate::report::Report;
 use crate::gate::verdict::file_entry::{FileEntry, Status};
 use crate::gate::verdict::review::BASE_IS_ASSUMED;
@@ -52,8 +53,9 @@ pub fn summary_line(report: &Report, causes: &Causes<'_>) -> String {
 
 /// With --verbose, a line for each file. Then the coverage, and the totals of the files.
 pub fn file_lines(report: &Report) -> Vec<String> {
+    let releases = report.releases.iter().filter(|_| report.is_verbose).flat_map(ReleaseTable::lines);
     if report.files.is_empty() && report.coverage.is_none() {
-        return Vec::new();
+        return releases.collect();
     }
     let shown = if report.is_verbose { report.files.as_slice() } else { &[] };
     let listed = shown.iter().map(|file| format!("{}: {}", file.file, file.status_with_reason()));
@@ -66,6 +68,7 @@ pub fn file_lines(report: &Report) -> Vec<String> {
             count_with_noun(report.files.len(), "file"),
             nonzero_counts(&report.file_totals())
         )])
+        .chain(releases)
         .collect()
 }
 

@@ -14,6 +14,7 @@ use crate::gate::plan::errors::{refusal, refuse};
 use crate::gate::plan::permissions::Permissions;
 use crate::gate::plan::ref_proof::RefCheck;
 use crate::gate::plan::refusals::{Facts, Refusal, refusals};
+use crate::gate::plan::releases::texts::TextReader;
 use crate::gate::plan::request::Request;
 use crate::gate::plan::selection::{Selection, only_unit};
 use crate::gate::plan::{Plan, unrendered};
@@ -62,11 +63,21 @@ pub fn run(
         selection: &selection,
         earlier: &earlier,
     });
-    if let Some(ref_check) = &ref_check
+    let request = Request {
+        permissions,
+        ref_check,
+        is_before_merge: false,
+        review: &review,
+        unit,
+        selection: &selection,
+        named_paths,
+        earlier: &earlier,
+        tags: tags.as_ref(),
+    };
+    if let Some(ref_check) = &request.ref_check
         && let Some(commit) = block_on(ref_check.later_applied_commit(async || review.connect_for(&unit.head).await))?
     {
-        let note = format!("a later commit, {commit:.8}, is applied already, so nothing was written");
-        return Ok(Report { closing_notes: vec![note], ..Report::default() });
+        return block_on(report_of_late_job(commit, &request));
     }
 
     let unrendered_files = match unit.environment {
@@ -77,28 +88,42 @@ pub fn run(
     refuse(of_files.iter().filter_map(Refusal::line))?;
 
     earlier.require_named_revision()?;
-    ref_check.iter().try_for_each(RefCheck::require_committed)?;
-    let request = Request {
-        permissions,
-        ref_check,
-        is_before_merge: false,
-        review: &review,
-        unit,
-        selection: &selection,
-        earlier: &earlier,
-        tags: tags.as_ref(),
-    };
+    request.ref_check.iter().try_for_each(RefCheck::require_committed)?;
     block_on(async { carry_out(request.plan().await?, &request).await })
 }
 
+/// Writes nothing, but says whether the later `commit` has passed over this checkout's release.
+async fn report_of_late_job(commit: &str, request: &Request<'_>) -> Result<Report, CommandError> {
+    let mut result = UnitResult::default();
+    if let Some((tags, ancestry)) = request.tags.zip(request.earlier.git_history()) {
+        let (working_tree, named_paths) = (&request.unit.head, request.named_paths);
+        let connection = &request.review.connect_for(working_tree).await?.session.connection;
+        let reader = TextReader { ancestry, working_tree, named_paths, connection };
+        let (ledger, _) = reader.ledger(tags, request.permissions.accepts_older_versions).await?;
+        request.add_releases(Some(&ledger), &mut result);
+    }
+    let note = format!("a later commit, {commit:.8}, is applied already, so nothing was written");
+    Ok(Report { closing_notes: vec![note], ..report_of(result, request) })
+}
+
 async fn carry_out(plan: Plan, request: &Request<'_>) -> Result<Report, CommandError> {
-    let Plan { refusals, warnings, result, mut checked, notes, steps } = plan;
+    let Plan { refusals, warnings, mut result, mut checked, notes, mut steps } = plan;
+    let mut ledger = steps.releases.ledger.take();
     if !refusals.is_empty() {
+        ledger.iter_mut().for_each(|ledger| ledger.record_writes(|_| None));
         let weaker_levels = Vec::from_iter(outcome::warning_of_weaker_levels(request, &steps.planned));
         // A dependency or a release that is left out may be the cause of a rejection, so such lines replace the report.
         let lines: Vec<_> = refusals.iter().filter_map(Refusal::line).collect();
         if !lines.is_empty() {
-            return Err(refusal([lines, weaker_levels].concat()));
+            let error = refusal([lines, weaker_levels].concat());
+            let Some(ledger) = ledger else { return Err(error) };
+            let table = ledger.table();
+            let result = UnitResult { releases: Some(table), ..UnitResult::default() };
+            return Ok(Report { error: Some(error), ..report_of(result, request) });
+        }
+        if ledger.is_some() {
+            result = request.result(&checked, &steps.resets, &notes, /* is_written */ false);
+            request.add_releases(ledger.as_ref(), &mut result);
         }
         let mut report = report_of(result, request);
         report.closing_notes.push("nothing was written".to_owned());
@@ -111,6 +136,7 @@ async fn carry_out(plan: Plan, request: &Request<'_>) -> Result<Report, CommandE
     let mut writes = Writes::default();
     let error = writes.carry_out(steps, &result, request).await.err();
 
+    ledger.iter_mut().for_each(|ledger| ledger.record_writes(|write| writes.version_of(write)));
     outcome::report_settings(&mut checked, &writes);
     outcome::report_outcome(&request.selection.catalog, &mut checked, &before, writes.resources);
     outcome::report_releases(&mut checked, &writes.releases);
@@ -118,7 +144,8 @@ async fn carry_out(plan: Plan, request: &Request<'_>) -> Result<Report, CommandE
         resource.consumer().is_none() && matches!(entry.action, Action::Rejected | Action::Unknown)
     });
     let closing_notes = Vec::from_iter((is_unfinished || error.is_some()).then(|| UNFINISHED.to_owned()));
-    let result = request.result(&checked, &writes.resets, &notes, /* is_written */ true);
+    let mut result = request.result(&checked, &writes.resets, &notes, /* is_written */ true);
+    request.add_releases(ledger.as_ref(), &mut result);
     Ok(Report { closing_notes, warnings, error, ..report_of(result, request) })
 }
 

@@ -7,7 +7,8 @@ use futures::FutureExt;
 use crate::api::ManagedKind;
 use crate::gate::plan::Steps;
 use crate::gate::plan::releases::Releases;
-use crate::gate::plan::releases::steps::{Progress, Step};
+use crate::gate::plan::releases::ledger::Write;
+use crate::gate::plan::releases::steps::{Progress, Step, StepId};
 use crate::gate::plan::request::Request;
 use crate::gate::progress::progress_bar;
 use crate::gate::remote::RegistryConnection;
@@ -35,6 +36,8 @@ pub struct Writes {
     pub has_all_settings: bool,
     /// For each Schema, a line about each release.
     pub releases: HashMap<ObjectKey, Vec<String>>,
+    /// The version that each step has registered or found.
+    step_versions: HashMap<StepId, i64>,
     pub resources: HashMap<(ManagedKind, ObjectKey), ApplyResult>,
 }
 
@@ -83,6 +86,17 @@ impl Writes {
         Ok(())
     }
 
+    /// The version that the registry has named for a write. None if that has not happened.
+    pub fn version_of(&self, write: &Write) -> Option<i64> {
+        match write {
+            Write::Step(id) => self.step_versions.get(id).copied(),
+            Write::Head(key) => match &self.resources.get(&(ManagedKind::Schema, key.clone()))?.ending {
+                JobOutcome::InSync(registration) => registration.record.version(),
+                JobOutcome::Failed(_) | JobOutcome::Left(_) => None,
+            },
+        }
+    }
+
     /// Returns None unless all of them were registered. A later text must then wait, or it would skip one for good.
     async fn register_releases(
         &mut self,
@@ -120,6 +134,7 @@ impl Writes {
     fn add_step(&mut self, step: &Step, result: &mut ApplyResult, progress: &mut Progress) {
         if let JobOutcome::InSync(registration) = &result.ending {
             progress.add(step, registration.record.clone());
+            self.step_versions.extend(registration.record.version().map(|version| (step.id, version)));
         }
         // The advice is about an earlier text, and about references that only the step has pinned.
         if let JobOutcome::Failed(prediction) = &mut result.ending {

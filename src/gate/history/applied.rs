@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use super::commits::CommitGraph;
-use super::tags::Tags;
+use super::tags::{self, Tags};
 use crate::api::Reason;
 use crate::gate::input::options::Options;
 use crate::gate::input::units::ReviewUnit;
@@ -82,8 +82,8 @@ impl<'a> EarlierRuns<'a> {
 
     /// Reads the tags, and completes a shallow clone. Call it before anything else reads history.
     pub fn fetch_tags(&self) -> Option<Tags> {
-        let has_releases = self.unit.head.inventory.projects.all().iter().any(|project| project.releases.is_some());
-        has_releases.then(|| Tags::fetch(&self.path))
+        let patterns = tags::patterns_of(self.unit.head.inventory.projects.all());
+        (!patterns.is_empty()).then(|| Tags::fetch(&self.path, &patterns))
     }
 
     /// Opens git history once. Returns None if the files have none.
@@ -112,8 +112,15 @@ impl<'a> EarlierRuns<'a> {
             (_, Err(why)) => format!("git history cannot be read ({why}); correct that"),
             (_, Ok(None)) => NO_HISTORY.into(),
             (_, Ok(Some(ancestry))) if ancestry.is_shallow => format!("{SHALLOW}; run git fetch --unshallow"),
-            (_, Ok(Some(ancestry))) => match ancestry.branch_ahead() {
-                Ok(Some((branch, _))) => return format!("this checkout is behind {branch}; apply the newest commit"),
+            (_, Ok(Some(ancestry))) => match (ancestry.branch_ahead(), self.later_commit()) {
+                (Ok(Some((branch, _))), _) => {
+                    return format!("this checkout is behind {branch}; apply the newest commit");
+                }
+                (_, Ok(Some((commit, _)))) => {
+                    return format!(
+                        "{commit} was applied, and this checkout lacks it; merge the two, and apply the result"
+                    );
+                }
                 _ => "git history does not lead to that version; if this checkout is behind, update it; if it lacks a \
                       hotfix, merge that"
                     .into(),

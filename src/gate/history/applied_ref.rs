@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 
 use wildmatch::WildMatch;
 
+use super::tag_names::is_release;
 use super::trigger::{Protection, Trigger};
 use crate::repository::error::CommandError;
 use crate::repository::formats::source::is_standard_input;
@@ -16,11 +17,32 @@ use crate::repository::tree::git;
 const IF_DEPLOYED: &str =
     "if the registry should follow that branch, name it with --branch, or in the Action's input \"branches\"";
 
+const USUAL_DEFAULT_BRANCHES: [&str; 2] = ["main", "master"];
+
 /// Each text is a warning.
 pub enum WriteRight {
     Granted,
     Doubtful(String),
     Denied(String),
+}
+
+impl WriteRight {
+    fn for_pull_request() -> WriteRight {
+        WriteRight::Denied("this run is for a pull request, so it only checks".to_owned())
+    }
+
+    /// For `--catch-up`, which asks no remote for its default branch.
+    pub fn without_ref(trigger: &Trigger, allowed: &[String]) -> WriteRight {
+        match trigger.is_pull_request(|branch| USUAL_DEFAULT_BRANCHES.contains(&branch) || is_allowed(branch, allowed))
+        {
+            true => WriteRight::for_pull_request(),
+            false => WriteRight::Granted,
+        }
+    }
+}
+
+fn is_allowed(branch: &str, patterns: &[String]) -> bool {
+    patterns.iter().any(|pattern| WildMatch::new(pattern).matches(branch))
 }
 
 /// The value of `--applied-ref`, as the remote `origin` has it.
@@ -123,18 +145,27 @@ impl AppliedRef {
         }
     }
 
-    /// Decides whether this run may write. `allowed` has the patterns of `--branch`.
-    pub fn right_to_write(&self, trigger: &Trigger, allowed: &[String]) -> Result<WriteRight, CommandError> {
+    /// Decides whether this run may write. `allowed` has the patterns of `--branch`, and `releases` returns those of
+    /// the releases.
+    pub fn right_to_write(
+        &self,
+        trigger: &Trigger,
+        allowed: &[String],
+        releases: impl FnOnce() -> Vec<String>,
+    ) -> Result<WriteRight, CommandError> {
+        let is_named = |branch: &str| self.default_branch.as_deref() == Some(branch) || is_allowed(branch, allowed);
+        if trigger.is_pull_request(|branch| is_named(branch) || self.follows(branch).unwrap_or(false)) {
+            return Ok(WriteRight::for_pull_request());
+        }
         let (branch, protection) = match trigger {
-            Trigger::Other => return Ok(WriteRight::Granted),
-            Trigger::PullRequest => {
-                return Ok(WriteRight::Denied("this run is for a pull request, so it only checks".to_owned()));
-            }
             Trigger::Branch { name, protection } => (name, *protection),
-        };
-        let is_named = |branch: &str| {
-            self.default_branch.as_deref() == Some(branch)
-                || allowed.iter().any(|pattern| WildMatch::new(pattern).matches(branch))
+            Trigger::Tag(tag) if !self.is_released(Some(tag), is_named, releases)? => {
+                return Ok(WriteRight::Denied(format!(
+                    "this run only checks, because the tag {tag} is no release, and is not merged; merge it, or name its \
+                     branch with --branch"
+                )));
+            }
+            _ => return Ok(WriteRight::Granted),
         };
         let is_deployed = is_named(branch) || protection == Protection::Protected || self.follows(branch)?;
         if !is_deployed && protection == Protection::None {
@@ -145,12 +176,8 @@ impl AppliedRef {
         }
 
         // The job may have checked out another commit than its event names, as after `workflow_run`.
-        let listing = ["for-each-ref", "--contains", "HEAD", "--format=%(refname)", "refs/tags", "refs/remotes/origin"];
-        let refs = git::run(&self.top, &listing)?;
-        let branches: Vec<_> = refs.lines().filter_map(|name| name.strip_prefix("refs/remotes/origin/")).collect();
-        let is_released = refs.lines().any(|name| name.starts_with("refs/tags/"))
-            || branches.iter().any(|other| is_named(other) || self.branch_refs.contains(&self.ref_of_branch(other)));
-        let is_on_own_branch = branches.contains(&branch.as_str());
+        let is_released = self.is_released(None, is_named, releases)?;
+        let is_on_own_branch = self.containing_head("refs/remotes/origin/")?.contains(branch);
         Ok(if is_released || (is_on_own_branch && is_deployed) {
             WriteRight::Granted
         } else if is_on_own_branch {
@@ -165,6 +192,28 @@ impl AppliedRef {
                 self.head
             ))
         })
+    }
+
+    /// The names of the refs with this prefix that contain HEAD.
+    fn containing_head(&self, prefix: &str) -> Result<Vec<String>, CommandError> {
+        let refs = git::run(&self.top, &["for-each-ref", "--contains", "HEAD", "--format=%(refname)", prefix])?;
+        Ok(refs.lines().filter_map(|name| name.strip_prefix(prefix)).map(str::to_owned).collect())
+    }
+
+    /// Whether HEAD is on a branch that may write, or on a tag. With `releases`, that tag must be a release.
+    fn is_released(
+        &self,
+        built_tag: Option<&String>,
+        is_named: impl Fn(&str) -> bool,
+        releases: impl FnOnce() -> Vec<String>,
+    ) -> Result<bool, CommandError> {
+        let may_write = |branch: &String| is_named(branch) || self.branch_refs.contains(&self.ref_of_branch(branch));
+        if self.containing_head("refs/remotes/origin/")?.iter().any(may_write) {
+            return Ok(true);
+        }
+        let patterns = releases();
+        let counts = |tag: &String| patterns.is_empty() || patterns.iter().any(|pattern| is_release(tag, pattern));
+        Ok(self.containing_head("refs/tags/")?.iter().chain(built_tag).any(counts))
     }
 
     /// Whether the registry already follows this branch. Earlier releases did not record which branch that is.
@@ -212,11 +261,19 @@ impl AppliedRef {
             Ok(_) => Ok(None),
             // Such a host refuses only the second ref, which is not needed to continue.
             Err(_) if updates.len() > 1 && git::run(&self.top, &push[..push.len() - 1]).is_ok() => Ok(None),
+            // A push of a branch and its tag starts two jobs.
+            Err(_) if self.has_reached_head().unwrap_or(false) => Ok(None),
             Err(error) => Err(CommandError::Usage(format!(
                 "the schemas were applied, but {name} could not be moved ({error}); let the job push, as with \
                  \"permissions: {{contents: write}}\" on GitHub, and run one job at a time{as_branch}; the next run continues"
             ))),
         }
+    }
+
+    /// Whether another job has moved the ref to HEAD, or beyond.
+    fn has_reached_head(&self) -> Result<bool, CommandError> {
+        git::run(&self.top, &["fetch", "--quiet", "origin", &self.name])?;
+        self.contains("FETCH_HEAD", &self.head)
     }
 
     /// Across branches, the ref never drops a commit of the default branch, and never returns to an older hotfix.
@@ -242,5 +299,5 @@ fn default_branch(top: &Path, listing: &str) -> Option<String> {
     let named = listing.lines().find_map(|line| line.strip_prefix("ref: refs/heads/")?.strip_suffix("\tHEAD"));
     let exists =
         |branch: &&str| git::run(top, &["show-ref", "--verify", &format!("refs/remotes/origin/{branch}")]).is_ok();
-    named.into_iter().chain(["main", "master"]).find(exists).map(str::to_owned)
+    named.into_iter().chain(USUAL_DEFAULT_BRANCHES).find(exists).map(str::to_owned)
 }

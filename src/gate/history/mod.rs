@@ -12,5 +12,6 @@ pub mod rejections;
 pub mod returns;
 pub mod reverts;
 pub mod suspects;
+pub mod tag_names;
 pub mod tags;
 pub mod trigger;

@@ -1,45 +1,79 @@
-//! Finds the git tags that are releases of a project.
+//! Finds the git tags that match `releases`, and where they stand in history.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::path::Path;
-
-use wildmatch::WildMatch;
+use std::collections::{BTreeMap, BTreeSet, HashSet};
+use std::path::{Path, PathBuf};
+use std::rc::Rc;
 
 use super::commits::CommitGraph;
+use super::tag_names::{self, family_of, is_release};
+use crate::codes;
+use crate::gate::diagnostic::Diagnostic;
+use crate::gate::input::options::Options;
 use crate::repository::error::CommandError;
+use crate::repository::past::ancestry::Ancestry;
 use crate::repository::paths;
 use crate::repository::project::{MAX_PROJECT_FILE_MIB, Project};
+use crate::repository::scope::{InputScope, Projects};
+use crate::repository::tree::disk::Disk;
 use crate::repository::tree::git::{self, BlobReader};
+use crate::repository::tree::{Tree, TreeListing};
 
 #[derive(Default)]
 pub struct Tags {
     /// The hash of each tag's commit.
     commits: BTreeMap<String, String>,
+    /// The tags that the remote lacks. Empty without a remote.
+    unpushed: BTreeSet<String>,
     /// Why tags or commits may be missing, and what to do.
     pub gap: Option<String>,
 }
 
-#[derive(Clone)]
-pub struct Release {
-    pub tag: String,
+/// A tag that matches the `releases` of some project.
+pub struct MatchingTag {
+    pub name: String,
     pub hash: String,
-    pub position: usize,
+    pub place: Place,
+    pub is_unpushed: bool,
+    /// The files of the projects of which it is a release, each with whether its commit has the key there.
+    pub projects: BTreeMap<PathBuf, bool>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Place {
+    /// HEAD contains it, at this position of the [`CommitGraph`].
+    Merged(usize),
+    NotMerged,
+    AfterHead,
+    PreRelease,
+}
+
+/// The values of `releases` for the paths of a command that has not read its input yet. That reports any error.
+pub fn patterns_for(options: &Options) -> Vec<String> {
+    let disk = Disk::default();
+    let Ok(scope) = InputScope::new(&options.paths, options.config.as_deref()) else { return Vec::new() };
+    let listing: TreeListing = scope.paths.iter().filter_map(|path| disk.list(path).ok()).flatten().collect();
+    let projects = Projects::find(&disk, &scope, &listing).unwrap_or_default();
+    patterns_of(projects.all())
+}
+
+pub fn patterns_of(projects: &[Rc<Project>]) -> Vec<String> {
+    projects.iter().filter_map(|project| project.releases.clone()).collect()
 }
 
 impl Tags {
     /// The tags in the repository that holds `path`.
     pub fn local(path: &Path) -> Tags {
-        let mut tags = Tags::default();
         // This fails if there is no tag.
-        tags.add(&git::run(path, &["show-ref", "--tags", "--dereference"]).unwrap_or_default());
-        tags
+        let listing = git::run(path, &["show-ref", "--tags", "--dereference"]).unwrap_or_default();
+        Tags { commits: parse_listing(&listing), ..Tags::default() }
     }
 
-    /// Adds the remote's tags, because a clone need not have them, and completes a shallow clone.
-    pub fn fetch(path: &Path) -> Tags {
+    /// Adds the remote's tags, because a clone need not have them. Fetches the commits of those that match, and
+    /// completes a shallow clone.
+    pub fn fetch(path: &Path, patterns: &[String]) -> Tags {
         let Ok(top) = git::repository_root(path) else { return Tags::default() };
         let mut tags = Tags::local(&top);
-        if let Err(error) = tags.add_remote(&top) {
+        if let Err(error) = tags.add_remote(&top, patterns) {
             tags.gap = Some(format!("the remote's tags cannot be read ({error}); give the job access to it"));
         } else if git::is_shallow(&top) {
             tags.gap = Some("this clone is shallow; check out the whole history".to_owned());
@@ -47,55 +81,136 @@ impl Tags {
         tags
     }
 
-    fn add_remote(&mut self, top: &Path) -> Result<(), CommandError> {
+    fn add_remote(&mut self, top: &Path, patterns: &[String]) -> Result<(), CommandError> {
         let remotes = git::run(top, &["remote"])?;
         let Some(remote) = remotes.lines().min_by_key(|name| *name != "origin") else { return Ok(()) };
-        self.add(&git::run(top, &["ls-remote", "--tags", "--", remote])?);
+        let pushed = parse_listing(&git::run(top, &["ls-remote", "--tags", "--", remote])?);
+        self.unpushed = self.commits.keys().filter(|tag| !pushed.contains_key(*tag)).cloned().collect();
+
+        let mut blobs = BlobReader::open(top)?;
+        let mut absent = Vec::new();
+        for (tag, hash) in &pushed {
+            let is_wanted = patterns.iter().any(|pattern| is_release(tag, pattern));
+            if is_wanted && self.commits.get(tag) != Some(hash) && blobs.read(hash, 0).is_err() {
+                absent.push(format!("refs/tags/{tag}"));
+            }
+        }
+        self.commits.extend(pushed);
+        // FETCH_HEAD may be the value of `--against-git`.
+        let fetch = ["fetch", "--quiet", "--no-write-fetch-head"];
         if git::is_shallow(top) {
-            git::run(top, &["fetch", "--quiet", "--unshallow", "--", remote])?;
+            git::run(top, &[&fetch[..], &["--unshallow", "--", remote]].concat())?;
+        }
+        if !absent.is_empty() {
+            let refs: Vec<_> = absent.iter().map(String::as_str).collect();
+            git::run(top, &[&fetch[..], &["--no-tags", "--", remote], &refs].concat())?;
         }
         Ok(())
     }
 
-    /// An annotated tag is followed by a line with its commit.
-    fn add(&mut self, listing: &str) {
-        for (hash, name) in listing.lines().filter_map(|line| line.split_once("refs/tags/")) {
-            self.commits.insert(name.trim_end_matches("^{}").to_owned(), hash.trim().to_owned());
-        }
+    pub fn families(&self) -> BTreeSet<String> {
+        tag_names::families(self.commits.keys().map(String::as_str))
     }
 
-    /// A value for `releases`, if some tags are version numbers.
-    pub fn suggested_pattern(&self) -> Option<&'static str> {
-        let is_number = |name: &str| name.contains('.') && name.split('.').all(|part| part.parse::<u64>().is_ok());
-        if self.commits.keys().any(|name| name.strip_prefix('v').is_some_and(is_number)) {
-            return Some("v*");
-        }
-        self.commits.keys().any(|name| is_number(name)).then_some("*.*")
+    pub fn has_release_at(&self, hash: &str, patterns: &[String]) -> bool {
+        self.names_at(hash).any(|tag| patterns.iter().any(|pattern| is_release(tag, pattern)))
     }
 
-    /// The matching tags that HEAD contains and whose commit has the key, in the order in which they were merged.
-    pub fn releases(&self, project: &Project, top: &Path, graph: &CommitGraph) -> Result<Vec<Release>, CommandError> {
-        let (Some(pattern), Ok(file)) = (&project.releases, project.file.strip_prefix(top)) else {
-            return Ok(Vec::new());
-        };
-        let file = paths::with_slashes(file);
-        let former_names = git::run(top, &["log", "--follow", "--format=", "--name-only", "-z", "--", &file])?;
-        let mut former_names = BTreeSet::from_iter(former_names.split_terminator('\0'));
-        former_names.remove(file.as_str());
+    fn names_at(&self, hash: &str) -> impl Iterator<Item = &String> {
+        self.commits.iter().filter(move |(_, own)| *own == hash).map(|(tag, _)| tag)
+    }
+
+    /// Warns of each pattern that seems to miss the tags for which it is meant.
+    pub fn warnings(&self, projects: &[Rc<Project>], head: &str) -> Vec<Diagnostic> {
+        let patterns = patterns_of(projects);
+        let is_ignored =
+            |tag: &&String| family_of(tag).is_some() && !patterns.iter().any(|pattern| is_release(tag, pattern));
+        let mut warnings = Vec::new();
+        for (project, pattern) in projects.iter().filter_map(|project| Some((project, project.releases.as_ref()?))) {
+            let ignored = if self.commits.keys().all(|tag| !tag_names::matches(tag, pattern)) {
+                self.names_at(head).chain(self.commits.keys().rev()).find(is_ignored)
+            } else {
+                self.names_at(head).find(is_ignored).filter(|_| !self.has_release_at(head, &patterns))
+            };
+            let Some(first) = ignored else { continue };
+            let remedy = match family_of(first).filter(|family| is_release(first, family)) {
+                Some(family) => format!("if that is wrong, set releases: {family:?}"),
+                None => "a dash after the version marks a pre-release, so use + in the tag of a release".to_owned(),
+            };
+            let message = format!("the tag {first} does not count as a release under {pattern:?}; {remedy}");
+            warnings.push(Diagnostic::warning(codes::UNUSED_RULE, message, project.values().locate(pattern)));
+        }
+        warnings
+    }
+
+    /// The merged ones come first, in the order in which they were merged.
+    pub fn matching(
+        &self,
+        projects: &[Rc<Project>],
+        ancestry: &Ancestry,
+        graph: &CommitGraph,
+    ) -> Result<Vec<MatchingTag>, CommandError> {
+        let top = &ancestry.top;
         let mut blobs = BlobReader::open(top)?;
-
-        let mut releases = Vec::new();
-        for (tag, hash) in self.commits.iter().filter(|(tag, _)| is_release(tag, pattern)) {
-            let Some(position) = graph.position(hash) else { continue };
-            let mut names = [file.as_str()].into_iter().chain(former_names.iter().copied());
-            let text = names.find_map(|name| read_file(&mut blobs, top, hash, name).transpose()).transpose()?;
-            if text.is_some_and(|text| has_key(&text)) {
-                releases.push(Release { tag: tag.clone(), hash: hash.clone(), position });
+        let mut tags = BTreeMap::new();
+        for (project, pattern) in projects.iter().filter_map(|project| Some((project, project.releases.as_ref()?))) {
+            let files = present_and_former_names(project, top)?;
+            for (name, hash) in self.commits.iter().filter(|(name, _)| tag_names::matches(name, pattern)) {
+                let position = graph.position(hash);
+                // A tag may name a file, and without access to the remote the clone may lack its commit.
+                if position.is_none()
+                    && is_release(name, pattern)
+                    && blobs.read(&format!("{hash}^{{commit}}"), 0).is_err()
+                {
+                    continue;
+                }
+                let tag = tags.entry(name).or_insert_with(|| MatchingTag {
+                    name: name.clone(),
+                    hash: hash.clone(),
+                    place: Place::PreRelease,
+                    is_unpushed: self.unpushed.contains(name),
+                    projects: BTreeMap::new(),
+                });
+                if is_release(name, pattern) {
+                    let text = files.iter().find_map(|file| read_file(&mut blobs, top, hash, file).transpose());
+                    tag.projects.insert(project.file.clone(), text.transpose()?.is_some_and(|text| has_key(&text)));
+                    tag.place = position.map_or(Place::NotMerged, Place::Merged);
+                }
             }
         }
-        releases.sort_by_key(|release| release.position);
-        Ok(releases)
+        let mut tags: Vec<_> = tags.into_values().collect();
+        mark_descendants(&mut tags, top)?;
+        tags.sort_by_key(|tag| tag.place);
+        Ok(tags)
     }
+}
+
+/// An annotated tag is followed by a line with its commit.
+fn parse_listing(listing: &str) -> BTreeMap<String, String> {
+    let lines = listing.lines().filter_map(|line| line.split_once("refs/tags/"));
+    lines.map(|(hash, name)| (name.trim_end_matches("^{}").to_owned(), hash.trim().to_owned())).collect()
+}
+
+fn mark_descendants(tags: &mut [MatchingTag], top: &Path) -> Result<(), CommandError> {
+    let outside: Vec<_> = tags.iter().filter(|tag| tag.place == Place::NotMerged).map(|tag| &*tag.hash).collect();
+    if outside.is_empty() {
+        return Ok(());
+    }
+    let descendants = git::run(top, &[&["rev-list", "--ancestry-path", "^HEAD"][..], &outside, &["--"]].concat())?;
+    let descendants: HashSet<_> = descendants.lines().collect();
+    for tag in tags.iter_mut().filter(|tag| tag.place == Place::NotMerged && descendants.contains(&*tag.hash)) {
+        tag.place = Place::AfterHead;
+    }
+    Ok(())
+}
+
+/// The paths of a project's file in git. Empty if it lies outside the repository.
+fn present_and_former_names(project: &Project, top: &Path) -> Result<Vec<String>, CommandError> {
+    let Ok(file) = project.file.strip_prefix(top) else { return Ok(Vec::new()) };
+    let file = paths::with_slashes(file);
+    let log = git::run(top, &["log", "--follow", "--format=", "--name-only", "-z", "--", &file])?;
+    let former: BTreeSet<_> = log.split_terminator('\0').filter(|name| *name != file).map(str::to_owned).collect();
+    Ok([file].into_iter().chain(former).collect())
 }
 
 /// None if the commit has no such file. A partial clone may fail to fetch one that it has.
@@ -114,28 +229,11 @@ fn has_key(project_file: &[u8]) -> bool {
     lines.flat_map(|line| line.split(['{', ','])).any(|entry| entry.starts_with("releases:"))
 }
 
-fn is_release(tag: &str, pattern: &str) -> bool {
-    let is_pre_release = tag.split_once('.').is_some_and(|(_, after_major)| after_major.contains('-'));
-    let wants_pre_releases = pattern.split_once(['*', '?', '.']).is_some_and(|(_prefix, rest)| rest.contains('-'));
-    WildMatch::new(pattern).matches(tag) && (!is_pre_release || wants_pre_releases)
-}
-
 #[cfg(test)]
 mod tests {
     use rstest::rstest;
 
     use super::*;
-
-    #[rstest]
-    #[case("v1.2.0", "v*", true)]
-    #[case("latest", "v*", false)]
-    #[case("v2.0.0-rc1", "v*", false)]
-    #[case("v2.0.0-rc1", "v*-rc*", true)]
-    #[case("schemas-v2.0.0-rc1", "schemas-v*", false)]
-    #[case("v2027-01-03", "v*", true)]
-    fn pre_release_needs_a_pattern_with_a_dash(#[case] tag: &str, #[case] pattern: &str, #[case] expected: bool) {
-        assert_eq!(is_release(tag, pattern), expected);
-    }
 
     #[rstest]
     #[case::windows("\u{feff}releases: v*\r\n", true)]

@@ -4,11 +4,14 @@
 pub enum Trigger {
     /// A pull request, a merge request or a merge queue.
     PullRequest,
+    /// A branch with an open pull request. CircleCI builds the two as one, even for a branch that is deployed.
+    PullRequestFrom(String),
+    Tag(String),
     Branch {
         name: String,
         protection: Protection,
     },
-    /// A tag, another service, or a person at a terminal.
+    /// Another service, or a person at a terminal.
     Other,
 }
 
@@ -20,9 +23,9 @@ pub enum Protection {
     Protected,
 }
 
-/// GitLab and Bitbucket, and the pull request plugin of Jenkins, set these only for a pull request.
-const PULL_REQUEST_NUMBERS: [&str; 4] =
-    ["CI_MERGE_REQUEST_IID", "CI_EXTERNAL_PULL_REQUEST_IID", "BITBUCKET_PR_ID", "ghprbPullId"];
+/// GitLab, Bitbucket, CircleCI and the pull request plugin of Jenkins set these only for a pull request.
+const PULL_REQUEST_NUMBERS: [&str; 5] =
+    ["CI_MERGE_REQUEST_IID", "CI_EXTERNAL_PULL_REQUEST_IID", "BITBUCKET_PR_ID", "CIRCLE_PR_NUMBER", "ghprbPullId"];
 
 /// The ref or branch that GitHub, Azure and Jenkins build.
 const BUILT_REFS: [&str; 3] = ["GITHUB_REF", "BUILD_SOURCEBRANCH", "BRANCH_NAME"];
@@ -50,6 +53,13 @@ impl Trigger {
         if is_pull_request(value) {
             return Trigger::PullRequest;
         }
+        if !value("CIRCLE_PULL_REQUEST").is_empty() && value("CIRCLE_TAG").is_empty() {
+            return Trigger::PullRequestFrom(value("CIRCLE_BRANCH"));
+        }
+        let tag = value("GITHUB_REF").strip_prefix("refs/tags/").map_or(value("CI_COMMIT_TAG"), str::to_owned);
+        if !tag.is_empty() {
+            return Trigger::Tag(tag);
+        }
 
         let branch = value("GITHUB_REF").strip_prefix("refs/heads/").map_or(value("CI_COMMIT_BRANCH"), str::to_owned);
         let protection = if value("CI_COMMIT_REF_PROTECTED") == "true" {
@@ -60,6 +70,15 @@ impl Trigger {
             Protection::None
         };
         if branch.is_empty() { Trigger::Other } else { Trigger::Branch { name: branch, protection } }
+    }
+
+    /// Whether the run is for a change that is not merged yet. `is_deployed` says whether a branch may write.
+    pub fn is_pull_request(&self, is_deployed: impl Fn(&str) -> bool) -> bool {
+        match self {
+            Trigger::PullRequest => true,
+            Trigger::PullRequestFrom(branch) => !is_deployed(branch),
+            Trigger::Tag(_) | Trigger::Branch { .. } | Trigger::Other => false,
+        }
     }
 }
 
@@ -75,7 +94,10 @@ mod tests {
     #[case::terminal("", Trigger::Other)]
     #[case::github_branch("GITHUB_REF=refs/heads/a/b GITHUB_REF_PROTECTED=false", branch("a/b", Protection::None))]
     #[case::github_protected("GITHUB_REF=refs/heads/a GITHUB_REF_PROTECTED=true", branch("a", Protection::Doubtful))]
-    #[case::github_tag("GITHUB_REF=refs/tags/v1", Trigger::Other)]
+    #[case::github_tag("GITHUB_REF=refs/tags/v1", Trigger::Tag("v1".into()))]
+    #[case::gitlab_tag("CI_COMMIT_TAG=v1", Trigger::Tag("v1".into()))]
+    #[case::circle_fork("CIRCLE_PR_NUMBER=7", Trigger::PullRequest)]
+    #[case::circle("CIRCLE_PULL_REQUEST=url CIRCLE_BRANCH=a", Trigger::PullRequestFrom("a".into()))]
     #[case::github_target("GITHUB_EVENT_NAME=pull_request_target GITHUB_REF_PROTECTED=true", Trigger::PullRequest)]
     #[case::github_queue("GITHUB_EVENT_NAME=merge_group", Trigger::PullRequest)]
     #[case::gitlab_branch("CI_COMMIT_BRANCH=a", branch("a", Protection::None))]

@@ -7,6 +7,7 @@ use crate::compat::model::profile::Profile;
 use crate::repository::cluster::ClusterReader;
 use crate::repository::scope::Projects;
 
+#[derive(Clone)]
 pub struct Options {
     pub paths: Vec<PathBuf>,
     /// The project file, instead of the nearest one of each file.

@@ -3,16 +3,18 @@
 //! Both views are dry runs on the same answers of the registry. The verdicts and the exit code are the operator's, except
 //! for a Schema that has releases to register. Whatever only `apply` refuses becomes a warning.
 
+use std::cell::LazyCell;
 use std::collections::{HashMap, HashSet};
 use std::rc::Rc;
 
 use super::permissions::Permissions;
-use super::refusals::{Facts, refusals};
+use super::refusals::{Facts, Refusal, RunProblem, refusals};
 use super::request::Request;
 use super::selection::{Selection, only_unit};
 use super::{Plan, warnings};
 use crate::gate::history::applied::EarlierRuns;
-use crate::gate::history::tags::Tags;
+use crate::gate::history::tags::{self, Tags};
+use crate::gate::input::options::Options;
 use crate::gate::input::units::ReviewUnit;
 use crate::gate::remote::block_on;
 use crate::gate::verdict::change::{Action, Change};
@@ -23,9 +25,28 @@ use crate::gate::verdict::warnings::warn_of_loosenings;
 use crate::repository::error::CommandError;
 use crate::repository::past::levels::declared_in;
 use crate::repository::past::revision::Revision;
+use crate::repository::paths;
 use crate::repository::project::Project;
 use crate::repository::resources::resource::{Resource, ResourceId, Usage};
 use crate::repository::scope::InputScope;
+use crate::repository::tree::git;
+
+/// Prepares git for a plan with `releases`: completes a shallow clone before the base is read. Returns other options for
+/// reading the input if HEAD is a release that lacks the base, because `apply` would not merge the two.
+pub fn options_of_promotion(options: &Options) -> Option<Options> {
+    let base = options.against_git.as_ref()?;
+    let top = git::repository_root(&paths::absolute(options.paths.first()?)).ok()?;
+    let patterns = LazyCell::new(|| tags::patterns_for(options));
+    let has_diverged = || git::run(&top, &["merge-base", "--is-ancestor", "--end-of-options", base, "HEAD"]).is_err();
+    if !(git::is_shallow(&top) || has_diverged()) || patterns.is_empty() {
+        return None;
+    }
+    let tags = Tags::fetch(&top, &patterns);
+    let head = git::resolve_revision(&top, "HEAD").ok()??;
+    let fork = git::run(&top, &["merge-base", "--end-of-options", base, "HEAD"]).ok()?;
+    (has_diverged() && tags.has_release_at(&head, &patterns))
+        .then(|| Options { against_git: Some(fork), ..options.clone() })
+}
 
 pub fn judge<'a>(review: &Review<'_>, unit: &'a ReviewUnit) -> Result<JudgedUnit<'a>, CommandError> {
     let mut judged = review.judge(unit)?;
@@ -41,7 +62,7 @@ pub fn judge<'a>(review: &Review<'_>, unit: &'a ReviewUnit) -> Result<JudgedUnit
     let planned =
         if is_wanted && !has_no_verdict { plan_pipeline(review, unit, earlier, tags.as_ref()) } else { Ok(None) };
 
-    let plan = match planned {
+    let mut plan = match planned {
         Ok(Some(plan)) => plan,
         Err(error) if has_releases => return Err(error),
         without_plan => {
@@ -60,7 +81,12 @@ pub fn judge<'a>(review: &Review<'_>, unit: &'a ReviewUnit) -> Result<JudgedUnit
         return Ok(judged);
     }
 
-    let of_releases = if has_releases { verdicts_after_releases(&plan, &judged.checked) } else { GivenVerdicts::new() };
+    let of_releases = if has_releases {
+        let is_behind = !is_before_merge(unit) && earlier.later_commit()?.is_some();
+        verdicts_after_releases(&plan, &judged.checked, is_behind)
+    } else {
+        GivenVerdicts::new()
+    };
     if !of_releases.is_empty() {
         judged = review.judge_with(unit, &of_releases)?;
     }
@@ -74,6 +100,15 @@ pub fn judge<'a>(review: &Review<'_>, unit: &'a ReviewUnit) -> Result<JudgedUnit
     // The pipeline's own checkout may have the history that this one lacks.
     if earlier.is_complete() || has_releases {
         warned.add_dry_run(&plan.refusals, checked);
+    }
+    if let Some(mut ledger) = plan.steps.releases.ledger.take() {
+        // The pipeline may have the flag that lifts the others.
+        if plan.refusals.iter().any(|refusal| !matches!(refusal, Refusal::Run(RunProblem::DataLoss(_)))) {
+            ledger.record_writes(|_| None);
+        }
+        let projects = unit.head.inventory.projects.all();
+        let of_tags = tags.zip(earlier.git_history()).map(|(tags, ancestry)| tags.warnings(projects, &ancestry.head));
+        judged.releases = Some((ledger.table(), of_tags.unwrap_or_default()));
     }
     Ok(judged)
 }
@@ -92,14 +127,20 @@ fn plan_pipeline(
     tags: Option<&Tags>,
 ) -> Result<Option<Plan>, CommandError> {
     let paths = InputScope::new(&review.options.paths, None)?.paths;
-    let selection = &Selection::of(&unit.head, unit.environment.is_none().then_some(&paths[..]));
+    let named_paths = unit.environment.is_none().then_some(&paths[..]);
+    let selection = &Selection::of(&unit.head, named_paths);
     if !refusals(&Facts::of_files(&unit.head, selection)).is_empty() {
         return Ok(None);
     }
-    let is_before_merge = unit.base.as_ref().is_some_and(|base| base.fork.is_some());
+    let is_before_merge = is_before_merge(unit);
     let permissions = Permissions { global: true, ..Permissions::default() };
-    let request = Request { permissions, ref_check: None, is_before_merge, review, unit, selection, earlier, tags };
+    let request =
+        Request { permissions, ref_check: None, is_before_merge, review, unit, selection, named_paths, earlier, tags };
     block_on(request.plan()).map(Some)
+}
+
+fn is_before_merge(unit: &ReviewUnit) -> bool {
+    unit.base.as_ref().is_some_and(|base| base.fork.is_some())
 }
 
 /// Whether the flags or the files show that the operator deploys them.
@@ -108,14 +149,17 @@ fn is_for_operator(review: &Review<'_>, unit: &ReviewUnit) -> bool {
     review.options.cluster.is_some() || has_deployer || unit.head.has_generated_files()
 }
 
-/// The pipeline's verdicts on the Schemas for which releases make a difference.
-fn verdicts_after_releases(plan: &Plan, of_operator: &CheckedResources) -> GivenVerdicts {
+/// The pipeline's verdicts on the Schemas for which releases make a difference. If the checkout `is_behind` the last
+/// applied commit, the operator would blame another client for that commit's versions.
+fn verdicts_after_releases(plan: &Plan, of_operator: &CheckedResources, is_behind: bool) -> GivenVerdicts {
     let releases = &plan.steps.releases.report;
     let of_pipeline = schemas_by_id(plan);
     let mut verdicts = GivenVerdicts::new();
     for (resource, entry) in of_operator.iter().filter(|(_, entry)| !entry.is_bound_by_base) {
         let Some(&planned) = of_pipeline.get(&resource.id) else { continue };
-        if !(releases.has_steps(resource) || (planned.writes_a_version() && planned.action != entry.action)) {
+        let is_other_write = planned.writes_a_version() && planned.action != entry.action;
+        let is_late = is_behind && planned.action == Action::Rejected && entry.action == Action::Rejected;
+        if !(releases.has_steps(resource) || is_other_write || is_late) {
             continue;
         }
         let mut verdict = planned.clone();
@@ -135,7 +179,7 @@ fn verdicts_after_releases(plan: &Plan, of_operator: &CheckedResources) -> Given
     verdicts
 }
 
-/// Adds the commit to apply first, or the releases that are left out, to the operator's verdicts.
+/// Adds the commit to apply first to the operator's verdicts.
 fn add_advice(plan: &Plan, of_releases: &GivenVerdicts, checked: &mut CheckedResources) {
     let of_pipeline = schemas_by_id(plan);
     for (resource, entry) in checked {
@@ -145,8 +189,6 @@ fn add_advice(plan: &Plan, of_releases: &GivenVerdicts, checked: &mut CheckedRes
         }
         if let Some(advice) = &planned.first_step {
             entry.set_first_step(advice.clone());
-        } else if planned.action != Action::Rejected {
-            plan.steps.releases.report.warn_of_omissions(resource, entry);
         }
     }
 }

@@ -1,6 +1,7 @@
 //! Makes the plan for one input and one registry.
 
 use std::collections::HashMap;
+use std::path::PathBuf;
 
 use super::new_registry::{self, DataLoss, Subjects};
 use super::ownership::Ownership;
@@ -47,6 +48,8 @@ pub struct Request<'a> {
     pub review: &'a Review<'a>,
     pub unit: &'a ReviewUnit,
     pub selection: &'a Selection,
+    /// None for a rendered environment, which is applied whole.
+    pub named_paths: Option<&'a [PathBuf]>,
     /// The history that shows what was applied before.
     pub earlier: &'a EarlierRuns<'a>,
     /// None if no project has `releases`.
@@ -86,12 +89,9 @@ impl Request<'_> {
             &ownership,
             &mut checked,
         )?;
-        for (resource, entry) in &mut checked {
-            match entry.action {
-                // The violations may name their versions.
-                Action::Rejected => releases.report.list_steps(resource, entry),
-                _ => releases.report.warn_of_omissions(resource, entry),
-            }
+        // The violations may name their versions.
+        for (resource, entry) in checked.iter_mut().filter(|(_, entry)| entry.action == Action::Rejected) {
+            releases.report.list_steps(resource, entry);
         }
         withhold_verdicts(&self.review.input.other_rules.unreadable, head, &mut checked);
 
@@ -99,7 +99,10 @@ impl Request<'_> {
         notes.extend_from_slice(&levels.notes);
         notes.extend(unnamed::note(selection, &checked));
         notes.extend(earlier.note_on_resets());
-        let result = self.result(&checked, &resets, &notes, /* is_written */ false);
+        let gap = self.tags.and_then(|tags| tags.gap.as_ref()).filter(|_| releases.gap.is_none());
+        notes.extend(gap.map(|why| format!("some releases may not have been looked up, because {why}")));
+        let mut result = self.result(&checked, &resets, &notes, /* is_written */ false);
+        self.add_releases(releases.ledger.as_ref(), &mut result);
 
         let mut warnings: Vec<_> = ownership.warnings.iter().map(|(_, warning)| warning.clone()).collect();
         warnings.extend(proof.warnings());
@@ -192,8 +195,16 @@ impl Request<'_> {
         let Some(tags) = self.tags else { return Ok((planned, ownership, Releases::default())) };
         let working_tree = &self.unit.head;
         let assumptions = Assumptions { level: None, profile: self.review.options.profile };
-        let of_releases =
-            ReleasePlanner { planner: &planner, assumptions, tags, working_tree, ownership: &ownership, withheld };
+        let named_paths = self.named_paths;
+        let of_releases = ReleasePlanner {
+            planner: &planner,
+            assumptions,
+            tags,
+            working_tree,
+            named_paths,
+            ownership: &ownership,
+            withheld,
+        };
         let releases = of_releases.plan(manifests, &mut planned).await?;
         Ok((planned, ownership, releases))
     }

@@ -2,6 +2,7 @@
 
 use std::collections::HashSet;
 
+use super::releases::ledger::Ledger;
 use super::request::Request;
 use crate::codes;
 use crate::gate::diagnostic::Diagnostic;
@@ -43,6 +44,18 @@ impl Request<'_> {
             files,
             notes: [&self.unit.notes[..], &self.review.input.notes, notes].concat(),
             ..UnitResult::default()
+        }
+    }
+
+    pub fn add_releases(&self, ledger: Option<&Ledger>, result: &mut UnitResult) {
+        let Some(ledger) = ledger else { return };
+        let head = &self.unit.head;
+        result.add_releases(ledger.table(), head, &self.review.options.fail_on);
+        if let Some((tags, ancestry)) = self.tags.zip(self.earlier.git_history()) {
+            file_outcomes::attach_findings(
+                &mut result.files,
+                tags.warnings(head.inventory.projects.all(), &ancestry.head),
+            );
         }
     }
 

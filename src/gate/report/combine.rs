@@ -18,10 +18,16 @@ impl Report {
         Report { fail_on: options.fail_on.clone(), is_verbose: options.verbose, ..combined }
     }
 
-    fn of_unit(UnitResult { environment, checked, removed, files, notes }: UnitResult) -> Report {
+    fn of_unit(UnitResult { environment, checked, removed, files, notes, releases }: UnitResult) -> Report {
         let entries = |all: CheckedResources| all.into_iter().map(|(_, entry)| entry).collect();
-        let mut report =
-            Report { entries: entries(checked), removed: entries(removed), files, notes, ..Report::default() };
+        let mut report = Report {
+            entries: entries(checked),
+            removed: entries(removed),
+            files,
+            notes,
+            releases,
+            ..Report::default()
+        };
         if let Some(name) = &environment {
             label_with_environment(&mut report, name);
         }
@@ -48,6 +54,7 @@ fn combine_reports(mut reports: Vec<Report>) -> Report {
         all.entries.extend(report.entries);
         all.removed.extend(report.removed);
         all.files.extend(report.files);
+        all.releases = all.releases.or(report.releases);
         extend_without_repeats(&mut all.notes, report.notes);
     }
     Report {

@@ -10,6 +10,7 @@ use std::collections::HashSet;
 
 use self::coverage::Coverage;
 use crate::gate::diagnostic::Diagnostic;
+use crate::gate::release_table::ReleaseTable;
 use crate::gate::verdict::change::{Action, Change};
 use crate::gate::verdict::file_entry::{FileEntry, Status};
 use crate::repository::error::CommandError;
@@ -21,13 +22,15 @@ pub struct Report {
     /// The resources that only the base has.
     pub removed: Vec<Change>,
     pub files: Vec<FileEntry>,
+    /// None unless `plan` or `apply` has looked the releases up.
+    pub releases: Option<ReleaseTable>,
     /// Assumptions behind the result.
     pub notes: Vec<String>,
     /// Says that the run wrote nothing, or not everything.
     pub closing_notes: Vec<String>,
     /// Warnings about the run itself. They have no code, and change no exit code.
     pub warnings: Vec<String>,
-    /// What has ended `apply` after it began to write.
+    /// What has ended `apply` after it began to write, or after it had looked the releases up.
     pub error: Option<CommandError>,
     /// None without a base.
     pub coverage: Option<Coverage>,

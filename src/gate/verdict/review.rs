@@ -18,6 +18,7 @@ use crate::gate::history::applied::EarlierRuns;
 use crate::gate::input::options::Options;
 use crate::gate::input::read::CheckInput;
 use crate::gate::input::units::ReviewUnit;
+use crate::gate::release_table::ReleaseTable;
 use crate::gate::remote::{Connect, RegistryConnection, block_on};
 use crate::policy::PolicyScope;
 use crate::repository::error::CommandError;
@@ -57,6 +58,8 @@ pub struct JudgedUnit<'a> {
     /// In the order of the unit's Schemas. Empty without a base.
     pasts: Vec<SchemaPast>,
     policy_scopes: Vec<PolicyScope>,
+    /// The table of the releases, and the warnings about their patterns. Only `plan` has them.
+    pub releases: Option<(ReleaseTable, Vec<Diagnostic>)>,
     resets: Resets,
     /// The files whose resources got no verdict, each with the reason.
     skipped: HashMap<PathBuf, String>,
@@ -127,12 +130,13 @@ impl Review<'_> {
         withhold_verdicts(&self.input.other_rules.unreadable, head, &mut checked);
 
         let removed = self.removed_resources(unit, &pasts, &mut notes);
-        Ok(JudgedUnit { unit, checked, notes, removed, pasts, policy_scopes, resets, skipped })
+        Ok(JudgedUnit { unit, checked, notes, removed, pasts, policy_scopes, releases: None, resets, skipped })
     }
 
     /// Adds the warnings about deployment, the resets and the outcome of each file.
     pub fn complete(&self, judged: JudgedUnit<'_>) -> Result<UnitResult, CommandError> {
-        let JudgedUnit { unit, mut checked, mut notes, mut removed, pasts, policy_scopes, resets, skipped } = judged;
+        let JudgedUnit { unit, mut checked, mut notes, mut removed, pasts, policy_scopes, releases, resets, skipped } =
+            judged;
         let head = &unit.head;
         let base = unit.base.as_ref();
         let before = base.and_then(Base::inventory_before_change);
@@ -155,13 +159,19 @@ impl Review<'_> {
 
         let is_written = false;
         resets.report(head, &mut checked, &mut removed, is_written);
-        Ok(UnitResult {
+        let mut result = UnitResult {
             environment: unit.environment.clone(),
             checked: without_acknowledged(head, checked),
             removed: without_acknowledged(head, removed),
             files,
             notes,
-        })
+            releases: None,
+        };
+        if let Some((table, warnings)) = releases {
+            result.add_releases(table, head, &self.options.fail_on);
+            file_outcomes::attach_findings(&mut result.files, warnings);
+        }
+        Ok(result)
     }
 
     /// Two changes may each have current manifests, while their merge does not.

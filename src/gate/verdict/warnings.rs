@@ -12,6 +12,7 @@ use super::producers::is_referenced;
 use crate::api::{DeletionPolicy, Level, LevelEntry};
 use crate::codes;
 use crate::gate::diagnostic::Diagnostic;
+use crate::gate::history::drafts::has_todays_project;
 use crate::gate::input::locations::location_in_text;
 use crate::reconcile::bindings::entries::MatchedEntry;
 use crate::reconcile::common::force::ForceMark;
@@ -50,12 +51,15 @@ fn warn_of_loosened_level(placed: &PlacedSchema, past: &SchemaPast, assumptions:
     let predecessor = past.predecessors.first();
     let in_registry = entry.loosenings.first().map(|(_, change)| (change.from, change.to));
     let predicted = || levels::loosened_level(placed, predecessor, assumptions.level);
-    let Some((old, new)) = in_registry.or_else(predicted) else { return };
+    let Some((old, new)) = in_registry.or_else(predicted).or_else(|| looser_than_global(placed, predecessor?)) else {
+        return;
+    };
     let Some(review) = SchemaReview::new(placed, past, assumptions) else { return };
 
     let verdict = if review.is_unchanged() {
         // If another resource loosens the level, that resource gets the warning.
-        if predecessor.is_some_and(|predecessor| declares_level_alike(predecessor, placed)) {
+        if predecessor.is_some_and(|old| declares_level_alike(old, placed) && looser_than_global(placed, old).is_none())
+        {
             return;
         }
         "the schema itself is unchanged".to_owned()
@@ -70,6 +74,14 @@ fn warn_of_loosened_level(placed: &PlacedSchema, past: &SchemaPast, assumptions:
     };
     let message = format!("the level changes from {old} to {new}; {verdict}");
     entry.warn(codes::LEVEL_LOOSENED, message, placed.resource.document.locate_field("/spec/compatibility"));
+}
+
+/// The registry's level and the project's, if a new registrar.yaml declares both and the second is looser. The base is
+/// read with that file too, so it shows no difference.
+fn looser_than_global(placed: &PlacedSchema, predecessor: &PlacedSchema) -> Option<(Level, Level)> {
+    let project = placed.resource.source.project.as_ref().filter(|_| has_todays_project(predecessor, placed))?;
+    let (global, own) = project.global_compatibility.zip(project.compatibility)?;
+    (levels::declared_level(placed) == Some(own) && !own.implies(global)).then_some((global, own))
 }
 
 /// Whether a Schema keeps its own level, its project's level, and its number of SubjectConfigs.

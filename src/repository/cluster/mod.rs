@@ -25,6 +25,7 @@ const REGISTRIES: [ResourceKind; 2] =
     [("SchemaRegistry", "schemaregistries"), ("ClusterSchemaRegistry", "clusterschemaregistries")];
 
 /// Reads the cluster of the current kubeconfig context.
+#[derive(Clone)]
 pub struct ClusterReader {
     /// The namespace of resources that name none, if the user gave one.
     pub namespace: Option<String>,

@@ -46,7 +46,7 @@ pub struct Ancestry {
     /// The hash of HEAD.
     pub head: String,
     pub is_shallow: bool,
-    loader: Loader,
+    pub(super) loader: Loader,
     /// The commits from which versions have been read, by their hashes.
     starts: RefCell<HashMap<String, Rc<HistoryStart>>>,
 }

@@ -19,3 +19,4 @@ pub mod returns;
 pub mod revision;
 pub mod schema_past;
 pub mod search;
+pub mod series;

@@ -53,6 +53,12 @@ impl Commit {
         self
     }
 
+    /// Like [`with_only`](Self::with_only), for a few files of a large commit.
+    pub fn copy_of<'a>(&self, files: impl Iterator<Item = &'a PathBuf>) -> Commit {
+        let nodes = files.filter_map(|path| Some((path.clone(), self.nodes.get(path)?.clone()))).collect();
+        Commit { top: self.top.clone(), nodes, submodules: self.submodules.clone(), readers: self.readers.clone() }
+    }
+
     fn add_repository(&mut self, top: &Path, hash: &str) -> Result<(), CommandError> {
         // Each line is `<mode> <type> <id>\t<name>`.
         let output = git::run(top, &["ls-tree", "-r", "-z", hash])?;

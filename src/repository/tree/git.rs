@@ -233,10 +233,24 @@ pub struct Log {
 
 impl Log {
     pub fn open(top: &Path, commit: &str) -> Result<Log, CommandError> {
-        let flags = "log --first-parent -m --root --raw --no-abbrev --no-renames --ignore-submodules=none -z";
-        let arguments: Vec<_> = flags.split(' ').chain(["--format=%x01%H %as %s", commit, "--"]).collect();
-        let (process, _, output) = GitProcess::start(top, &arguments).map_err(git_error)?;
-        Ok(Log { top: top.to_owned(), fields: output.split(0).peekable(), process })
+        Ok(Log::start(top, &["log", "--first-parent", "-m", "--root"], &[commit, "--"])?.0)
+    }
+
+    /// A log in which each of these commits has the next one as its parent. The last has no entry.
+    pub fn of_chain(top: &Path, commits: &[&str]) -> Result<Log, CommandError> {
+        let (log, mut input) = Log::start(top, &["diff-tree", "--stdin", "--always", "-r"], &[])?;
+        let pairs: String = commits.windows(2).map(|pair| pair.join(" ") + "\n").collect();
+        // Git stops reading while nobody reads its output. A failure shows in that output.
+        std::thread::spawn(move || input.write_all(pairs.as_bytes()));
+        Ok(log)
+    }
+
+    fn start(top: &Path, command: &[&str], operands: &[&str]) -> Result<(Log, ChildStdin), CommandError> {
+        let flags =
+            ["--raw", "--no-abbrev", "--no-renames", "--ignore-submodules=none", "-z", "--format=%x01%H %as %s"];
+        let (process, input, output) =
+            GitProcess::start(top, &[command, &flags, operands].concat()).map_err(git_error)?;
+        Ok((Log { top: top.to_owned(), fields: output.split(0).peekable(), process }, input))
     }
 
     /// The next older commit. None after the root commit.

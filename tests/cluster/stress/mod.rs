@@ -28,3 +28,4 @@ mod release_histories;
 mod repair_histories;
 mod rollout_histories;
 mod scale;
+mod tag_histories;

@@ -59,8 +59,9 @@ pub fn run(arguments: &InitArguments) -> Result<u8, CommandError> {
     InputScope { paths: vec![directory.clone()], ..InputScope::default() }
         .refuse_misnamed_file(&Disk::default(), &TreeListing::new())?;
     let registry = RegistrySource { flags: &arguments.connection, patterns: &arguments.subject };
-    let tags = Tags::local(&directory);
-    let render = |layout: &Layout| template::render_project_file(layout, tags.suggested_pattern(), &directory);
+    let families = Tags::local(&directory).families();
+    let releases = families.first().filter(|_| families.len() == 1).map(String::as_str);
+    let render = |layout: &Layout| template::render_project_file(layout, releases, &directory);
     let layout = Layout::inspect(&directory, arguments.connection.is_given().then_some(&registry), render)?;
     let text = render(&layout);
     let created = std::fs::File::create_new(&file).and_then(|mut created| created.write_all(text.as_bytes()));
@@ -82,6 +83,12 @@ pub fn run(arguments: &InitArguments) -> Result<u8, CommandError> {
         lines.push(
             "Found no schema file that needs a resource. When you add some, list their directory under include.".into(),
         );
+    }
+    if families.len() > 1 {
+        let patterns = Vec::from_iter(families.iter().map(|pattern| format!("{pattern:?}"))).join(", ");
+        lines.push(format!(
+            "The tags have several families: {patterns}. If one publishes these schemas, set releases to it."
+        ));
     }
     lines.extend(reminder_of_subjects(layout.subjects.iter().filter(|rule| rule.needs_review).count()));
     if layout.files_without_rule > 0 {

@@ -1,28 +1,36 @@
 //! Plans the texts of earlier releases, which `apply` registers before HEAD's so that their producers find them.
 //!
-//! `timeline` reads git and the registry, `order` chooses the texts, `steps` turns them into Schemas, and `search` finds
-//! those that pass.
+//! `texts` looks up what the tags have. For a subject that changes, `timeline` reads its history, `order` chooses the
+//! texts, `steps` turns them into Schemas, and `search` finds those that pass. `outcomes` enters the result in the `ledger`.
 
-mod missed;
+pub mod ledger;
 mod order;
+mod outcomes;
 mod overrides;
 mod report;
 mod search;
 pub mod steps;
+pub mod texts;
 mod timeline;
 
 use std::collections::{HashMap, HashSet};
+use std::path::PathBuf;
 
+use self::ledger::{Ledger, Outcome, Write};
+use self::outcomes::{StepResults, SubjectPlans};
 use self::report::ReleaseReport;
 use self::search::{Attempt, Search};
 use self::steps::{Step, StepBuilder};
-use self::timeline::{Timeline, TimelineReader};
+use self::texts::TextReader;
+use self::timeline::{Release, Timeline, TimelineReader};
 use super::global::UnwrittenSettings;
 use super::ownership::Ownership;
 use super::planning::{Planner, prediction_of};
 use crate::api::{Adoption, ManagedKind, Schema};
+use crate::compat::diff::listed;
 use crate::gate::history::commits::CommitGraph;
-use crate::gate::history::tags::Tags;
+use crate::gate::history::tags::{Place, Tags};
+use crate::gate::release_table::Omission;
 use crate::gate::verdict::offline::Assumptions;
 use crate::reconcile::dry_run::manifests::Manifests;
 use crate::reconcile::dry_run::one_shot::Planned;
@@ -41,6 +49,8 @@ pub struct Releases {
     pub report: ReleaseReport,
     /// Why a new version might skip a release, and what to do.
     pub gap: Option<String>,
+    /// None without the key, without git history, or if the registry has given no verdict.
+    pub ledger: Option<Ledger>,
 }
 
 pub struct ReleasePlanner<'a> {
@@ -48,8 +58,23 @@ pub struct ReleasePlanner<'a> {
     pub assumptions: Assumptions,
     pub tags: &'a Tags,
     pub working_tree: &'a Revision,
+    /// None for a rendered environment.
+    pub named_paths: Option<&'a [PathBuf]>,
     pub ownership: &'a Ownership,
     pub withheld: &'a UnwrittenSettings,
+}
+
+impl TextReader<'_> {
+    /// Looks up the texts of every matching tag. With `counts_unpushed`, a tag needs no remote.
+    pub async fn ledger(&self, tags: &Tags, counts_unpushed: bool) -> Result<(Ledger, CommitGraph), CommandError> {
+        let TextReader { ancestry, working_tree, .. } = *self;
+        let graph = CommitGraph::parse(&git::run(&ancestry.top, &["rev-list", "--parents", "HEAD", "--"])?);
+        let mut matching = tags.matching(working_tree.inventory.projects.all(), ancestry, &graph)?;
+        matching.iter_mut().for_each(|tag| tag.is_unpushed &= !counts_unpushed);
+        let texts = self.read(&matching).await?;
+        let has_file = |subject: &str| working_tree.schemas_of_subject(subject).next().is_some();
+        Ok((Ledger::new(matching, texts, &ancestry.head, has_file), graph))
+    }
 }
 
 impl ReleasePlanner<'_> {
@@ -77,31 +102,71 @@ impl ReleasePlanner<'_> {
             }
         }
 
-        let graph = &CommitGraph::parse(&git::run(&ancestry.top, &["rev-list", "--parents", "HEAD", "--"])?);
-        let mut by_project = HashMap::new();
-        for project in self.working_tree.inventory.projects.all() {
-            by_project.insert(&project.file, self.tags.releases(project, &ancestry.top, graph)?);
+        let ReleasePlanner { planner, working_tree, named_paths, .. } = *self;
+        let connection = &planner.remote.session.connection;
+        let counts_unpushed = planner.permissions.accepts_older_versions;
+        let (mut ledger, graph) =
+            TextReader { ancestry, working_tree, named_paths, connection }.ledger(self.tags, counts_unpushed).await?;
+        let graph = &graph;
+
+        let reader = TimelineReader { ancestry, graph, working_tree, connection };
+        let mut timelines = reader.read(with_releases(&schemas, &changed, &ledger), /* is_live */ false).await?;
+        let steps = &self.plan_steps(&timelines, graph, manifests, planned, &mut releases).await?;
+        let record = |timelines: &[Timeline<'_>], ledger: &mut Ledger| {
+            SubjectPlans { schemas: planner.schemas, planned, timelines, steps, graph }.record_in(ledger)
+        };
+        let passed_over = Vec::from_iter(record(&timelines, &mut ledger));
+        if !passed_over.is_empty() {
+            let tags = listed(&passed_over);
+            releases
+                .gap
+                .get_or_insert(format!("only this clone has {tags}; push each such tag, or delete it with git tag -d"));
         }
-        let with_releases = |placed| Some((placed, by_project.get(&project_of(placed).file)?.as_slice()));
-        let schemas: Vec<_> = schemas.iter().copied().filter_map(with_releases).collect();
-        let pending: Vec<_> = schemas.iter().copied().filter(|(placed, _)| changed.contains(&placed.subject)).collect();
+        self.mark_new_releases(&mut ledger, &timelines, steps, graph)?;
 
-        let connection = &self.planner.remote.session.connection;
-        let reader = TimelineReader { ancestry, graph, working_tree: self.working_tree, connection };
-        let timelines = reader.read(&pending).await?;
-        self.plan_steps(&timelines, graph, manifests, planned, &mut releases).await?;
-
-        let written: HashSet<_> = releases.rounds.iter().flatten().flat_map(|step| &step.tags).collect();
-        let new = missed::new_releases(&schemas, &written, self.planner.earlier, &reader)?;
-        missed::name_texts(&new, &schemas, &timelines, &reader, &mut releases.report).await?;
-        Ok(releases)
+        // History also says why a new release is missing from a subject that does not change.
+        let mut unexplained = subjects_with_late_texts(&ledger);
+        unexplained.retain(|subject| timelines.iter().all(|timeline| timeline.head.subject != *subject));
+        if !unexplained.is_empty() {
+            timelines.extend(reader.read(with_releases(&schemas, &unexplained, &ledger), /* is_live */ true).await?);
+            record(&timelines, &mut ledger);
+        }
+        Ok(Releases { ledger: Some(ledger), ..releases })
     }
 
     fn may_get_versions(&self, placed: &PlacedSchema, planned: &Planned) -> bool {
-        let Some(prediction) = prediction_of(planned, &placed.resource.key) else { return false };
+        let key = &placed.resource.key;
+        let Some(prediction) = prediction_of(planned, key) else { return false };
         let has_no_subject = placed.resource.source.is_only_inlined() && prediction.expected == ExpectedAction::Create;
         let is_invalid = prediction.expected == ExpectedAction::Invalid;
-        !has_no_subject && !is_invalid && !self.ownership.outdated.contains(&placed.resource.key)
+        // A later commit may have returned to the latest version, which HEAD's own history has too.
+        let is_behind = self.ownership.outdated.contains(key) && !self.ownership.records.contains_key(key);
+        !has_no_subject && !is_invalid && !is_behind
+    }
+
+    /// Unless the last applied commit is named, the steps show where the registry stands.
+    fn mark_new_releases(
+        &self,
+        ledger: &mut Ledger,
+        timelines: &[Timeline<'_>],
+        steps: &StepResults,
+        graph: &CommitGraph,
+    ) -> Result<(), CommandError> {
+        let earlier = self.planner.earlier;
+        let mut with_steps = HashSet::new();
+        for id in steps.keys().filter(|id| !earlier.is_named() && id.text != order::HEAD) {
+            let released = timelines[id.timeline].history.released.iter();
+            with_steps.extend(released.filter(|(edit, _)| edit.text == id.text).map(|(_, tag)| tag));
+        }
+        let mut follows_a_write = false;
+        for (index, tag) in ledger.tags.iter().enumerate().filter(|(_, tag)| !tag.is_unpushed) {
+            let Place::Merged(position) = tag.place else { continue };
+            let has_step = with_steps.contains(&tag.name);
+            let is_written = |(text, _)| matches!(ledger.outcomes[text], Outcome::Planned(Write::Step(_)));
+            follows_a_write |= has_step && ledger.texts_of(tag).any(is_written);
+            ledger.is_new[index] |= has_step || follows_a_write || earlier.is_new(position, graph)?;
+        }
+        Ok(())
     }
 
     async fn plan_steps(
@@ -111,7 +176,7 @@ impl ReleasePlanner<'_> {
         manifests: &mut Manifests,
         planned: &mut Planned,
         releases: &mut Releases,
-    ) -> Result<(), CommandError> {
+    ) -> Result<StepResults, CommandError> {
         let ReleasePlanner { planner, working_tree, withheld, .. } = *self;
         // A dry run returns the Schemas in the order of its input.
         let positions: HashMap<_, _> = manifests.schemas.iter().map(key_of).zip(0..).collect();
@@ -129,7 +194,7 @@ impl ReleasePlanner<'_> {
             StepBuilder { timelines, schemas: &schemas, working_tree, connection, registered: HashMap::new() };
         let steps = builder.build(graph, self.assumptions).await?;
         if steps.is_empty() && !is_edited {
-            return Ok(());
+            return Ok(StepResults::new());
         }
 
         releases.settings = without_schemas(manifests, working_tree);
@@ -144,10 +209,29 @@ impl ReleasePlanner<'_> {
                 include_steps(prediction, &attempt, timeline);
             }
         }
-        releases.report = ReleaseReport::of(&attempt, steps.values().flatten());
+        releases.report = ReleaseReport::of(&attempt);
         releases.rounds = attempt.rounds.iter().map(|round| round.iter().copied().cloned().collect()).collect();
-        Ok(())
+        Ok(attempt.results())
     }
+}
+
+/// The Schemas of these subjects, each with its releases.
+fn with_releases<'a>(
+    schemas: &[&'a PlacedSchema],
+    subjects: &HashSet<String>,
+    ledger: &Ledger,
+) -> Vec<(&'a PlacedSchema, Vec<Release>)> {
+    let releases = ledger.releases_by_subject(|subject| subjects.contains(subject));
+    let wanted = schemas.iter().filter(|placed| subjects.contains(&placed.subject));
+    wanted.map(|placed| (*placed, releases.get(&*placed.subject).cloned().unwrap_or_default())).collect()
+}
+
+/// The subjects that have a later text than one which a new release lacks.
+fn subjects_with_late_texts(ledger: &Ledger) -> HashSet<String> {
+    let new = ledger.tags.iter().zip(&ledger.is_new).filter(|(_, is_new)| **is_new);
+    let is_late = |text: usize| matches!(ledger.outcomes[text], Outcome::Missing { reason: Omission::Superseded, .. });
+    let texts = new.flat_map(|(tag, _)| ledger.texts_of(tag));
+    texts.filter(|(position, _)| is_late(*position)).map(|(_, text)| text.subject.clone()).collect()
 }
 
 /// The subjects that are not in sync, and those that reference one of them.

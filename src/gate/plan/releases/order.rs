@@ -45,7 +45,8 @@ pub enum Role {
     Successor,
     /// It lacks the changes of the text before it, as a hotfix does. So it must not help a later text to pass.
     Parallel,
-    Reverted,
+    /// A later commit has returned to a text from before it. It must not help a later text to pass either.
+    Undone,
 }
 
 impl Candidate {
@@ -66,7 +67,7 @@ impl SubjectHistory {
     }
 
     /// Whether a later commit has returned to a text from before this one, and none has brought it back.
-    fn is_reverted(&self, edit: Edit, graph: &CommitGraph) -> bool {
+    fn is_undone(&self, edit: Edit, graph: &CommitGraph) -> bool {
         let mut line = self.main_line.clone();
         if line.iter().all(|own| own.text != edit.text) {
             // Only a merged branch has it.
@@ -77,6 +78,10 @@ impl SubjectHistory {
         let texts: Vec<_> = line.iter().map(|own| own.text).chain([HEAD]).collect();
         let before: HashSet<_> = texts.iter().take_while(|text| **text != edit.text).collect();
         texts.iter().rev().take_while(|text| **text != edit.text).any(|text| before.contains(text))
+    }
+
+    pub fn is_release_undone(&self, tag: &str, graph: &CommitGraph) -> bool {
+        self.released.iter().any(|(edit, own)| own == tag && self.is_undone(*edit, graph))
     }
 
     pub fn candidates(&self, graph: &CommitGraph) -> Vec<Candidate> {
@@ -95,8 +100,8 @@ impl SubjectHistory {
         let mut previous = self.latest.and_then(|text| self.first_commit(text));
         let mut candidates = Vec::new();
         for edit in edits {
-            let role = if self.is_reverted(edit, graph) {
-                Role::Reverted
+            let role = if self.is_undone(edit, graph) {
+                Role::Undone
             } else if previous.map_or(!self.has_versions, |previous| graph.contains(edit.commit, previous)) {
                 previous = Some(edit.commit);
                 Role::Successor
@@ -118,7 +123,7 @@ mod tests {
     const GRAPH: &str = "5 4\n4 2 3\n3 0\n2 1\n1 0\n0";
 
     /// `commits` has the text of each commit, or `.` if it has no edit. Below it, `t` is a tag and `o` is needed by an
-    /// override. `live` ends with the latest version, where `?` is not in git. In the result, `|` is parallel and `<` reverted.
+    /// override. `live` ends with the latest version, where `?` is not in git. In the result, `|` is parallel and `<` undone.
     #[rstest::rstest]
     #[case::jump("123.40", "ttt.tt", "1", "234")]
     #[case::untagged("123.40", "t.t..t", "1", "3")]
@@ -127,7 +132,7 @@ mod tests {
     #[case::after_an_untagged_version("123.40", "tt..tt", "3", "4")]
     #[case::head_is_live("123.40", "ttt.tt", "10", "")]
     #[case::reverted("121.40", "tt..tt", "1", "2<4")]
-    #[case::revert_is_reverted("121.20", "tt...t", "", "12")]
+    #[case::revert_is_undone("121.20", "tt...t", "", "12")]
     #[case::hotfix("123450", "tttttt", "1", "234|5")]
     #[case::hotfix_was_applied("123450", "tttttt", "14", "2|3|5")]
     #[case::unknown_version("123.40", "ttt.tt", "2?", "3|4|")]
@@ -156,7 +161,7 @@ mod tests {
         let show = |Candidate { text, role, .. }| match role {
             Role::Successor => text.to_string(),
             Role::Parallel => format!("{text}|"),
-            Role::Reverted => format!("{text}<"),
+            Role::Undone => format!("{text}<"),
         };
         assert_eq!(history.candidates(&graph).into_iter().map(show).collect::<String>(), expected);
     }

@@ -31,7 +31,7 @@ pub fn carry(
     for pair in history.main_line.windows(2) {
         let replaced = pair[0].text;
         let edit = pair[1];
-        let is_wanted = |own: &Candidate| own.text == edit.text && own.role != Role::Reverted;
+        let is_wanted = |own: &Candidate| own.text == edit.text && own.role != Role::Undone;
         let position = candidates.iter().position(is_wanted).or((edit.text == HEAD).then_some(candidates.len()));
         let Some(mut position) = position else { continue };
         let Some(request) = timeline.override_of(edit.text) else { continue };
@@ -42,7 +42,8 @@ pub fn carry(
         }
 
         let is_beside = |text: &usize| history.first_commit(*text).is_some_and(|own| !graph.contains(own, edit.commit));
-        let hotfixes: Vec<_> = candidates.iter().filter(|own| own.role == Role::Parallel).map(|own| own.text).collect();
+        let hotfixes: Vec<_> =
+            candidates.iter().filter(|own| own.role != Role::Successor).map(|own| own.text).collect();
         for other in history.latest.into_iter().chain(hotfixes).filter(|other| *other != replaced && is_beside(other)) {
             let Some((_, work)) = breaks(edit.text, other).filter(|(found, _)| found.is_subset(&permitted)) else {
                 continue;

@@ -1,10 +1,10 @@
-//! Names the releases that are registered first, and those that are left out. No IO.
+//! Names the releases that are registered first. No IO.
 
 use std::collections::HashMap;
 
 use super::search::Attempt;
-use super::steps::{Omission, Step, name_of};
 use crate::codes::RELEASE_SKIPPED;
+use crate::gate::release_table::name_of;
 use crate::gate::verdict::change::Change;
 use crate::reconcile::ObjectKey;
 use crate::repository::resources::resource::Resource;
@@ -17,11 +17,10 @@ struct OfSchema {
     /// The name of each step, and the version that it would become.
     steps: Vec<(String, i64)>,
     registered_tags: Vec<String>,
-    omitted: Vec<(Omission, Vec<String>)>,
 }
 
 impl ReleaseReport {
-    pub(super) fn of<'a>(attempt: &Attempt<'_>, all: impl Iterator<Item = &'a Step>) -> ReleaseReport {
+    pub(super) fn of(attempt: &Attempt<'_>) -> ReleaseReport {
         let mut report = ReleaseReport::default();
         for (step, passed) in attempt.passed.values().flatten().filter(|(step, _)| !step.is_head()) {
             let Some(version) = passed.new_version() else { continue };
@@ -29,20 +28,7 @@ impl ReleaseReport {
             own.steps.push((step.name.clone(), version));
             own.registered_tags.extend_from_slice(&step.tags);
         }
-        for step in all.filter(|step| !step.tags.is_empty()) {
-            if let Some(omission) = attempt.omissions.get(&step.id) {
-                report.omit(step.key(), &step.tags, omission);
-            }
-        }
         report
-    }
-
-    pub(super) fn omit(&mut self, schema: ObjectKey, tags: &[String], why: &Omission) {
-        let omitted = &mut self.0.entry(schema).or_default().omitted;
-        match omitted.iter_mut().find(|(known, _)| known == why) {
-            Some((_, all)) => all.extend_from_slice(tags),
-            None => omitted.push((why.clone(), tags.to_vec())),
-        }
     }
 
     fn of_resource(&self, resource: &Resource) -> Option<&OfSchema> {
@@ -58,18 +44,6 @@ impl ReleaseReport {
         let of_operator = if resource.source.plain.is_none() { "; the operator would skip it" } else { "" };
         for (name, version) in self.of_resource(resource).iter().flat_map(|own| &own.steps) {
             entry.add_write(format!("+ {name}: apply would register it first, as version {version}{of_operator}"));
-        }
-    }
-
-    pub fn warn_of_omissions(&self, resource: &Resource, entry: &mut Change) {
-        for (why, tags) in self.of_resource(resource).iter().flat_map(|own| &own.omitted) {
-            // The warning for a removed file stands on another Schema of its project.
-            let which = if matches!(why, Omission::NoSubject(_)) { "another schema" } else { "the text" };
-            let message = format!(
-                "{which} of {} is left out, because {why}; move its producers to a later release",
-                name_of(tags)
-            );
-            entry.warn_tentatively(RELEASE_SKIPPED, message, resource.document.locate_field("/spec"));
         }
     }
 

@@ -7,11 +7,13 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 use std::sync::Arc;
 
 use super::order::Role;
-use super::steps::{Omission, Progress, Step, StepId};
+use super::outcomes::StepResults;
+use super::steps::{Progress, Step, StepId};
 use crate::api::{LastApplied, ManagedKind, Reason, Schema};
 use crate::compat::advice::Code;
 use crate::gate::plan::global::UnwrittenSettings;
 use crate::gate::plan::planning::{Planner, prediction_of};
+use crate::gate::release_table::Omission;
 use crate::gate::verdict::live::plan_resources;
 use crate::reconcile::apply::AppliedRecord;
 use crate::reconcile::connection::assumed_versions::{AssumedVersion, AssumedVersions};
@@ -68,11 +70,14 @@ impl<'a> Search<'a> {
         let mut omitted: Omissions = all().filter_map(|step| Some((step.id, step.omission.clone()?))).collect();
         omitted.extend(self.needless_commits(&omitted, manifests, planned).await?);
         let parallel: Omissions =
-            all().filter(|step| step.role == Role::Parallel).map(|step| (step.id, Omission::BlocksHead)).collect();
-        // A hotfix lacks the newest fields, so a break of those would pass after it. The verdicts without it come first.
+            all().filter(|step| step.role != Role::Successor).map(|step| (step.id, Omission::BlocksHead)).collect();
+        // A hotfix or an undone text lacks some fields, so a break of those would pass after it. The verdicts without it
+        // come first.
+        let mut required = HashSet::new();
         if !parallel.is_empty() {
             let without = parallel.clone().into_iter().chain(omitted.clone()).collect();
-            let attempt = self.until_head_passes(without, manifests, planned).await?;
+            let attempt = self.until_head_passes(without, &required, manifests, planned).await?;
+            required = attempt.passed.values().flatten().map(|(step, _)| step.id).collect();
             for (id, omission) in &attempt.omissions {
                 let stands = if parallel.contains_key(id) {
                     self.fails(id.timeline, &attempt, planned)
@@ -84,7 +89,7 @@ impl<'a> Search<'a> {
                 }
             }
         }
-        let attempt = self.until_head_passes(omitted, manifests, planned).await?;
+        let attempt = self.until_head_passes(omitted, &required, manifests, planned).await?;
         *manifests = attempt.continued(manifests);
         Ok(attempt)
     }
@@ -105,8 +110,9 @@ impl<'a> Search<'a> {
         }
         let mut without = omitted.clone();
         without.extend(needless.clone());
-        without
-            .extend(all.clone().filter(|step| step.role == Role::Parallel).map(|step| (step.id, Omission::BlocksHead)));
+        without.extend(
+            all.clone().filter(|step| step.role != Role::Successor).map(|step| (step.id, Omission::BlocksHead)),
+        );
         let attempt = self.attempt(without.clone()).await?;
         self.plan_head(&attempt, manifests, planned).await?;
 
@@ -124,9 +130,11 @@ impl<'a> Search<'a> {
     }
 
     /// Leaves out one step after the other. If that does not help a subject, its rejection is the one after all steps.
+    /// An undone text also gives way to the `required` steps.
     async fn until_head_passes(
         &mut self,
         omitted: Omissions,
+        required: &HashSet<StepId>,
         manifests: &Manifests,
         planned: &mut Planned,
     ) -> Result<Attempt<'a>, CommandError> {
@@ -134,6 +142,13 @@ impl<'a> Search<'a> {
         let mut given_up = HashSet::new();
         loop {
             let attempt = self.attempt(blocking.clone().into_iter().chain(omitted.clone()).collect()).await?;
+            let mut lost = self.steps.values().flatten().filter(|step| required.contains(&step.id));
+            if let Some((undone, step)) = lost.find_map(|step| Some((attempt.undone_cause_of(step)?, step)))
+                && !given_up.contains(&undone.timeline)
+            {
+                blocking.insert(undone, Omission::BlocksRelease(step.name.clone()));
+                continue;
+            }
             self.plan_head(&attempt, manifests, planned).await?;
 
             let failing: Vec<_> =
@@ -354,12 +369,24 @@ impl<'a> Attempt<'a> {
         manifests
     }
 
+    /// The last undone text that has passed in the subject of a rejected step.
+    fn undone_cause_of(&self, step: &Step) -> Option<StepId> {
+        let is_rejected = matches!(self.omissions.get(&step.id), Some(Omission::Rejected(_)));
+        let mut passed = self.passed_of(step.id.timeline).iter().map(|(earlier, _)| earlier);
+        passed.rfind(|earlier| is_rejected && earlier.role == Role::Undone).map(|undone| undone.id)
+    }
+
+    pub fn results(&self) -> StepResults {
+        let omitted = self.omissions.iter().map(|(id, reason)| (*id, Some(reason.clone())));
+        omitted.chain(self.passed.values().flatten().map(|(step, _)| (step.id, None))).collect()
+    }
+
     /// The step to leave out next: a parallel one, one that a violation names, or else the last.
     fn likely_cause(&self, timeline: usize, of_head: Option<&Prediction>) -> Option<StepId> {
         let violations = of_head.map_or(&[][..], |prediction| &prediction.violations);
         let steps = self.passed_of(timeline).iter().filter(|(step, _)| !step.is_head());
         let cause = steps.max_by_key(|(step, passed)| {
-            (step.role == Role::Parallel, violations.iter().any(|violation| violation.version == passed.new_version()))
+            (step.role != Role::Successor, violations.iter().any(|violation| violation.version == passed.new_version()))
         });
         cause.map(|(step, _)| step.id)
     }

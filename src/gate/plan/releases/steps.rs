@@ -8,11 +8,11 @@ use super::order::{Candidate, HEAD, Role};
 use super::overrides;
 use super::timeline::Timeline;
 use crate::api::{Adoption, DriftPolicy, Follow, Override, Schema, SchemaReference, SchemaSpec, SchemaType};
-use crate::compat::diff::listed;
 use crate::gate::history::commits::CommitGraph;
 use crate::gate::matching::local::local_schema;
 use crate::gate::matching::registered::{live_versions, matching_versions, newest_match};
 use crate::gate::matching::search::is_soft_deleted;
+use crate::gate::release_table::{Omission, name_of};
 use crate::gate::verdict::offline::Assumptions;
 use crate::reconcile::apply::AppliedRecord;
 use crate::reconcile::dry_run::manifests::Manifests;
@@ -23,31 +23,13 @@ use crate::repository::error::CommandError;
 use crate::repository::past::levels::config_resources;
 use crate::repository::past::lineage::Version;
 use crate::repository::past::revision::{PlacedSchema, Revision};
+use crate::repository::resources::catalog::Snapshot;
 use crate::schema::Subject;
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub struct StepId {
     pub(super) timeline: usize,
-    text: usize,
-}
-
-/// Why the text of a release is not registered.
-#[derive(Clone, Debug, PartialEq, thiserror::Error)]
-pub enum Omission {
-    #[error("it was reverted")]
-    Reverted,
-    #[error("somebody has deleted it from the registry")]
-    Deleted,
-    #[error("it is rejected ({0})")]
-    Rejected(String),
-    #[error("its text of the shared type {0:?} is not registered")]
-    SharedType(String),
-    #[error("the present text would not pass after it")]
-    BlocksHead,
-    #[error("it was reverted or replaced, and the present text is registered already")]
-    HeadIsLive,
-    #[error("no file has its subject {0:?} any more")]
-    NoSubject(String),
+    pub(super) text: usize,
 }
 
 /// One text to register before the rest of the plan.
@@ -203,9 +185,7 @@ impl StepBuilder<'_> {
             related: config_resources(timeline.head).chain(consumers).map(|resource| resource.key.clone()).collect(),
             omission: None,
         };
-        step.omission = if role == Role::Reverted {
-            Some(Omission::Reverted)
-        } else if text != HEAD && self.was_deleted(timeline, version).await? {
+        step.omission = if text != HEAD && self.was_deleted(timeline, version).await? {
             Some(Omission::Deleted)
         } else {
             self.pin_references(&mut step, version, ids).await?
@@ -238,18 +218,16 @@ impl StepBuilder<'_> {
     ) -> Result<Option<Omission>, CommandError> {
         for (index, reference) in step.schema.spec.references.iter_mut().enumerate() {
             // Only the registry has the text of any other reference.
-            let Some(target) = referenced_schema(version, reference) else { continue };
+            let Some(target) = referenced_schema(&version.placed, &version.snapshot, reference) else { continue };
             // A Protobuf serializer looks for an import under its path, so today's subject would not help it.
             let is_import =
                 step.schema.spec.schema_type == SchemaType::Protobuf && target.subject.ends_with(&reference.name);
-            let timeline = self.timelines.iter().position(|timeline| {
-                if is_import { timeline.head.subject == target.subject } else { timeline.has_had(&target.subject) }
-            });
-            let subject = match timeline {
-                None if is_import => &target.subject,
-                Some(timeline) => &self.timelines[timeline].head.subject,
-                None => todays_subject(&target, self.working_tree),
-            };
+            // Nor would it help if the shared type's own subject has its text.
+            let keeps_subject = is_import
+                || (self.working_tree.schemas_of_subject(&target.subject).next().is_none()
+                    && self.live_version(&target, &target.subject).await?.is_some());
+            let subject = if keeps_subject { &target.subject } else { todays_subject(&target, self.working_tree) };
+            let timeline = self.timelines.iter().position(|timeline| timeline.head.subject == subject);
             reference.schema_ref = None;
             reference.subject = Some(subject.to_owned());
             reference.follow = Follow::OnOwnChange;
@@ -286,10 +264,6 @@ impl StepBuilder<'_> {
     }
 }
 
-pub fn name_of(tags: &[String]) -> String {
-    format!("{} {}", if tags.len() == 1 { "release" } else { "releases" }, listed(tags))
-}
-
 /// Today's Schema with the text, the references, the contract and the override of an earlier commit.
 fn earlier_schema(today: &Schema, timeline: &Timeline<'_>, text: usize) -> Option<Schema> {
     let version = &timeline.texts[text];
@@ -314,10 +288,15 @@ fn earlier_schema(today: &Schema, timeline: &Timeline<'_>, text: usize) -> Optio
     Some(Schema { metadata: today.metadata.clone(), spec, status: today.status.clone() })
 }
 
-fn referenced_schema(version: &Version, reference: &SchemaReference) -> Option<PlacedSchema> {
-    let subject = &version.snapshot.references.iter().find(|named| named.name == reference.name)?.stored.subject;
-    let resource = version.placed.catalog.of_subject("Schema", subject).next()?.clone();
-    Some(PlacedSchema { resource, subject: subject.clone(), ..version.placed.clone() })
+/// `snapshot` is that of `placed`.
+pub fn referenced_schema(
+    placed: &PlacedSchema,
+    snapshot: &Snapshot,
+    reference: &SchemaReference,
+) -> Option<PlacedSchema> {
+    let subject = &snapshot.references.iter().find(|named| named.name == reference.name)?.stored.subject;
+    let resource = placed.catalog.of_subject("Schema", subject).next()?.clone();
+    Some(PlacedSchema { resource, subject: subject.clone(), ..placed.clone() })
 }
 
 fn todays_subject<'a>(old: &'a PlacedSchema, working_tree: &'a Revision) -> &'a str {

@@ -6,7 +6,6 @@ use super::order::{Edit, HEAD, SubjectHistory};
 use crate::api::{Follow, Override};
 use crate::gate::history::applied::VersionHistories;
 use crate::gate::history::commits::CommitGraph;
-use crate::gate::history::tags::Release;
 use crate::gate::matching::registered::{live_versions, matching_versions};
 use crate::reconcile::Connection;
 use crate::registry::Stored;
@@ -22,10 +21,20 @@ use crate::schema::Subject;
 /// How many versions of a main line are read one at a time.
 const SINGLE_STEPS: usize = 8;
 
+/// A tag that HEAD contains.
+#[derive(Clone)]
+pub struct Release {
+    pub tag: String,
+    pub hash: String,
+    pub position: usize,
+    /// Whether its commit has the key `releases`.
+    pub has_key: bool,
+}
+
 pub struct Timeline<'a> {
     pub head: &'a PlacedSchema,
     pub subject: Subject,
-    releases: &'a [Release],
+    releases: Vec<Release>,
     /// The distinct texts, by their numbers in `history`.
     pub texts: Vec<Version>,
     overrides: HashMap<usize, Override>,
@@ -45,16 +54,18 @@ pub struct TimelineReader<'a> {
 }
 
 impl TimelineReader<'_> {
-    /// Returns the timelines of those Schemas whose present text the registry lacks.
+    /// Returns the timelines of those Schemas whose present text the registry lacks, or with `is_live`, has.
     pub async fn read<'a>(
         &self,
-        schemas: &[(&'a PlacedSchema, &'a [Release])],
+        schemas: Vec<(&'a PlacedSchema, Vec<Release>)>,
+        is_live: bool,
     ) -> Result<Vec<Timeline<'a>>, CommandError> {
         let mut timelines = Vec::new();
-        for &(head, releases) in schemas {
+        for (head, mut releases) in schemas {
             let Ok(subject) = Subject::parse(&head.subject) else { continue };
             let Some(text) = Version::declared_by(head, head, "") else { continue };
             let registered = live_versions(&subject, self.connection).await?;
+            releases.retain(|release| release.has_key || !registered.is_empty());
             let history = SubjectHistory { has_versions: !registered.is_empty(), ..SubjectHistory::default() };
             let mut timeline = Timeline {
                 head,
@@ -67,7 +78,7 @@ impl TimelineReader<'_> {
                 registered,
                 matches: HashMap::new(),
             };
-            if timeline.look_up(HEAD, self.connection).await? == 0 {
+            if (timeline.look_up(HEAD, self.connection).await? > 0) == is_live {
                 timelines.push(timeline);
             }
         }
@@ -86,6 +97,7 @@ impl TimelineReader<'_> {
         }
         self.read_shared_types_at_tags(&mut timelines)?;
         self.add_merged_releases(&mut timelines).await?;
+        timelines.iter_mut().for_each(Timeline::drop_unordered_releases);
         add_shared_types_of_overrides(&mut timelines);
         Ok(timelines)
     }
@@ -134,7 +146,7 @@ impl TimelineReader<'_> {
             age += 1;
         }
 
-        // If a text that was read has been there before, the older part shows which releases were reverted.
+        // If a text that was read has been there before, the older part shows which releases were undone.
         cut_off.retain(|index| {
             timelines[*index].history.has_versions
                 || !timelines[*index].has_only_present_text(&lines[*index], self.graph)
@@ -164,14 +176,14 @@ impl TimelineReader<'_> {
                 if references.any(|reference| reference.follow != Follow::Always)
                     && !timeline.history.is_superseded(edit.commit, self.graph)
                 {
-                    wanted.entry(&release.hash).or_default().push((index, edit.text));
+                    wanted.entry(release.hash.clone()).or_default().push((index, edit.text));
                 }
             }
         }
         for (hash, texts) in wanted {
             let heads: Vec<_> = texts.iter().map(|(index, _)| timelines[*index].head).collect();
             for ((index, text), version) in
-                texts.into_iter().zip(self.ancestry.versions_at(hash, self.working_tree, &heads)?)
+                texts.into_iter().zip(self.ancestry.versions_at(&hash, self.working_tree, &heads)?)
             {
                 if let Some(version) = version {
                     timelines[index].texts[text] = version;
@@ -183,9 +195,10 @@ impl TimelineReader<'_> {
 
     /// Adds the releases on merged branches. Each costs a revision, so only those are read that may still be needed.
     async fn add_merged_releases(&self, timelines: &mut [Timeline<'_>]) -> Result<(), CommandError> {
-        let all = timelines.iter().flat_map(|timeline| timeline.releases);
+        let all = timelines.iter().flat_map(|timeline| &timeline.releases);
         let merged = all.filter(|release| !self.graph.is_first_parent(release.position));
-        let merged: BTreeMap<_, _> = merged.map(|release| ((release.position, &release.tag), release)).collect();
+        let merged: BTreeMap<_, _> =
+            merged.map(|release| ((release.position, release.tag.clone()), release.clone())).collect();
         for release in merged.into_values().rev() {
             let is_open = |timeline: &&mut Timeline<'_>| {
                 timeline.releases.iter().any(|own| own.tag == release.tag)
@@ -240,9 +253,12 @@ impl Timeline<'_> {
         self.overrides.contains_key(&text)
     }
 
-    /// Whether its file has or had this subject.
-    pub fn has_had(&self, subject: &str) -> bool {
-        self.texts.iter().flat_map(Version::revisions).any(|placed| placed.subject == subject)
+    /// A release from before the key counts only if it is known to come after the latest version.
+    fn drop_unordered_releases(&mut self) {
+        if self.history.latest.is_none() {
+            let has_key = |tag: &String| self.releases.iter().any(|release| release.tag == *tag && release.has_key);
+            self.history.released.retain(|(_, tag)| has_key(tag));
+        }
     }
 
     fn add_text(&mut self, version: Version) -> usize {
@@ -299,7 +315,7 @@ impl Timeline<'_> {
         self.history.main_line.iter().copied().rfind(|edit| edit.commit <= first_parent)
     }
 
-    /// Whether the registry has a version of the main line. It is known to lack HEAD's text.
+    /// Whether the registry has a version of the main line. HEAD's text does not end the search.
     async fn is_registered(&mut self, version: &Version, connection: &Connection) -> Result<bool, CommandError> {
         if self.registered.is_empty() || self.number_of(&version.snapshot) == Some(HEAD) {
             return Ok(false);
@@ -346,7 +362,7 @@ fn add_shared_types_of_overrides(timelines: &mut [Timeline<'_>]) {
         }
     }
     for (subject, commit) in needed {
-        for timeline in timelines.iter_mut().filter(|timeline| timeline.has_had(&subject)) {
+        for timeline in timelines.iter_mut().filter(|timeline| timeline.head.subject == subject) {
             timeline.history.around_overrides.extend(timeline.edit_at(commit));
         }
     }

@@ -16,12 +16,15 @@ pub struct AdoptionProblem {
     pub cause: String,
     /// The end of the message, with the command that prints the latest version.
     pub command: String,
+    /// Whether the latest version differs only by the properties that Java's generated classes add.
+    pub is_java_variant: bool,
 }
 
 pub fn adoption_problem(observed: &Observed, plan: &Plan) -> Option<AdoptionProblem> {
     Some(AdoptionProblem {
         cause: why_not_adopted(observed, plan)?,
         command: with_command(observed, plan, String::new()),
+        is_java_variant: observed.latest().is_some_and(|latest| latest.is_java_variant),
     })
 }
 

@@ -297,3 +297,39 @@ async fn host_that_accepts_only_branches_is_quoted_and_the_advice_works() {
     bash(&setting.workspace, &command, &[]).await.ok();
     setting.workspace.git("-C .git/origin show-ref --quiet refs/heads/applied/production");
 }
+
+#[tokio::test]
+async fn job_passes_if_another_has_moved_the_ref_to_its_commit() {
+    let setting = Setting::with_ref(Flavour::Confluent).await;
+    setting.push_orders(B);
+    // The other job wins just before this push.
+    let hook = format!("#!/bin/sh\nenv -u GIT_QUARANTINE_PATH git update-ref {REF} master\n");
+    setting.workspace.write(".git/origin/hooks/pre-receive", hook);
+    bash(&setting.workspace, "chmod +x .git/origin/hooks/pre-receive", &[]).await.ok();
+
+    setting.job("", "", 0, "1 changed").await;
+
+    setting.assert_recorded("HEAD").await;
+}
+
+#[rstest]
+#[case::github("GITHUB_EVENT_NAME=pull_request", "", false)]
+#[case::circle("CIRCLE_PULL_REQUEST=url CIRCLE_BRANCH=feature", "", false)]
+#[case::circle_on_the_default_branch("CIRCLE_PULL_REQUEST=url CIRCLE_BRANCH=master", "", true)]
+#[case::circle_on_a_named_branch("CIRCLE_PULL_REQUEST=url CIRCLE_BRANCH=develop", " --branch develop", true)]
+#[tokio::test]
+async fn pull_request_only_checks_in_either_kind_of_pipeline(
+    #[case] variables: &str,
+    #[case] branch: &str,
+    #[case] is_written: bool,
+    #[values("--catch-up", "--applied-ref refs/applied/production")] flag: &str,
+) {
+    let setting = Setting::with_ref(Flavour::Confluent).await;
+    setting.push_orders(B);
+    let command = format!("{variables} schema-registrar {}{branch}", setting.line(flag));
+
+    let output = bash(&setting.workspace, &command, &[]).await;
+
+    assert_eq!((output.code, output.stdout.contains("only checks")), (0, !is_written), "{}", output.stdout);
+    assert_eq!(setting.sizes("orders-value").len(), 1 + usize::from(is_written));
+}

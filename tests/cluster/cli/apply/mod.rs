@@ -13,6 +13,8 @@ mod other_versions;
 mod output;
 mod policies;
 mod predicted;
+mod release_states;
+mod release_workflow;
 mod releases;
 mod requests;
 mod reverts;

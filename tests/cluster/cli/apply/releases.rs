@@ -7,13 +7,13 @@ use test_support::harness::{Preset, Process, TIMEOUT};
 
 use super::*;
 
-const KEYS: &str = "include: [schemas]\ncompatibility: BACKWARD\nreleases: 'v*'\n";
-const D: &str = "id:string b:int=0 c:int=0 d:int=0";
+pub const KEYS: &str = "include: [schemas]\ncompatibility: BACKWARD\nreleases: 'v*'\n";
+pub const D: &str = "id:string b:int=0 c:int=0 d:int=0";
 const REGISTER: &str = "POST /subjects/{}/versions";
 
 impl Setting {
     /// The registry has release v0, whose text is `A`.
-    async fn with_releases(flavour: Flavour, keys: &str) -> Setting {
+    pub async fn with_releases(flavour: Flavour, keys: &str) -> Setting {
         let setting = Setting::on(flavour).await;
         setting.workspace.write("registrar.yaml", Preset::Recommended.project_file(keys));
         setting.release("v0", A);
@@ -21,13 +21,13 @@ impl Setting {
         setting
     }
 
-    fn release(&self, tag: &str, fields: &str) {
+    pub fn release(&self, tag: &str, fields: &str) {
         self.commit_orders(fields);
         self.workspace.git(&format!("tag --message=release {tag}"));
     }
 
     /// Tags a branch from v0, and merges it with the result `merged`.
-    fn hotfix(&self, fields: &str, merged: &str) {
+    pub fn hotfix(&self, fields: &str, merged: &str) {
         self.workspace.git("checkout --quiet --detach v0");
         self.release("v0.1", fields);
         self.workspace.git("checkout --quiet master");
@@ -44,7 +44,7 @@ impl Setting {
         self.workspace.commit();
     }
 
-    async fn at(&self, revision: &str, command: &str) {
+    pub async fn at(&self, revision: &str, command: &str) {
         self.workspace.git(&format!("checkout --quiet {revision}"));
         self.workspace.expect(&format!("{command} {}", flags(&self.fake.url())), 0, "").await;
         self.workspace.git("checkout --quiet master");
@@ -54,7 +54,7 @@ impl Setting {
 #[rstest]
 #[case::jump(&[B, C, D], &[1, 2, 3, 4], "+ release v2")]
 #[case::default_comes_and_goes(&[B, "id:string b:int"], &[1, 2, 2], "+ release v1")]
-#[case::reverted(&[B, A, C], &[1, 3], "release v1 is left out, because it was reverted")]
+#[case::reverted(&[B, A, C], &[1, 2, 3], "+ release v1")]
 #[case::rejected(&["id:int", B, C], &[1, 2, 3], "release v1 is left out, because it is rejected")]
 #[case::blocks_head(&[B, C, "id:string b:int=0 c:string=\"\""], &[1, 2, 3], "v2 is left out, because the present text would not")]
 #[tokio::test]
@@ -95,19 +95,19 @@ async fn release_is_reverted_by_a_return_to_the_text_of_a_former_manifest() {
     setting.commit_orders(A);
     setting.release("v3", "id:string y:int=0");
 
-    setting.apply("", 0, "release v2 is left out, because it was reverted").await;
-
-    assert_eq!(setting.sizes("orders-value"), [2, 2]);
+    setting.apply("", 0, "+ release v2").await;
+    assert_eq!(setting.sizes("orders-value"), [2, 3, 2]);
 }
 
 #[tokio::test]
-async fn pre_releases_and_tags_without_the_key_do_not_count() {
-    let setting = Setting::with_releases(Flavour::Confluent, "include: [schemas]").await;
+async fn new_subject_starts_at_the_key_and_skips_pre_releases() {
+    let setting = Setting::new().await;
     setting.release("v1", B);
     setting.workspace.write("registrar.yaml", KEYS);
     setting.release("v2.0-rc1", C);
     setting.release("v2.0", D);
-    setting.apply("", 0, "version 2").await;
+    setting.apply("--new-registry", 0, "lacks 1 older or unmerged release: v1").await;
+    assert_eq!(setting.sizes("orders-value"), [4]);
 }
 
 #[rstest]
@@ -263,6 +263,8 @@ async fn plan_warns_of_the_releases_that_the_operator_skips() {
 #[rstest]
 #[case("v1.2.0", "\nreleases: \"v*\"")]
 #[case("1.2.0", "\nreleases: \"*.*\"")]
+#[case("shop-1.2.0", "\nreleases: \"shop-*\"")]
+#[case("schemas/v1.2.0", "\nreleases: \"schemas/v*\"")]
 #[case("vendor", "")]
 #[tokio::test]
 async fn init_writes_the_key_if_tags_are_version_numbers(#[case] tag: &str, #[case] line: &str) {

@@ -1,0 +1,137 @@
+//! Reads the Schemas of many commits, each as its difference from the one before.
+//!
+//! Loading 500 files for each of 100 tags would take longer than the rest of a run. So where the changed files are plain
+//! schemas, only they and their users are loaded.
+
+use std::collections::{HashMap, HashSet};
+use std::path::{Path, PathBuf};
+
+use super::ancestry::Ancestry;
+use super::lineage::input_files;
+use super::loader::Loader;
+use super::revision::{PlacedSchema, Revision};
+use crate::repository::error::CommandError;
+use crate::repository::inventory::FileState;
+use crate::repository::paths;
+use crate::repository::project::FILE_NAME;
+use crate::repository::tree::Tree;
+use crate::repository::tree::commit::Commit;
+use crate::repository::tree::git::{ChangedPath, Log};
+
+/// Visits the given commits in their order.
+pub struct CommitSeries<'a> {
+    loader: &'a Loader,
+    log: Log,
+    commit: Commit,
+    /// The files that differ from the commit before.
+    changes: Vec<ChangedPath>,
+    /// None if the next commit has to be loaded whole.
+    layout: Option<Layout>,
+}
+
+/// Which files make which Schemas.
+struct Layout {
+    /// The files that may affect any Schema: project files, buf's configuration and manifests.
+    settings: HashSet<PathBuf>,
+    /// By subject.
+    inputs: HashMap<String, Vec<PathBuf>>,
+}
+
+/// The Schemas that may differ from the commit before.
+pub struct Difference {
+    /// It has these Schemas, and what they reference.
+    pub revision: Revision,
+    /// Each of them has changed, come or gone.
+    pub subjects: HashSet<String>,
+}
+
+impl<'a> CommitSeries<'a> {
+    /// Starts at the first of `hashes`.
+    pub fn open(ancestry: &'a Ancestry, hashes: &[&str]) -> Result<CommitSeries<'a>, CommandError> {
+        Ok(CommitSeries {
+            loader: &ancestry.loader,
+            log: Log::of_chain(&ancestry.top, hashes)?,
+            commit: Commit::open(&ancestry.top, hashes.first().copied())?,
+            changes: Vec::new(),
+            layout: None,
+        })
+    }
+
+    pub fn advance(&mut self) -> Result<(), CommandError> {
+        let Some(entry) = self.log.next_commit()? else {
+            return Err(CommandError::Git("cannot compare the tags; run git fsck".into()));
+        };
+        self.commit.revert_to_parent(&entry.changes);
+        self.changes = entry.changes;
+        Ok(())
+    }
+
+    pub fn load_whole(&mut self) -> Result<Revision, CommandError> {
+        let revision = self.loader.load(&self.commit)?;
+        let is_simple = self.loader.reading.environment().is_none() && first_unreadable(&revision).is_none();
+        self.layout = is_simple.then(|| Layout::of(&revision, &self.commit)).flatten();
+        Ok(revision)
+    }
+
+    /// None if only the whole commit shows the difference. A Schema that is invalid here may merely lack a file.
+    pub fn load_difference(&mut self) -> Result<Option<Difference>, CommandError> {
+        let Some(layout) = &mut self.layout else { return Ok(None) };
+        let changed: HashSet<_> = self.changes.iter().map(|change| &change.path).collect();
+        let is_link = |change: &ChangedPath| change.before.as_ref().is_some_and(|(mode, _)| !mode.starts_with("100"));
+        if changed.iter().any(|path| is_configuration(path) || layout.settings.contains(*path))
+            || self.changes.iter().any(is_link)
+        {
+            return Ok(None);
+        }
+
+        let is_affected = |inputs: &[PathBuf]| inputs.iter().any(|input| changed.contains(input));
+        let affected: HashMap<_, _> = layout.inputs.extract_if(|_, inputs| is_affected(inputs)).collect();
+        let files = affected.values().flatten().chain(&layout.settings).chain(changed.iter().copied());
+        let revision = self.loader.load(&self.commit.copy_of(files))?;
+        let has_new_manifest = manifests_of(&revision).any(|path| changed.contains(path));
+        if has_new_manifest || first_unreadable(&revision).is_some() {
+            return Ok(None);
+        }
+
+        let mut subjects: HashSet<_> = affected.into_keys().collect();
+        for placed in &revision.schemas {
+            let inputs = input_files(placed);
+            if is_affected(&inputs) || subjects.contains(&placed.subject) {
+                subjects.insert(placed.subject.clone());
+                layout.inputs.insert(placed.subject.clone(), inputs);
+            }
+        }
+        Ok(Some(Difference { revision, subjects }))
+    }
+}
+
+impl Layout {
+    /// None if a Schema is read through a link, whose target git names by another path.
+    fn of(revision: &Revision, commit: &Commit) -> Option<Layout> {
+        let mut settings: HashSet<_> = manifests_of(revision).cloned().collect();
+        settings.extend(commit.walk_files(&commit.top).into_iter().filter(|path| is_configuration(path)));
+        let of_subject = |placed: &PlacedSchema| (placed.subject.clone(), input_files(placed));
+        let inputs: HashMap<_, _> = revision.schemas.iter().map(of_subject).collect();
+        let is_linked = |path: &PathBuf| commit.file(path).is_some_and(|entry| entry.real != *path);
+        (!inputs.values().flatten().chain(&settings).any(is_linked)).then_some(Layout { settings, inputs })
+    }
+}
+
+fn is_configuration(path: &Path) -> bool {
+    let name = paths::file_name(path);
+    name == FILE_NAME || name.starts_with("buf.")
+}
+
+fn manifests_of(revision: &Revision) -> impl Iterator<Item = &PathBuf> {
+    let declared = revision.inventory.resources.iter().filter(|resource| resource.source.plain.is_none());
+    declared.map(|resource| &resource.source.path)
+}
+
+/// Names a part of a revision that may hold a Schema, and cannot be read.
+pub fn first_unreadable(revision: &Revision) -> Option<String> {
+    let inventory = &revision.inventory;
+    let is_invalid = |state: &FileState| matches!(state, FileState::Invalid { is_declared: true, .. });
+    let file = inventory.files.iter().find(|(path, file)| inventory.has_failed(path) || is_invalid(&file.state));
+    let project = inventory.projects.unreadable.keys().next().map(|path| paths::display(path));
+    file.map(|(_, file)| file.name.clone()).or(project).or(inventory.gaps.first().cloned())
+}
