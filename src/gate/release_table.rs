@@ -22,7 +22,7 @@ pub enum Omission {
     BlocksRelease(String),
     #[error("the present text is registered already, and must stay the latest version")]
     HeadIsLive,
-    #[error("the registry has a later text already")]
+    #[error("the registry is past it already")]
     Superseded,
     #[error("no file has its subject {0:?} any more")]
     NoSubject(String),
@@ -30,6 +30,8 @@ pub enum Omission {
     BeforeKey,
     #[error("only the newest 100 texts of a subject are registered")]
     TooOld,
+    #[error("the history of today's file does not lead to it")]
+    NotInHistory,
     #[error("{0} is invalid there")]
     Invalid(String),
     #[error("this account may not read its subject")]
@@ -177,6 +179,7 @@ impl Skipped<'_> {
     /// `stops_run` says whether `--fail-on` selects the warning, so that nothing is lost yet.
     pub fn message(&self, which: &str, stops_run: bool) -> String {
         const MOVE: &str = "move its producers to a later release";
+        const WITHDRAW: &str = "if it was never published, delete its tag";
         const GO_ON: &str = "run once without --fail-on ReleaseSkipped";
         let MissingText { reason, is_undone, .. } = self.text;
         let cause = match reason {
@@ -187,18 +190,22 @@ impl Skipped<'_> {
             reason => reason.to_string(),
         };
         let remedy = match reason {
-            _ if *is_undone => MOVE.to_owned(),
+            _ if *is_undone => format!("{WITHDRAW}; otherwise {MOVE}"),
             Omission::HeadIsLive if stops_run => format!("the file's next edit will register it; to go on, {GO_ON}"),
             Omission::HeadIsLive => "the file's next edit will register it".to_owned(),
             _ if self.is_at_head => "do not publish it, and tag the newest commit instead".to_owned(),
             _ if !stops_run => MOVE.to_owned(),
-            Omission::NoSubject(_) | Omission::SharedType(_) | Omission::BeforeKey | Omission::TooOld => {
-                format!("apply that tag first; if it is rejected or was never published, {GO_ON}")
+            Omission::NoSubject(_)
+            | Omission::SharedType(_)
+            | Omission::BeforeKey
+            | Omission::TooOld
+            | Omission::NotInHistory => {
+                format!("{WITHDRAW}; otherwise apply that tag first, or if it is rejected, {GO_ON}")
             }
-            Omission::BlocksHead => format!(
-                "if it was published, apply that tag first, and make the present text fit it; otherwise {GO_ON}"
-            ),
-            _ => format!("{MOVE}, and {GO_ON}"),
+            Omission::BlocksHead => {
+                format!("{WITHDRAW}; otherwise apply that tag first and make the present text fit it, or {GO_ON}")
+            }
+            _ => format!("{WITHDRAW}; otherwise {MOVE}, and {GO_ON}"),
         };
         format!("{which} of {} is left out, because {cause}; {remedy}", name_of(&self.tags))
     }

@@ -91,11 +91,13 @@ pub fn run(arguments: &ApplyArguments) -> Result<u8, CommandError> {
         Some(applied_ref) => {
             applied_ref.right_to_write(&trigger, &arguments.branch, || tags::patterns_for(&options))?
         }
-        None if catch_up => WriteRight::without_ref(&trigger, &arguments.branch),
+        None if catch_up && !disposable => WriteRight::without_ref(&trigger, &arguments.branch),
         None => WriteRight::Granted,
     };
     if let WriteRight::Denied(warning) = &right {
-        options.against_git = applied_ref.and_then(|applied_ref| applied_ref.default_revision());
+        if let Some(applied_ref) = applied_ref {
+            options.against_git = applied_ref.default_revision();
+        }
         let is_plan = false;
         let report = Report { warnings: vec![warning.clone()], ..check::run(&options, is_plan, &connect)? };
         output::print(&render_report(&report, input.output)?)?;

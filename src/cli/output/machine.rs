@@ -31,6 +31,10 @@ pub fn render_json(report: &Report) -> String {
     });
     if let Some(releases) = &report.releases {
         all["releases"] = json!(releases);
+        // Such a report has nothing else that shows its failure.
+        if let Some(error) = report.error.as_ref().filter(|_| report.entries.is_empty()) {
+            all["notes"] = json!(error.message_lines());
+        }
     }
     escape_controls_in_json(&format!("{all:#}"))
 }

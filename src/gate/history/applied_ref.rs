@@ -27,17 +27,27 @@ pub enum WriteRight {
 }
 
 impl WriteRight {
-    fn for_pull_request() -> WriteRight {
-        WriteRight::Denied("this run is for a pull request, so it only checks".to_owned())
+    /// None unless the run is for a change that is not merged yet. `is_named` says whether a branch may write.
+    fn of_pull_request(trigger: &Trigger, is_named: impl Fn(&str) -> bool) -> Option<WriteRight> {
+        const ONLY_CHECKS: &str = "this run is for a pull request, so it only checks";
+        match trigger {
+            Trigger::PullRequest => Some(WriteRight::Denied(ONLY_CHECKS.to_owned())),
+            Trigger::PullRequestFrom(branch) if !is_named(branch) => Some(WriteRight::Denied(format!(
+                "{ONLY_CHECKS}; if the registry should follow {branch:?}, name it with --branch"
+            ))),
+            _ => None,
+        }
     }
 
     /// For `--catch-up`, which asks no remote for its default branch.
     pub fn without_ref(trigger: &Trigger, allowed: &[String]) -> WriteRight {
-        match trigger.is_pull_request(|branch| USUAL_DEFAULT_BRANCHES.contains(&branch) || is_allowed(branch, allowed))
-        {
-            true => WriteRight::for_pull_request(),
-            false => WriteRight::Granted,
-        }
+        let is_named = |branch: &str| {
+            let default = git::run(paths::current_directory(), &["symbolic-ref", "refs/remotes/origin/HEAD"]);
+            default.is_ok_and(|name| name.strip_prefix("refs/remotes/origin/") == Some(branch))
+                || USUAL_DEFAULT_BRANCHES.contains(&branch)
+                || is_allowed(branch, allowed)
+        };
+        WriteRight::of_pull_request(trigger, is_named).unwrap_or(WriteRight::Granted)
     }
 }
 
@@ -154,8 +164,8 @@ impl AppliedRef {
         releases: impl FnOnce() -> Vec<String>,
     ) -> Result<WriteRight, CommandError> {
         let is_named = |branch: &str| self.default_branch.as_deref() == Some(branch) || is_allowed(branch, allowed);
-        if trigger.is_pull_request(|branch| is_named(branch) || self.follows(branch).unwrap_or(false)) {
-            return Ok(WriteRight::for_pull_request());
+        if let Some(denied) = WriteRight::of_pull_request(trigger, is_named) {
+            return Ok(denied);
         }
         let (branch, protection) = match trigger {
             Trigger::Branch { name, protection } => (name, *protection),

@@ -71,15 +71,6 @@ impl Trigger {
         };
         if branch.is_empty() { Trigger::Other } else { Trigger::Branch { name: branch, protection } }
     }
-
-    /// Whether the run is for a change that is not merged yet. `is_deployed` says whether a branch may write.
-    pub fn is_pull_request(&self, is_deployed: impl Fn(&str) -> bool) -> bool {
-        match self {
-            Trigger::PullRequest => true,
-            Trigger::PullRequestFrom(branch) => !is_deployed(branch),
-            Trigger::Tag(_) | Trigger::Branch { .. } | Trigger::Other => false,
-        }
-    }
 }
 
 #[cfg(test)]

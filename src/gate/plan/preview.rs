@@ -102,6 +102,10 @@ pub fn judge<'a>(review: &Review<'_>, unit: &'a ReviewUnit) -> Result<JudgedUnit
         warned.add_dry_run(&plan.refusals, checked);
     }
     if let Some(mut ledger) = plan.steps.releases.ledger.take() {
+        if let Some(commit) = earlier.later_recorded_commit()? {
+            ledger.record_as_late();
+            warnings::of_late_job(&commit, checked);
+        }
         // The pipeline may have the flag that lifts the others.
         if plan.refusals.iter().any(|refusal| !matches!(refusal, Refusal::Run(RunProblem::DataLoss(_)))) {
             ledger.record_writes(|_| None);

@@ -125,6 +125,12 @@ pub fn of_failed_dry_run(error: &CommandError, checked: &mut CheckedResources) {
     warn_of_run(format!("apply could not be planned, so it may fail: {error}"), checked);
 }
 
+pub fn of_late_job(commit: &str, checked: &mut CheckedResources) {
+    if checked.iter().any(|(_, entry)| entry.writes_a_version()) {
+        warn_of_run(format!("apply --applied-ref would write nothing, because commit {commit:.8} is later"), checked);
+    }
+}
+
 /// A warning about the whole run goes on the first resource that it would write.
 fn warn_of_run(message: String, checked: &mut CheckedResources) {
     let first = checked.iter_mut().min_by_key(|(_, entry)| !matches!(entry.action, Action::Create | Action::Update));

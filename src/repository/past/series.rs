@@ -9,13 +9,14 @@ use std::path::{Path, PathBuf};
 use super::ancestry::Ancestry;
 use super::lineage::input_files;
 use super::loader::Loader;
-use super::revision::{PlacedSchema, Revision};
+use super::revision::{PlacedSchema, Revision, RevisionPair};
 use crate::repository::error::CommandError;
 use crate::repository::inventory::FileState;
 use crate::repository::paths;
 use crate::repository::project::FILE_NAME;
 use crate::repository::tree::Tree;
 use crate::repository::tree::commit::Commit;
+use crate::repository::tree::disk::Disk;
 use crate::repository::tree::git::{ChangedPath, Log};
 
 /// Visits the given commits in their order.
@@ -68,9 +69,29 @@ impl<'a> CommitSeries<'a> {
 
     pub fn load_whole(&mut self) -> Result<Revision, CommandError> {
         let revision = self.loader.load(&self.commit)?;
-        let is_simple = self.loader.reading.environment().is_none() && first_unreadable(&revision).is_none();
+        let is_simple = self.loader.reading.environment().is_none() && unreadable_parts(&revision).is_empty();
         self.layout = is_simple.then(|| Layout::of(&revision, &self.commit)).flatten();
         Ok(revision)
+    }
+
+    /// Finds the subjects of `wanted` outside the paths of the command, from where their files have moved since.
+    pub fn load_moved(
+        &mut self,
+        wanted: &[&PlacedSchema],
+        working_tree: &Revision,
+    ) -> Result<Vec<PlacedSchema>, CommandError> {
+        let top = &self.commit.top;
+        if wanted.is_empty() || self.loader.loads_everything_at(top) {
+            return Ok(Vec::new());
+        }
+        let earlier = &self.loader.load_all(&self.commit, top)?;
+        let pair = RevisionPair { earlier, later: working_tree, later_tree: Some(Disk::WHOLE) };
+        let found = wanted.iter().zip(pair.relatives(wanted, |_| false));
+        let moved: Vec<_> = found
+            .filter_map(|(today, found)| found.predecessors.into_iter().find(|old| old.subject == today.subject))
+            .collect();
+        self.layout.take_if(|_| !moved.is_empty());
+        Ok(moved)
     }
 
     /// None if only the whole commit shows the difference. A Schema that is invalid here may merely lack a file.
@@ -89,7 +110,7 @@ impl<'a> CommitSeries<'a> {
         let files = affected.values().flatten().chain(&layout.settings).chain(changed.iter().copied());
         let revision = self.loader.load(&self.commit.copy_of(files))?;
         let has_new_manifest = manifests_of(&revision).any(|path| changed.contains(path));
-        if has_new_manifest || first_unreadable(&revision).is_some() {
+        if has_new_manifest || !unreadable_parts(&revision).is_empty() {
             return Ok(None);
         }
 
@@ -127,11 +148,12 @@ fn manifests_of(revision: &Revision) -> impl Iterator<Item = &PathBuf> {
     declared.map(|resource| &resource.source.path)
 }
 
-/// Names a part of a revision that may hold a Schema, and cannot be read.
-pub fn first_unreadable(revision: &Revision) -> Option<String> {
+/// Names the parts of a revision that may hold a Schema, and cannot be read. An environment has no path.
+pub fn unreadable_parts(revision: &Revision) -> Vec<(Option<PathBuf>, String)> {
     let inventory = &revision.inventory;
     let is_invalid = |state: &FileState| matches!(state, FileState::Invalid { is_declared: true, .. });
-    let file = inventory.files.iter().find(|(path, file)| inventory.has_failed(path) || is_invalid(&file.state));
-    let project = inventory.projects.unreadable.keys().next().map(|path| paths::display(path));
-    file.map(|(_, file)| file.name.clone()).or(project).or(inventory.gaps.first().cloned())
+    let files = inventory.files.iter().filter(|(path, file)| inventory.has_failed(path) || is_invalid(&file.state));
+    let paths = files.map(|(path, _)| path).chain(inventory.projects.unreadable.keys());
+    let gaps = inventory.gaps.iter().map(|why| (None, why.clone()));
+    paths.map(|path| (Some(path.clone()), paths::display(path))).chain(gaps).collect()
 }

@@ -1,6 +1,6 @@
 //! Keeps what becomes of each text of each tag, and makes the table of the releases from that. No IO.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashSet};
 
 use super::steps::StepId;
 use super::texts::{Found, ReleasedText, ReleasedTexts};
@@ -87,8 +87,24 @@ impl Ledger {
         }
     }
 
+    /// Drops the plan, because a later commit is applied already.
+    pub fn record_as_late(&mut self) {
+        for outcome in &mut self.outcomes {
+            if matches!(outcome, Outcome::Planned(_) | Outcome::Missing { reason: Omission::Unwritten, .. }) {
+                *outcome = Outcome::missing(Omission::Superseded);
+            }
+        }
+    }
+
     pub fn table(&self) -> ReleaseTable {
         ReleaseTable(self.tags.iter().zip(&self.is_new).map(|(tag, is_new)| self.row(tag, *is_new)).collect())
+    }
+
+    fn lies_between_equal_releases(&self, tag: &MatchingTag) -> bool {
+        let merged = || self.tags.iter().filter(|other| matches!(other.place, Place::Merged(_)));
+        let texts_at = |other: &MatchingTag| self.texts.by_commit.get(&other.hash).map(|commit| &commit.texts);
+        let earlier: HashSet<_> = merged().filter(|other| other.place < tag.place).map(texts_at).collect();
+        merged().any(|other| other.place > tag.place && earlier.contains(&texts_at(other)))
     }
 
     fn row(&self, tag: &MatchingTag, is_new: bool) -> Row {
@@ -119,9 +135,22 @@ impl Ledger {
                 }
             }
         }
-        if let Some(file) = self.texts.by_commit.get(&tag.hash).and_then(|commit| commit.unreadable.clone()) {
-            let project = tag.projects.keys().next().cloned().unwrap_or_default();
-            row.missing.push(MissingText { subject: None, reason: Omission::Invalid(file), is_undone: false, project });
+        let mut unreadable = self.texts.by_commit.get(&tag.hash).into_iter().flat_map(|commit| &commit.unreadable);
+        let own = unreadable.find_map(|(project, name)| {
+            Some((tag.projects.keys().find(|own| project.as_ref().is_none_or(|project| project == *own))?, name))
+        });
+        if let Some((project, name)) = own {
+            let reason = Omission::Invalid(name.clone());
+            row.missing.push(MissingText { subject: None, reason, is_undone: false, project: project.clone() });
+        }
+        // A revert of the whole release also undoes the files that it has added or broken.
+        let is_undone = row.missing.iter().any(|text| text.is_undone);
+        for text in &mut row.missing {
+            text.is_undone |= match text.reason {
+                Omission::NoSubject(_) => is_undone,
+                Omission::Invalid(_) => is_undone || self.lies_between_equal_releases(tag),
+                _ => false,
+            };
         }
         if !row.missing.is_empty() {
             row.state = State::Missing;

@@ -23,6 +23,8 @@ pub struct SubjectHistory {
     pub main_line: Vec<Edit>,
     /// The edits that a tag has.
     pub released: Vec<(Edit, String)>,
+    /// The tags whose commits lack the key `releases`.
+    pub before_key: HashSet<String>,
     /// An override names two texts. They are needed to get past it, even if no tag has them.
     pub around_overrides: Vec<Edit>,
     pub live: HashSet<usize>,
@@ -45,8 +47,8 @@ pub enum Role {
     Successor,
     /// It lacks the changes of the text before it, as a hotfix does. So it must not help a later text to pass.
     Parallel,
-    /// A later commit has returned to a text from before it. It must not help a later text to pass either.
-    Undone,
+    /// It was undone later, or is from before the key `releases`. It must neither help nor hinder a later text.
+    Optional,
 }
 
 impl Candidate {
@@ -100,16 +102,19 @@ impl SubjectHistory {
         let mut previous = self.latest.and_then(|text| self.first_commit(text));
         let mut candidates = Vec::new();
         for edit in edits {
-            let role = if self.is_undone(edit, graph) {
-                Role::Undone
+            let tags = self.released.iter().filter(|(own, _)| own.text == edit.text).map(|(_, tag)| tag.clone());
+            let tags: Vec<_> = tags.collect();
+            let is_before_key = tags.iter().all(|tag| self.before_key.contains(tag))
+                && self.around_overrides.iter().all(|needed| needed.text != edit.text);
+            let role = if is_before_key || self.is_undone(edit, graph) {
+                Role::Optional
             } else if previous.map_or(!self.has_versions, |previous| graph.contains(edit.commit, previous)) {
                 previous = Some(edit.commit);
                 Role::Successor
             } else {
                 Role::Parallel
             };
-            let tags = self.released.iter().filter(|(own, _)| own.text == edit.text).map(|(_, tag)| tag.clone());
-            candidates.push(Candidate { text: edit.text, tags: tags.collect(), role });
+            candidates.push(Candidate { text: edit.text, tags, role });
         }
         candidates
     }
@@ -161,7 +166,7 @@ mod tests {
         let show = |Candidate { text, role, .. }| match role {
             Role::Successor => text.to_string(),
             Role::Parallel => format!("{text}|"),
-            Role::Undone => format!("{text}<"),
+            Role::Optional => format!("{text}<"),
         };
         assert_eq!(history.candidates(&graph).into_iter().map(show).collect::<String>(), expected);
     }

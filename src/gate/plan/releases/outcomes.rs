@@ -4,6 +4,7 @@ use std::collections::{BTreeSet, HashMap};
 
 use super::ledger::{Ledger, Outcome, Write};
 use super::order::HEAD;
+use super::search::rejection;
 use super::steps::StepId;
 use super::texts::{Found, ReleasedText};
 use super::timeline::Timeline;
@@ -67,7 +68,12 @@ impl SubjectPlans<'_> {
             Some(ExpectedAction::Create | ExpectedAction::Update) if is_present_text => {
                 return Outcome::Planned(Write::Head(head.resource.key.clone()));
             }
-            Some(ExpectedAction::Unchanged) if is_present_text => return Outcome::missing(Omission::LeftAlone),
+            Some(ExpectedAction::Unchanged) if is_present_text => {
+                // It may be waiting for a shared type that is rejected.
+                let mut all = self.planned.predictions.values();
+                let is_stopped = all.any(|other| rejection(other).is_some());
+                return Outcome::missing(if is_stopped { Omission::Unwritten } else { Omission::LeftAlone });
+            }
             Some(ExpectedAction::Create | ExpectedAction::Update | ExpectedAction::Unchanged) => {}
             // The Schema's own error stops the run.
             _ => return Outcome::missing(Omission::Unwritten),
@@ -83,7 +89,8 @@ impl SubjectPlans<'_> {
             (None, Place::Merged(_)) if history.live.contains(&HEAD) => Omission::HeadIsLive,
             (None, Place::Merged(_)) if !tag.projects[&text.project] && history.latest.is_none() => Omission::BeforeKey,
             (None, Place::Merged(_)) if tag.is_unpushed => Omission::Unpushed,
-            (None, Place::Merged(_)) => Omission::TooOld,
+            (None, Place::Merged(_)) if number.is_some() => Omission::TooOld,
+            (None, Place::Merged(_)) => Omission::NotInHistory,
             (None, _) => Omission::NotMerged,
         };
         Outcome::Missing { reason, is_undone: history.is_release_undone(&tag.name, self.graph) }

@@ -31,7 +31,7 @@ pub fn carry(
     for pair in history.main_line.windows(2) {
         let replaced = pair[0].text;
         let edit = pair[1];
-        let is_wanted = |own: &Candidate| own.text == edit.text && own.role != Role::Undone;
+        let is_wanted = |own: &Candidate| own.text == edit.text && own.role != Role::Optional;
         let position = candidates.iter().position(is_wanted).or((edit.text == HEAD).then_some(candidates.len()));
         let Some(mut position) = position else { continue };
         let Some(request) = timeline.override_of(edit.text) else { continue };

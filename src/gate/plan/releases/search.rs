@@ -71,7 +71,7 @@ impl<'a> Search<'a> {
         omitted.extend(self.needless_commits(&omitted, manifests, planned).await?);
         let parallel: Omissions =
             all().filter(|step| step.role != Role::Successor).map(|step| (step.id, Omission::BlocksHead)).collect();
-        // A hotfix or an undone text lacks some fields, so a break of those would pass after it. The verdicts without it
+        // A hotfix or an optional text may lack some fields, so a break of those would pass after it. The verdicts without it
         // come first.
         let mut required = HashSet::new();
         if !parallel.is_empty() {
@@ -130,7 +130,7 @@ impl<'a> Search<'a> {
     }
 
     /// Leaves out one step after the other. If that does not help a subject, its rejection is the one after all steps.
-    /// An undone text also gives way to the `required` steps.
+    /// An optional text also gives way to the `required` steps.
     async fn until_head_passes(
         &mut self,
         omitted: Omissions,
@@ -143,10 +143,10 @@ impl<'a> Search<'a> {
         loop {
             let attempt = self.attempt(blocking.clone().into_iter().chain(omitted.clone()).collect()).await?;
             let mut lost = self.steps.values().flatten().filter(|step| required.contains(&step.id));
-            if let Some((undone, step)) = lost.find_map(|step| Some((attempt.undone_cause_of(step)?, step)))
-                && !given_up.contains(&undone.timeline)
+            if let Some((cause, step)) = lost.find_map(|step| Some((attempt.optional_cause_of(step)?, step)))
+                && !given_up.contains(&cause.timeline)
             {
-                blocking.insert(undone, Omission::BlocksRelease(step.name.clone()));
+                blocking.insert(cause, Omission::BlocksRelease(step.name.clone()));
                 continue;
             }
             self.plan_head(&attempt, manifests, planned).await?;
@@ -260,7 +260,7 @@ fn require_verdict(prediction: &Prediction, subject: &str) -> Result<(), Command
     Err(CommandError::Usage(format!("the releases of {subject:?} cannot be planned: {}", prediction.verdict.message)))
 }
 
-fn rejection(prediction: &Prediction) -> Option<String> {
+pub fn rejection(prediction: &Prediction) -> Option<String> {
     use ExpectedAction::{Blocked, Incompatible, Invalid};
     if matches!(prediction.expected, Blocked | Incompatible | Invalid) {
         let violation = prediction.violations.first().map(|violation| &violation.message);
@@ -369,11 +369,11 @@ impl<'a> Attempt<'a> {
         manifests
     }
 
-    /// The last undone text that has passed in the subject of a rejected step.
-    fn undone_cause_of(&self, step: &Step) -> Option<StepId> {
+    /// The last optional text that has passed in the subject of a rejected step.
+    fn optional_cause_of(&self, step: &Step) -> Option<StepId> {
         let is_rejected = matches!(self.omissions.get(&step.id), Some(Omission::Rejected(_)));
         let mut passed = self.passed_of(step.id.timeline).iter().map(|(earlier, _)| earlier);
-        passed.rfind(|earlier| is_rejected && earlier.role == Role::Undone).map(|undone| undone.id)
+        passed.rfind(|earlier| is_rejected && earlier.role == Role::Optional).map(|cause| cause.id)
     }
 
     pub fn results(&self) -> StepResults {

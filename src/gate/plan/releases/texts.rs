@@ -19,7 +19,7 @@ use crate::repository::error::CommandError;
 use crate::repository::past::ancestry::Ancestry;
 use crate::repository::past::lineage::Version;
 use crate::repository::past::revision::{PlacedSchema, Revision};
-use crate::repository::past::series::{CommitSeries, Difference, first_unreadable};
+use crate::repository::past::series::{CommitSeries, Difference, unreadable_parts};
 use crate::repository::resources::catalog::Snapshot;
 use crate::schema::Subject;
 
@@ -50,8 +50,8 @@ pub enum Found {
 pub struct CommitTexts {
     /// The texts that `apply` would have written, as positions in [`ReleasedTexts::all`].
     pub texts: Vec<usize>,
-    /// A file that cannot be read.
-    pub unreadable: Option<String>,
+    /// What cannot be read, each with the file of its project. A whole environment has none.
+    pub unreadable: Vec<(Option<PathBuf>, String)>,
 }
 
 #[derive(Default)]
@@ -104,6 +104,8 @@ impl TextReader<'_> {
         }
 
         let mut series = CommitSeries::open(self.ancestry, &hashes)?;
+        let written = Selection::of(self.working_tree, self.named_paths).schemas(self.working_tree);
+        let written: HashMap<_, _> = written.into_iter().map(|placed| (&placed.subject, placed)).collect();
         let mut current = BTreeMap::new();
         for (number, hash) in hashes.into_iter().enumerate() {
             if number > 0 {
@@ -111,16 +113,27 @@ impl TextReader<'_> {
             }
             let mut is_complete = false;
             if let Some(Difference { revision, subjects }) = series.load_difference()? {
-                let changed = self.add_texts(&revision, Some(&subjects), &mut texts).await?;
-                is_complete = changed.values().all(|text| texts.all[*text].found != Found::Invalid);
+                let mut schemas = self.applied_schemas(&revision, &written);
+                schemas.retain(|placed| subjects.contains(&placed.subject));
                 current.retain(|subject, _| !subjects.contains(subject));
-                current.extend(changed);
+                current.extend(self.add_texts(&schemas, &mut texts).await?);
+                // An invalid text may depend on any file.
+                is_complete = current.values().all(|text| texts.all[*text].found != Found::Invalid);
             }
-            let mut unreadable = None;
+            let mut unreadable = Vec::new();
             if !is_complete {
                 let revision = series.load_whole()?;
-                current = self.add_texts(&revision, None, &mut texts).await?;
-                unreadable = first_unreadable(&revision);
+                let mut absent: Vec<_> = written.values().copied().collect();
+                absent.retain(|today| revision.schemas_of_subject(&today.subject).next().is_none());
+                let moved = series.load_moved(&absent, self.working_tree)?;
+                let mut schemas = self.applied_schemas(&revision, &written);
+                schemas.extend(moved.iter().filter(|placed| is_applied(placed)));
+                current = self.add_texts(&schemas, &mut texts).await?;
+
+                let project_of =
+                    |path: PathBuf| self.working_tree.inventory.projects.nearest_project(&path).file.clone();
+                unreadable
+                    .extend(unreadable_parts(&revision).into_iter().map(|(path, name)| (path.map(project_of), name)));
             }
             texts
                 .by_commit
@@ -129,23 +142,32 @@ impl TextReader<'_> {
         Ok(texts)
     }
 
-    /// Returns the text of each subject that `apply` would have written, or of those among `subjects`.
+    /// The Schemas of a commit that this command answers for. `written` has those of the working tree.
+    fn applied_schemas<'r>(
+        &self,
+        revision: &'r Revision,
+        written: &HashMap<&String, &PlacedSchema>,
+    ) -> Vec<&'r PlacedSchema> {
+        let selection = Selection::of(revision, self.named_paths);
+        let shared_types: HashSet<_> = revision.schemas.iter().flat_map(PlacedSchema::referenced_subjects).collect();
+        let is_wanted = |placed: &&PlacedSchema| match self.todays(placed) {
+            Some(_) => written.contains_key(&placed.subject),
+            // The users of a removed type show whether a producer would miss it.
+            None => selection.writes(&placed.resource) && !shared_types.contains(&placed.subject),
+        };
+        let mut schemas: Vec<_> =
+            revision.schemas.iter().filter(is_wanted).filter(|placed| is_applied(placed)).collect();
+        // Of several Schemas for one subject, the last counts.
+        schemas.sort_by_key(|placed| selection.writes(&placed.resource));
+        schemas
+    }
+
+    /// Looks up the texts that are new. Returns the position of each subject's text.
     async fn add_texts(
         &self,
-        revision: &Revision,
-        subjects: Option<&HashSet<String>>,
+        schemas: &[&PlacedSchema],
         texts: &mut ReleasedTexts,
     ) -> Result<BTreeMap<String, usize>, CommandError> {
-        let mut schemas = Selection::of(revision, self.named_paths).schemas(revision);
-        let shared_types: HashSet<_> = schemas.iter().flat_map(|placed| placed.referenced_subjects()).collect();
-        schemas.retain(|placed| {
-            // Its users show whether a producer would miss it.
-            let is_removed_type = shared_types.contains(&placed.subject) && self.todays(placed).is_none();
-            let is_applied =
-                !placed.resource.source.is_only_inlined() && !placed.resource.schema().is_some_and(is_paused);
-            subjects.is_none_or(|wanted| wanted.contains(&placed.subject)) && is_applied && !is_removed_type
-        });
-
         let mut questions = Vec::new();
         let positions = schemas.iter().map(|placed| (placed.subject.clone(), self.add(placed, texts, &mut questions)));
         let positions = positions.collect();
@@ -252,4 +274,8 @@ impl TextReader<'_> {
         }
         Some(version.number())
     }
+}
+
+fn is_applied(placed: &PlacedSchema) -> bool {
+    !placed.resource.source.is_only_inlined() && !placed.resource.schema().is_some_and(is_paused)
 }

@@ -66,7 +66,9 @@ impl TimelineReader<'_> {
             let Some(text) = Version::declared_by(head, head, "") else { continue };
             let registered = live_versions(&subject, self.connection).await?;
             releases.retain(|release| release.has_key || !registered.is_empty());
-            let history = SubjectHistory { has_versions: !registered.is_empty(), ..SubjectHistory::default() };
+            let before_key =
+                releases.iter().filter(|release| !release.has_key).map(|release| release.tag.clone()).collect();
+            let history = SubjectHistory { has_versions: !registered.is_empty(), before_key, ..Default::default() };
             let mut timeline = Timeline {
                 head,
                 subject,
@@ -256,8 +258,8 @@ impl Timeline<'_> {
     /// A release from before the key counts only if it is known to come after the latest version.
     fn drop_unordered_releases(&mut self) {
         if self.history.latest.is_none() {
-            let has_key = |tag: &String| self.releases.iter().any(|release| release.tag == *tag && release.has_key);
-            self.history.released.retain(|(_, tag)| has_key(tag));
+            let SubjectHistory { released, before_key, .. } = &mut self.history;
+            released.retain(|(_, tag)| !before_key.contains(tag));
         }
     }
 

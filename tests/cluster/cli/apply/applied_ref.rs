@@ -333,3 +333,27 @@ async fn pull_request_only_checks_in_either_kind_of_pipeline(
     assert_eq!((output.code, output.stdout.contains("only checks")), (0, !is_written), "{}", output.stdout);
     assert_eq!(setting.sizes("orders-value").len(), 1 + usize::from(is_written));
 }
+
+#[tokio::test]
+async fn pull_request_with_catch_up_keeps_its_base_and_fills_a_disposable_registry() {
+    let setting = Setting::new().await;
+    setting.commit_orders(A);
+    setting.commit_orders("id:int");
+    let run = async |flags: &str| {
+        let command = format!("GITHUB_EVENT_NAME=pull_request schema-registrar {} --catch-up", setting.line(flags));
+        bash(&setting.workspace, &command, &[]).await.code
+    };
+    assert_eq!((run("--against-git HEAD~1").await, setting.sizes("orders-value")), (1, vec![]));
+    assert_eq!((run("--disposable").await, setting.sizes("orders-value")), (0, vec![1]));
+}
+
+#[tokio::test]
+async fn circle_does_not_take_a_feature_branch_for_the_one_that_it_is_cut_from() {
+    let setting = Setting::with_ref(Flavour::Confluent).await;
+    setting.workspace.git("checkout --quiet -b develop");
+    setting.push_orders(B);
+    setting.job("", "", 0, "version 2").await;
+    setting.workspace.git("checkout --quiet -b feature");
+    setting.push_orders(C);
+    setting.job("CIRCLE_PULL_REQUEST=url CIRCLE_BRANCH=feature", "", 0, "only checks").await;
+}

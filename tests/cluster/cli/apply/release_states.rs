@@ -288,3 +288,71 @@ async fn run_without_writes_looks_each_distinct_text_up_once() {
     // Six texts, and that of v1 without Money, before the whole commit is read.
     assert_eq!(lookups[0] - lookups[1], 7);
 }
+
+#[rstest]
+#[case::folder("schemas final", "registrar.yaml", "final")]
+#[case::project("schemas registrar.yaml lib", "lib/registrar.yaml", "lib")]
+#[tokio::test]
+async fn release_from_before_a_move_is_registered(#[case] moved: &str, #[case] project: &str, #[case] path: &str) {
+    let setting = Setting::with_releases(Flavour::Confluent, KEYS).await;
+    setting.release("v1", B);
+    setting.workspace.write("lib/README", "");
+    setting.workspace.git(&format!("mv {moved}"));
+    let (include, folder) = if path == "lib" { ("schemas", "lib/schemas") } else { (path, path) };
+    setting.workspace.write(project, KEYS.replace("schemas", include));
+    setting.workspace.write(&format!("{folder}/orders-value.avsc"), record("Order", C));
+    setting.tag_head("v2");
+
+    setting.apply(&format!("{path} --against-git v0"), 0, "+ release v1: version 2").await;
+}
+
+#[rstest]
+#[case::broken(Some("{"))]
+#[case::forgotten(None)]
+#[tokio::test]
+async fn release_after_the_repair_of_a_shared_type_is_registered(#[case] text: Option<&str>) {
+    let setting = Setting::with_releases(Flavour::Confluent, KEYS).await;
+    let write_money = |text: &str| setting.workspace.write("schemas/Money.avsc", text);
+    setting.workspace.write("schemas/bills-value.avsc", record("Bill", "total:Money"));
+    text.into_iter().for_each(write_money);
+    setting.tag_head("v1");
+    for (tag, fields) in [("v2", A), ("v3", B)] {
+        write_money(&record("Money", fields));
+        setting.tag_head(tag);
+    }
+    assert_eq!(
+        setting.states("apply", "--against-git v0").await,
+        "v0=registered v1=missing v2=registered v3=registered"
+    );
+}
+
+#[tokio::test]
+async fn invalid_file_of_another_project_does_not_count() {
+    let setting = Setting::new().await;
+    setting.workspace.write("a/registrar.yaml", "include: [.]\nreleases: a-*");
+    setting.workspace.write("a/orders-value.avsc", record("Order", A));
+    setting.workspace.write("b/registrar.yaml", "include: [");
+    setting.tag_head("a-1.0");
+    setting.workspace.write("b/registrar.yaml", "include: [.]");
+    setting.workspace.commit();
+    assert_eq!(setting.states("apply", "--new-registry").await, "a-1.0=registered");
+}
+
+#[tokio::test]
+async fn release_from_before_the_key_hides_no_break() {
+    let setting = Setting::with_history(&[B]).await;
+    setting.release("v1", A);
+    setting.workspace.write("registrar.yaml", KEYS);
+    setting.release("v2", "id:string b:boolean=true");
+    setting.apply_without_writes("", 1, "not BACKWARD compatible").await;
+}
+
+#[tokio::test]
+async fn refusal_stands_beside_the_table_in_json() {
+    let setting = Setting::new().await;
+    setting.workspace.write("registrar.yaml", KEYS);
+    setting.release("v1", A);
+    let report = setting.workspace.report(&setting.line("")).await;
+    assert!(report["notes"].to_string().contains("the registry is empty"), "{report}");
+    assert_eq!(report["releases"][0]["state"], "missing");
+}

@@ -167,3 +167,35 @@ async fn plan_completes_a_shallow_clone() {
         schema-registrar plan --registry "$PRODUCTION" --against-git FETCH_HEAD"#;
     setting.in_clone("v1.2.0", "--depth=1", plan, 3, "+ release v1.1.0").await;
 }
+
+#[rstest]
+#[case::with_a_new_file(&record("Order", "id:int"), true)]
+#[case::invalid("{", false)]
+#[tokio::test]
+async fn revert_of_a_whole_release_ships(#[case] text: &str, #[case] adds_file: bool) {
+    let setting = Setting::with_workflow().await;
+    setting.workspace.write(ORDERS, text);
+    if adds_file {
+        setting.workspace.write("schemas/users-value.avsc", record("User", A));
+    }
+    setting.workspace.commit();
+    setting.workspace.git("tag v1.1.0");
+    setting.workspace.git("revert --no-edit HEAD");
+    setting.workspace.git("push --quiet origin v1.1.0");
+    setting.publish("v1.2.0", A);
+
+    setting.promote("v1.2.0", 0, "delete its tag").await;
+}
+
+#[tokio::test]
+async fn plan_of_a_late_tag_agrees_with_its_job() {
+    let setting = Setting::with_workflow().await;
+    setting.publish("v1.1.0", B);
+    setting.publish("v1.2.0", A);
+    setting.promote("v1.2.0", 0, "").await;
+
+    let plan = r#"git fetch --quiet origin refs/applied/production:refs/applied/production &&
+        schema-registrar plan --registry "$PRODUCTION" --against-git refs/applied/production"#;
+    setting.in_clone("v1.1.0", "", &format!("{plan}{FLAG}"), 1, "do not publish it").await;
+    setting.promote("v1.1.0", 1, "do not publish it").await;
+}
