@@ -361,11 +361,11 @@ other_findings! {
         reporter: Operator, audience: Author,
         remedy: "before the subject is used, add a symbol such as UNKNOWN, and make it the enum's `default`",
     }
-    /// Outside `apply`, a first version has a JSON object without `additionalProperties`. The level will reject every
+    /// A first version has a JSON object without `additionalProperties`. The level will reject every
     /// new typed property, and also the closing of the object.
     MODEL_LEFT_OPEN = "ModelLeftOpen" {
         reporter: Operator, audience: Author,
-        remedy: r#"before the subject is used, add `"additionalProperties": false` under BACKWARD, or `true` if the object is meant to stay open"#,
+        remedy: r#"on Confluent, set `compatibilityPolicy: LENIENT`. Or before the first version is registered, add `"additionalProperties": false` under BACKWARD, or `true` if the object is meant to stay open"#,
     }
     /// A referenced subject has a newer version. A producer that is built with the newer text does not find this
     /// schema.

@@ -128,11 +128,11 @@ impl ReleaseTable {
 
     /// Names the missing releases that get no warning.
     pub fn notes(&self) -> Vec<String> {
-        let tags_where = |is_wanted: fn(&Row) -> bool| -> Vec<_> {
+        let tags_where = |is_wanted: &dyn Fn(&Row) -> bool| -> Vec<_> {
             self.0.iter().rev().filter(|row| is_wanted(row)).map(|row| row.tag.clone()).collect()
         };
-        let old = tags_where(|row| !row.is_new && row.lost_texts().next().is_some());
-        let waiting = tags_where(|row| row.state == State::Missing && row.lost_texts().next().is_none());
+        let old = tags_where(&|row| !row.is_new && row.lost_texts().next().is_some());
+        let waiting = tags_where(&|row| row.state == State::Missing && row.lost_texts().next().is_none());
         let mut notes = Vec::new();
         if !old.is_empty() {
             let noun = if old.len() == 1 { "release" } else { "releases" };

@@ -11,6 +11,8 @@ use crate::compat::model::levels::directions;
 
 pub const FIRST_VERSION_CODES: [&str; 2] = [ENUM_WITHOUT_DEFAULT, MODEL_LEFT_OPEN];
 
+const SET_LENIENT: &str = "on Confluent 8.0.3 or later, set compatibilityPolicy: LENIENT in a SubjectConfig";
+
 /// A choice that a level will not let a later version repair.
 #[derive(Clone, Debug, PartialEq)]
 pub struct FirstVersionAdvice {
@@ -61,7 +63,10 @@ pub fn first_version_advice(version: &Version, levels: &[Level]) -> Option<First
         path: first.path.clone(),
         offset: Some(first.offset),
         message,
-        fix: format!("before the subject is used, {fix}"),
+        fix: match version.schema_type {
+            SchemaType::Json => format!("{SET_LENIENT}, or before the first version is registered, {fix}"),
+            _ => format!("before the subject is used, {fix}"),
+        },
         ..Problem::default()
     };
     Some(FirstVersionAdvice { code, rule: Rule::Require(requirement), problem })

@@ -2,6 +2,7 @@
 
 use serde_json::Value;
 
+pub(crate) use super::canonical::protobuf::merged_spelling_of_dotted_options;
 use super::canonical::protobuf::tokens;
 use crate::api::SchemaType;
 

@@ -6,6 +6,7 @@
 #![allow(clippy::panic)]
 
 mod fixture;
+mod generators;
 
 mod backup;
 mod behaviour;

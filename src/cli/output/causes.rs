@@ -39,7 +39,7 @@ impl<'a> Causes<'a> {
                 continue;
             }
             match audience(report, entry, finding, &places_of_errors) {
-                Audience::RepeatsError => {}
+                Audience::RepeatsError | Audience::LatestVersionClients => {}
                 Audience::Author | Audience::Informational => {
                     printed.push(Cause { entry, finding, others: Vec::new() })
                 }
@@ -58,7 +58,6 @@ impl<'a> Causes<'a> {
         let describe = |(audience, counts): (&Audience, &BTreeMap<&str, usize>)| {
             let counts: Vec<_> = counts.iter().map(|(code, count)| format!("{count} {code}")).collect();
             let group = match audience {
-                Audience::LatestVersionClients => "for clients with use.latest.version",
                 Audience::JsonReaders => "for readers of Protobuf's JSON",
                 _ => "with a cause from before this change",
             };

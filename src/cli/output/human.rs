@@ -46,7 +46,7 @@ pub fn lines(report: &Report, terminal: Terminal) -> Vec<String> {
     report.warnings.iter().for_each(|warning| page.add_text(&format!("warning: {warning}"), ""));
     notes(report, &causes).iter().for_each(|note| page.add_note(note));
     sections.errors.iter().for_each(|block| page.add_block(block));
-    if !report.is_verbose && report.entries.iter().any(|entry| entry.offer.is_some()) {
+    if !report.is_verbose && report.entries.iter().any(|entry| entry.offer.is_some() && !entry.leads_with_override()) {
         page.add_note(OVERRIDE_NOTE);
     }
     report.closing_notes.iter().for_each(|note| page.add_note(note));

@@ -214,7 +214,10 @@ pub(super) fn consumer_fix(cause: &Cause, is_filled: bool) -> String {
         Cause::AliasCapture { writer, .. } => format!("remove the alias {writer}"),
         Cause::RecordName { writer, is_branch: true, .. } => format!("also accept record {writer}"),
         Cause::RecordName { writer, .. } => format!("name the record {writer}, or add that name as its alias"),
-        Cause::Forbidden => "declare the field".to_owned(),
+        Cause::Forbidden => {
+            "declare the field, or remove additionalProperties: false if the code ignores unknown fields, as zod does"
+                .to_owned()
+        }
         Cause::KeysForbidden => "allow additional properties".to_owned(),
         Cause::SeveralBranches => "use anyOf instead of oneOf".to_owned(),
         Cause::Keyword { keyword, .. } => format!("remove the constraint \"{keyword}\""),

@@ -41,7 +41,11 @@ pub(crate) fn suggest(
     let own: Vec<Vec<VerifiedFix>> = reported.iter().map(|violation| verifier.verified_fixes(violation)).collect();
     let hint = |at: usize| {
         let by_policy = verifier.verified_lenient_policy(&reported[at]);
-        by_policy.or_else(|| best_hint(&verifier, reported, &own, at)).or_else(|| verifier.verified_revert(at))
+        if by_policy.is_some() || protobuf::fix::is_moved_to_import(&reported[at].difference) {
+            return by_policy;
+        }
+        let edit = best_hint(&verifier, reported, &own, at).or_else(|| verifier.verified_revert(at));
+        verifier.with_lenient_policy_first(&reported[at], edit)
     };
     (0..reported.len()).map(hint).collect()
 }

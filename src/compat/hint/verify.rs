@@ -13,6 +13,7 @@ use crate::compat::model::direction::Direction;
 use crate::compat::model::finding::Finding;
 use crate::compat::model::levels::{Violation, directions};
 use crate::compat::model::profile::Policy;
+use crate::compat::model::rule::json::{Listing, Part, Rule};
 use crate::schema::{Reading, Version};
 
 /// A fix that introduces no new violation of the level.
@@ -116,6 +117,25 @@ impl<'a, 'e> FixVerifier<'a, 'e> {
             remaining.is_some_and(|remaining| remaining.iter().all(|other| other.path != difference.path))
         })?;
         Some(VerifiedFix { hint, text: text.into(), outcome: Rc::default() })
+    }
+
+    /// Leads with the policy LENIENT if that accepts a removed property as it is. A tool may have written the text.
+    pub(super) fn with_lenient_policy_first(
+        &self,
+        violation: &Violation,
+        edit: Option<VerifiedFix>,
+    ) -> Option<VerifiedFix> {
+        const SET_POLICY: &str = "if no reader validates old records against this schema, set compatibilityPolicy: LENIENT in a SubjectConfig";
+        let Violation { difference, direction, .. } = violation;
+        let edit = edit?;
+        let is_removal = difference.rule.of_json() == Some(Rule::Listed(Part::Property, Listing::RemovedFromClosed));
+        let has_lenient = self.terms.profile.json.is_some_and(|rules| rules.has_lenient);
+        let is_offered = is_removal && has_lenient && *direction == Direction::Backward;
+        Some(if is_offered {
+            VerifiedFix { hint: format!("{SET_POLICY}; otherwise {}", edit.hint), ..edit }
+        } else {
+            edit
+        })
     }
 
     /// Returns a hint to revert the affected element, if that resolves the violation at index `at`.

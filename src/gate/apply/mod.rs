@@ -146,7 +146,9 @@ async fn carry_out(plan: Plan, request: &Request<'_>) -> Result<Report, CommandE
     let closing_notes = Vec::from_iter((is_unfinished || error.is_some()).then(|| UNFINISHED.to_owned()));
     let mut result = request.result(&checked, &writes.resets, &notes, /* is_written */ true);
     request.add_releases(ledger.as_ref(), &mut result);
-    Ok(Report { closing_notes, warnings, error, ..report_of(result, request) })
+    let mut report = Report { closing_notes, error, ..report_of(result, request) };
+    report.warnings.extend(warnings);
+    Ok(report)
 }
 
 fn report_of(result: UnitResult, request: &Request<'_>) -> Report {

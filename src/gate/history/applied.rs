@@ -24,6 +24,7 @@ use crate::repository::paths;
 use crate::repository::project::Project;
 use crate::repository::resources::resource::Role;
 use crate::repository::tree::git;
+use crate::schema::spelling::is_spelled_alike;
 
 /// The versions of each Schema that was asked for, in the same order. Each list starts with the newest version.
 pub type VersionHistories = Vec<Vec<Version>>;
@@ -418,6 +419,14 @@ impl<'a> EarlierRuns<'a> {
             (Some(before), Some(now)) => has_same_declaration(&before, &now),
             _ => false,
         }
+    }
+
+    /// Whether a subject's text is known to be spelled differently in the last applied revision.
+    pub fn is_respelled(&self, subject: &str) -> bool {
+        let Ok(Some(applied)) = self.applied_revision() else { return false };
+        let text_in = |revision: &Revision| Some(revision.schemas_of_subject(subject).next()?.snapshot()?.stored);
+        let texts = text_in(applied).zip(text_in(&self.unit.head));
+        texts.is_some_and(|(before, now)| !is_spelled_alike(now.schema_type, &before.text, &now.text))
     }
 
     /// Whether there is a history, and no part of it is cut off.

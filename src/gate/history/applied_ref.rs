@@ -171,7 +171,7 @@ impl AppliedRef {
             Trigger::Branch { name, protection } => (name, *protection),
             Trigger::Tag(tag) if !self.is_released(Some(tag), is_named, releases)? => {
                 return Ok(WriteRight::Denied(format!(
-                    "this run only checks, because the tag {tag} is no release, and is not merged; merge it, or name its \
+                    "this run only checks, because the tag {tag} is not merged, and is no release on origin; merge it, or name its \
                      branch with --branch"
                 )));
             }
@@ -210,7 +210,7 @@ impl AppliedRef {
         Ok(refs.lines().filter_map(|name| name.strip_prefix(prefix)).map(str::to_owned).collect())
     }
 
-    /// Whether HEAD is on a branch that may write, or on a tag. With `releases`, that tag must be a release.
+    /// Whether HEAD is on a branch that may write, or on a tag. With `releases`, that tag must be a release that origin has.
     fn is_released(
         &self,
         built_tag: Option<&String>,
@@ -222,8 +222,16 @@ impl AppliedRef {
             return Ok(true);
         }
         let patterns = releases();
-        let counts = |tag: &String| patterns.is_empty() || patterns.iter().any(|pattern| is_release(tag, pattern));
-        Ok(self.containing_head("refs/tags/")?.iter().chain(built_tag).any(counts))
+        let mut tags = self.containing_head("refs/tags/")?;
+        tags.extend(built_tag.cloned());
+        if patterns.is_empty() {
+            return Ok(!tags.is_empty());
+        }
+        // A job may run after its tag was deleted.
+        let pushed = git::run(&self.top, &["ls-remote", "--tags", "origin"])?;
+        let is_pushed =
+            |tag: &str| pushed.lines().any(|line| line.split_once("refs/tags/").is_some_and(|(_, name)| name == tag));
+        Ok(tags.iter().any(|tag| is_pushed(tag) && patterns.iter().any(|pattern| is_release(tag, pattern))))
     }
 
     /// Whether the registry already follows this branch. Earlier releases did not record which branch that is.

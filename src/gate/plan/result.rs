@@ -66,8 +66,9 @@ impl Request<'_> {
         let changed_subjects: HashSet<_> = changed.map(|(_, entry)| entry.subject.clone()).collect();
         for (_, entry) in checked.iter_mut().filter(|(_, entry)| !changed_subjects.contains(&entry.subject)) {
             let is_unedited = || entry.subject.as_deref().is_some_and(|subject| self.earlier.is_unedited(subject));
+            let is_respelled = || entry.subject.as_deref().is_some_and(|subject| self.earlier.is_respelled(subject));
             for finding in &mut entry.findings {
-                finding.is_old = is_about_lookups(&finding.code)
+                finding.is_old = (is_about_lookups(&finding.code) && !is_respelled())
                     || ([codes::REGISTRY_IGNORED_CHANGE, codes::EARLIER_VERSION].contains(&&*finding.code)
                         && is_unedited());
             }

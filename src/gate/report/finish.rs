@@ -1,6 +1,7 @@
 //! The last step before a report is printed. It changes no verdict.
 
 use super::Report;
+use crate::gate::verdict::change::Change;
 
 /// Replacements for the spec fields in the operator's messages, for a plain schema file such as an `.avsc`, which has
 /// no spec. `spec.schemaType` must come before its prefix `spec.schema`.
@@ -34,6 +35,8 @@ impl Report {
     /// Rewords the operator's messages for the command line.
     pub fn finish(&mut self, is_apply: bool) {
         for entry in &mut self.entries {
+            lead_with_override(entry);
+            self.warnings.extend(warning_of_transitive_override(entry).filter(|new| !self.warnings.contains(new)));
             let is_plain = entry.is_plain;
             let of_findings =
                 entry.findings.iter_mut().flat_map(|finding| finding.hint.iter_mut().chain([&mut finding.message]));
@@ -48,6 +51,26 @@ impl Report {
             }
         }
     }
+}
+
+/// A tool may have written the text, whose author then cannot follow a diff.
+fn lead_with_override(entry: &mut Change) {
+    let Some(offer) = entry.offer.as_ref().filter(|_| entry.leads_with_override()) else { return };
+    let edits = Vec::from_iter(offer.edits().map(|edit| format!("{} {}", edit.instruction, edit.block))).join("; ");
+    let lead = edits.replace("WHY THIS IS SAFE", "all data stays valid");
+    if let Some(first) = entry.findings.iter_mut().find(|finding| finding.is_violation) {
+        first.hint = Some(first.hint.as_ref().map_or(lead.clone(), |edit| format!("{lead}; otherwise {edit}")));
+    }
+}
+
+fn warning_of_transitive_override(entry: &Change) -> Option<String> {
+    let level = entry.broken_level.filter(|level| level.is_transitive() && entry.writes_a_version())?;
+    Some(format!(
+        "after this override, {level} rejects each later change of {:?} for the same difference; give each its own \
+         override, declare {} for that subject, or delete the older versions once no record needs them",
+        entry.subject.as_ref()?,
+        level.of_latest()
+    ))
 }
 
 fn replace_outside_quotes(message: &mut String, replacements: &[(&str, &str)]) {

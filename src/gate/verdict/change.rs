@@ -84,6 +84,8 @@ pub struct Change {
     pub is_bound_by_base: bool,
     /// The level that the change breaks, whether or not an override permits that.
     pub broken_level: Option<Level>,
+    /// Whether the registry rejects the change although all data stays valid.
+    pub keeps_data_valid: bool,
     /// Names the commit after which a rejected change would pass.
     pub first_step: Option<String>,
     /// Whether it was compared at BACKWARD only because nothing names a level.
@@ -161,6 +163,14 @@ impl Change {
 
     pub fn has_error(&self) -> bool {
         self.findings.iter().any(|finding| finding.severity == Severity::Error)
+    }
+
+    /// Whether the help of its first violation has the override. The policy LENIENT is the better way.
+    pub fn leads_with_override(&self) -> bool {
+        let mut hints = self.findings.iter().filter_map(|finding| finding.hint.as_ref());
+        let has_other_way =
+            self.first_step.is_some() || hints.any(|hint| hint.contains("LENIENT") || hint.contains("acknowledge"));
+        self.keeps_data_valid && self.is_incompatible && self.offer.is_some() && !has_other_way
     }
 
     pub fn warn(&mut self, code: &str, message: String, location: Location) {

@@ -12,6 +12,7 @@ use crate::compat::explain::locate::{Side, locate_all};
 use crate::compat::formats;
 use crate::compat::hint::diff::of_fix;
 use crate::compat::model::direction::Direction;
+use crate::compat::model::impact::Impact;
 use crate::compat::model::levels::directions;
 use crate::compat::model::profile::CONFLUENT_7_9;
 use crate::compat::source::path::offset_of_path;
@@ -64,7 +65,10 @@ impl EntryDetails<'_> {
             self.entry.summary += &format!(" (the first {MAX_LISTED} of {} violations)", all.len());
         }
 
-        let mut fixes = self.fixes_by_hint();
+        let assessed = self.work.map(|work| work.assess_with(work.profile).findings).unwrap_or_default();
+        let mut breaks = assessed.iter().map(|one| &one.violation.difference).filter(|found| found.breaks).peekable();
+        self.entry.keeps_data_valid = breaks.peek().is_some() && breaks.all(|found| found.harm == Impact::None);
+        let mut fixes = self.fixes_by_hint(assessed);
         let mut searched_directions = Vec::new();
         for violation in all.into_iter().take(MAX_LISTED) {
             let located = self.work.and_then(|work| locate_violation(work, &violation));
@@ -90,8 +94,8 @@ impl EntryDetails<'_> {
         }
     }
 
-    /// The diff of each fix, by its hint and the violation's path. A status has only the hints, so this compares again.
-    fn fixes_by_hint(&self) -> HashMap<(Option<String>, String), Vec<String>> {
+    /// The diff of each fix, by its hint and the violation's path. A status has only the hints.
+    fn fixes_by_hint(&self, assessed: Vec<Assessed>) -> HashMap<(Option<String>, String), Vec<String>> {
         let Some(work) = self.work else { return HashMap::new() };
         // The text of an IDL file is not the one that was compared.
         if self.resource.document.is_from_idl() {
@@ -101,7 +105,7 @@ impl EntryDetails<'_> {
             let lines = of_fix(work.schema_type, work.history.text(violation.version)?, &work.text, &fixed_text?);
             Some(((hint, violation.difference.path), lines))
         };
-        work.assess_with(work.profile).findings.into_iter().filter_map(fix).collect()
+        assessed.into_iter().filter_map(fix).collect()
     }
 
     /// Adds the advice as warnings, with a counterexample if a field is renamed without an alias.

@@ -112,20 +112,28 @@ pub fn mark_if_denied(PlacedSchema { catalog, resource, subject, .. }: &PlacedSc
     let has_foreign_level = entry.is_incompatible && overrides_foreign_level(catalog, resource, subject);
     if has_foreign_level || catalog.denies_override(resource, subject) {
         offer.instruction =
-            "this namespace may not use an override; change the schema, or ask the registry's owner to allow this one:"
+            "this namespace may not use an override; change the schema, or ask the registry's owner for \
+             allow: {overrides: true} in its access rule, and add this one:"
                 .to_owned();
     }
 }
 
-/// Points the hint for the policy LENIENT to registrar.yaml, if that would give the subject its SubjectConfig.
+/// Points the advice for the policy LENIENT to registrar.yaml, if that would give the subject its SubjectConfig. Adds the
+/// line that the access rules need for it.
 pub fn name_key_for_policy(placed: &PlacedSchema, entry: &mut Change) {
-    let source = &placed.resource.source;
-    if !entry.is_incompatible || source.plain.is_none() || source.role == Role::Incidental {
-        return;
-    }
-    if config_resources(placed).all(|config| config.is_derived_config()) {
-        for hint in entry.findings.iter_mut().flat_map(|finding| &mut finding.hint) {
-            *hint = hint.replace("LENIENT in a SubjectConfig", "LENIENT in registrar.yaml");
+    const ADVICE: &str = "LENIENT in a SubjectConfig";
+    let texts = entry.findings.iter_mut().flat_map(|finding| finding.hint.iter_mut().chain([&mut finding.message]));
+    for text in texts.filter(|text| text.contains(ADVICE)) {
+        let source = &placed.resource.source;
+        if source.plain.is_some()
+            && source.role != Role::Incidental
+            && config_resources(placed).all(|config| config.is_derived_config())
+        {
+            *text = text.replace(ADVICE, "LENIENT in registrar.yaml");
+        }
+        if placed.catalog.denies_lenient(&placed.resource, &placed.subject) {
+            *text += "; for LENIENT, first ask the registry's owner for allow: {compatibilityPolicies: [LENIENT]} in this \
+                      namespace's access rule";
         }
     }
 }

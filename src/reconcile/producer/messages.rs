@@ -10,9 +10,9 @@ use crate::registry::products::dialect::MissedLookup;
 const MAX_MESSAGE: usize = 900;
 const MAX_PATH: usize = 200;
 
-/// Python, Go and Node take a message's index from their own file, and the id from the latest version.
-const KEEP_MESSAGE_ORDER: &str =
-    "then add messages only at the end of the file, or clients other than Java label records as another message";
+/// Java looks up the imports of a Protobuf file even with an id, unless it also has the second setting.
+const GIVE_PROTOBUF_ID: &str = "give those producers the id of their own version, in Java as use.schema.id with \
+                                use.latest.version=true and latest.compatibility.strict=false";
 
 impl LookupProblem {
     /// The advice for a resource.
@@ -31,8 +31,8 @@ impl LookupProblem {
                  so they fail (40401 or 40403)"
             ),
             LookupProblem::ImportWithoutReference { import } => format!(
-                "producers look up import {import:?} even if it has only options, but no reference provides it, so \
-                 they fail (40401 or 40403)"
+                "Java producers look up import {import:?} even if it has only options, and no reference provides it, \
+                 so they fail (40401 or 40403)"
             ),
             LookupProblem::SurplusReference { name } => format!(
                 "producers leave out the reference {name:?}, which is built in or not imported, so they do not find \
@@ -52,6 +52,11 @@ impl LookupProblem {
             ),
             LookupProblem::MessageWithoutSubject { message, subject } => {
                 format!("producers of message {message:?} look for subject {subject:?}, which no Schema has (40401)")
+            }
+            LookupProblem::DottedOptions(_) => {
+                "two options set fields of one message, which a generated class spells as one option, so a lookup of \
+                 its text fails (40403)"
+                    .to_owned()
             }
             LookupProblem::NeedsNormalization => "Protobuf producers send their own spelling of this text, so without \
                  normalization they may not find it (40403), unless they registered it themselves"
@@ -125,9 +130,15 @@ impl LookupProblem {
 
     pub fn remedy(&self) -> String {
         match self {
-            LookupProblem::ImportUnderOtherSubject { import, .. } | LookupProblem::ImportWithoutReference { import } => {
+            LookupProblem::ImportUnderOtherSubject { import, .. } => {
                 format!("add a Schema with that file's text and the subject {import:?}, and reference that one")
             }
+            LookupProblem::ImportWithoutReference { .. } => format!(
+                "do not copy another owner's file; {GIVE_PROTOBUF_ID}, and have the platform register a stub with only \
+                 syntax and package under that subject, which Apicurio also needs as a reference; the clients guide \
+                 has a way without a stub; then acknowledge this advice"
+            ),
+            LookupProblem::DottedOptions(merged) => format!("write {merged}, or {GIVE_PROTOBUF_ID}"),
             LookupProblem::SurplusReference { .. } => "remove it from spec.references".to_owned(),
             LookupProblem::ImportNotFound { .. } => "set spec.normalize: true on the import's Schema (or edit that, if it \
                  is set), and follow: Always on the references that lead to it"
@@ -172,8 +183,8 @@ impl LookupProblem {
                  spec.normalize: true for their later builds"
                 .to_owned(),
             LookupProblem::ImportRenumbered => format!(
-                "set follow: Always on the references to it, and use.latest.version=true in the producers that were \
-                 built with an earlier text of an importer; {KEEP_MESSAGE_ORDER}"
+                "set follow: Always on the references to it; if some were built with an earlier text of an importer, \
+                 {GIVE_PROTOBUF_ID}"
             ),
             LookupProblem::JavaStringsAdded => {
                 "remove that property, and generate the classes with stringType=String instead".to_owned()
@@ -199,32 +210,16 @@ impl LookupProblem {
             LookupProblem::MissedByRegistry { kind: MissedLookup::AvroWithReferences, .. } => "write the shared types into \
                  the text, as avroTypes: Inline in registrar.yaml does, or give those producers the id of their own version"
                 .to_owned(),
-            LookupProblem::MissedByRegistry { .. } => "set use.latest.version=true in Java, and give Python the id of its own \
-                 version, as the clients guide shows; Go and Node need no change"
-                .to_owned(),
+            LookupProblem::MissedByRegistry { .. } => format!("{GIVE_PROTOBUF_ID}; Go and Node need no change"),
         }
     }
 }
 
-/// For Protobuf, an id would not cover the lookups of the imports.
 fn skip_the_lookup(format: SchemaType) -> String {
     match format {
-        SchemaType::Protobuf => format!("set use.latest.version=true in those producers; {KEEP_MESSAGE_ORDER}"),
+        SchemaType::Protobuf => GIVE_PROTOBUF_ID.to_owned(),
         SchemaType::Avro | SchemaType::Json => {
             "set use.schema.id in those producers to the id of their own version".to_owned()
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[rstest::rstest]
-    #[case(LookupProblem::ImportRenumbered)]
-    #[case(LookupProblem::Respelled { format: SchemaType::Protobuf, normalizing_helps: false })]
-    fn latest_version_is_offered_with_its_danger(#[case] obstacle: LookupProblem) {
-        let remedy = obstacle.remedy();
-        assert!(remedy.contains("use.latest.version=true") && remedy.contains("only at the end"), "{remedy}");
     }
 }

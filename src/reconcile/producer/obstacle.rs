@@ -39,6 +39,8 @@ pub enum LookupProblem {
         message: String,
         subject: String,
     },
+    /// Two options set fields of one nested message. This is their spelling as one option.
+    DottedOptions(String),
     /// A Protobuf text needs normalization, and does not ask for it.
     NeedsNormalization,
     /// Normalization was turned on after the version was registered.
@@ -106,7 +108,7 @@ impl LookupProblem {
             LookupProblem::HiddenBySetting { setting, .. } => Some(setting),
             LookupProblem::HiddenByContract { .. } | LookupProblem::ImportRenumbered => Some("metadata"),
             LookupProblem::StoredNormalized => Some("normalize.schemas"),
-            LookupProblem::MissedByRegistry { .. } => Some("lookup"),
+            LookupProblem::MissedByRegistry { .. } | LookupProblem::DottedOptions(_) => Some("lookup"),
             _ => None,
         }
     }

@@ -12,7 +12,7 @@ use crate::api::SchemaType;
 use crate::reconcile::history::references::NamedReference;
 use crate::registry::Stored;
 use crate::schema::protobuf::{self, Body, FieldType};
-use crate::schema::spelling::depends_on_normalization;
+use crate::schema::spelling::{depends_on_normalization, merged_spelling_of_dotted_options};
 use crate::schema::{Subject, Version};
 
 pub struct Requests {
@@ -61,6 +61,10 @@ impl Requests {
     /// Where the registered texts and references differ from what a serializer sends, on any registry.
     pub fn obstacles(&self) -> Vec<LookupProblem> {
         let mut all = Vec::from_iter(self.has_some_java_strings.then_some(LookupProblem::SomeJavaStrings));
+        let own = &self.own.expected;
+        if own.schema_type == SchemaType::Protobuf {
+            all.extend(merged_spelling_of_dotted_options(&own.text).map(LookupProblem::DottedOptions));
+        }
         for obstacle in self.in_order().flat_map(Request::reference_obstacles) {
             if !all.contains(&obstacle) {
                 all.push(obstacle);

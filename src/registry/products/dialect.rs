@@ -123,6 +123,8 @@ pub(crate) struct Quirks {
     pub one_type_per_text: bool,
     /// Some Protobuf texts block the whole server.
     pub may_freeze_on_protobuf: bool,
+    /// It answers 500 to a Protobuf text with a character outside ASCII, even in a comment.
+    pub needs_ascii_in_protobuf: bool,
     /// It normalizes and looks up schemas exactly as Confluent's serializers expect.
     pub normalizes_like_confluent: bool,
     /// The schemas that it does not find when Confluent's Java and Python serializers look them up.

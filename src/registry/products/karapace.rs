@@ -37,6 +37,7 @@ pub(super) fn dialect(release: Option<Release>) -> Dialect {
             invalid_version_shows_access: matches!(release, Some(Release(6, 2, _))),
             one_type_per_text: true,
             may_freeze_on_protobuf: true,
+            needs_ascii_in_protobuf: true,
             missed_lookups: &[
                 MissedLookup::ProtobufWithComment,
                 MissedLookup::ProtobufWithMap,

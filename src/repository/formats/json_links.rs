@@ -49,11 +49,6 @@ pub struct Link {
 }
 
 impl Links {
-    /// Whether a `$ref` leads out of the text.
-    pub fn names_other_documents(&self) -> bool {
-        self.all.iter().any(|link| !self.addresses.contains(&link.document))
-    }
-
     pub fn of(root: &Json) -> Links {
         let draft = root.get_text("$schema").and_then(|url| match url.split_once("//json-schema.org/")?.1 {
             rest if rest.starts_with("draft/20") => Some(Draft::Modern),

@@ -101,10 +101,20 @@ impl Catalog {
 
     /// Whether the access rules would deny a Schema if it had `spec.override`.
     pub fn denies_override(&self, user: &Resource, subject: &str) -> bool {
+        self.denies(user, subject, |request| request.overrides = true)
+    }
+
+    /// The same for `compatibilityPolicy: LENIENT`.
+    pub fn denies_lenient(&self, user: &Resource, subject: &str) -> bool {
+        self.denies(user, subject, |request| request.is_lenient = true)
+    }
+
+    fn denies(&self, user: &Resource, subject: &str, ask_for: impl Fn(&mut Request)) -> bool {
         let Some(bindings) = self.bindings_of(user) else { return false };
         let Some(schema) = user.schema() else { return false };
         let Ok(subject) = Subject::parse(subject) else { return false };
-        let request = Request { overrides: true, ..schema.request(&subject) };
+        let mut request = schema.request(&subject);
+        ask_for(&mut request);
         bindings.access(Some(&self.namespace_of(user)), &request).is_denied()
     }
 

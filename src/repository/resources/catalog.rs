@@ -19,6 +19,7 @@ use crate::reconcile::history::references::{MAX_REFERENCES, NamedReference, borr
 use crate::reconcile::resources::schema_text;
 use crate::reconcile::schema::references::pinned_version;
 use crate::registry::Stored;
+use crate::schema::spelling::merged_spelling_of_dotted_options;
 use crate::schema::{CanonicalForm, Reading, SchemaId, Subject, Version};
 
 const BYTE_ORDER_MARK: char = '\u{feff}';
@@ -302,13 +303,17 @@ impl Snapshot {
             return self.stored.schema_type == other.stored.schema_type;
         }
         let (Some(own), Some(others)) = (self.canonical_form(), other.canonical_form()) else { return false };
-        if self.references.is_empty() || self.stored.schema_type != SchemaType::Protobuf {
+        if self.stored.schema_type != SchemaType::Protobuf {
             return own == others;
         }
-        // Protobuf can spell an imported type in several ways, so resolve the names before comparing.
-        self.linked_form() == other.linked_form()
+        // The two spellings have one canonical form, but are two schemas to Confluent.
+        let has_dotted_options = |text: &Snapshot| merged_spelling_of_dotted_options(&text.stored.text).is_some();
+        let is_equal =
+            if self.references.is_empty() { own == others } else { self.linked_form() == other.linked_form() };
+        is_equal && has_dotted_options(self) == has_dotted_options(other)
     }
 
+    /// Protobuf can spell an imported type in several ways, so this has its names resolved.
     fn linked_form(&self) -> &Option<Rc<CanonicalForm>> {
         self.linked_form.get_or_init(|| parsed::linked_form(&self.stored, &self.references))
     }

@@ -141,7 +141,10 @@ impl<'a> Parser<'a> {
             ("package", None) => self.package(at),
             ("import", None) => self.import(),
             ("syntax", None) => self.syntax(at, index),
-            ("edition", None) => Err(self.invalid_at(at, "editions are not supported by the registry")),
+            ("edition", None) => Err(self.invalid_at(
+                at,
+                "editions are not supported by the registry, so write syntax = \"proto3\" in place of the edition",
+            )),
             ("service", None) => self.service(at),
             (_, None) => Err(self.invalid_at(at, format!("unexpected {word:?}"))),
         }

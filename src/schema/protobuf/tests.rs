@@ -91,7 +91,10 @@ fn syntax_value_may_use_escapes_and_concatenated_strings(#[case] syntax: &str) {
 #[case::json("{\"type\":\"string\"}", "expected a word at line 1, column 1")]
 #[case::byte_order_mark("\u{feff}syntax = \"proto3\";", "a byte order mark; save it without one at line 1, column 1")]
 #[case::unknown_syntax("syntax = \"proto4\";", "unexpected syntax \"proto4\" at line 1, column 1")]
-#[case::edition("edition = \"2023\";", "editions are not supported by the registry at line 1, column 1")]
+#[case::edition(
+    "edition = \"2023\";",
+    "editions are not supported by the registry, so write syntax = \"proto3\" in place of the edition at line 1, column 1"
+)]
 #[case::syntax_late("package a; syntax = \"proto3\";", "syntax must be declared first at line 1, column 12")]
 #[case::no_name("message {", "expected a word at line 1, column 9")]
 #[case::not_ended("message A {", "the text ends too early at line 1, column 12")]

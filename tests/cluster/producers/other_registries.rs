@@ -1,5 +1,7 @@
 //! Java producers on Karapace and Apicurio, whose lookups miss some schemas.
 
+use reqwest::Method;
+use serde_json::json;
 use test_support::harness::Registry;
 
 use super::project::{Project, Server, printed_lines, with_project_on};
@@ -30,11 +32,15 @@ fn write(project: &mut Project, schema: &str, optional: &[&str]) -> (Client, &'s
         }
     };
     project.write_schema("parcels-value.proto", &protobuf);
-    (Client::ProtobufClass, "Protobuf on Karapace and Apicurio")
+    (Client::ProtobufClass, "Protobuf, where ID")
 }
 
 async fn build(project: &Project, client: Client, printed: &str, heading: &str) -> Build {
-    Build { settings: printed_lines(printed, "Java", heading), ..project.build(client, &[]).await }
+    let lines = printed_lines(printed, "Java", heading);
+    Build {
+        settings: lines.iter().map(|line| line.replace("=ID", "={id}")).collect(),
+        ..project.build(client, &[]).await
+    }
 }
 
 async fn first_version_and_added_field(project: &mut Project, schema: &str, is_missed: bool) {
@@ -95,4 +101,57 @@ async fn printed_settings_work_on_apicurio() {
         let test = async |project: &mut Project| first_version_and_added_field(project, schema, is_missed).await;
         with_project_on(Server::ApicurioForJava(&registry.url()), &format!("apicurio-java-{schema}"), test).await;
     }
+}
+
+/// The latest version has another type for the field, so the build needs the id of its own.
+#[rstest::rstest]
+#[case(Server::Confluent, "java-override")]
+#[case(Server::Karapace, "karapace-java-override")]
+#[tokio::test]
+async fn older_protobuf_build_survives_an_override(#[case] server: Server<'_>, #[case] name: &str) {
+    with_project_on(server, name, async |project| {
+        let (client, heading) = write(project, "import", &[]);
+        let printed = project.workspace.expect("init", 0, "").await;
+        project.configure("normalize: [PROTOBUF]\ncompatibility: BACKWARD");
+        project.apply("registered").await;
+        let older = build(project, client, &printed, heading).await;
+
+        project
+            .write_schema("parcels-value.proto", &texts::protobuf(texts::IMPORT_FEE, "Parcel", "int64 id = 1;", &[]));
+        let report = project.workspace.report("check --against-git HEAD").await;
+        let mut entries = report["resources"].as_array().into_iter().flatten();
+        let block = entries.find_map(|entry| entry["override"]["block"].as_str()).expect("an offer");
+        let block = block.replace("WHY THIS", "it");
+        project.configure(&format!("normalize: [PROTOBUF]\ncompatibility: BACKWARD\noverrides:\n{block}"));
+        project.apply("version 2").await;
+
+        project.expect_right_values(&older).await;
+    })
+    .await;
+}
+
+/// Two teams build with different versions of one file of options.
+#[rstest::rstest]
+#[case(Server::Confluent, "java-stub")]
+#[case(Server::Karapace, "karapace-java-stub")]
+#[tokio::test]
+async fn one_stub_serves_every_version_of_foreign_options(#[case] server: Server<'_>, #[case] name: &str) {
+    with_project_on(server, name, async |project| {
+        project.write_schema("rules/rules.proto", &texts::rules(""));
+        let text = texts::protobuf(texts::IMPORT_RULES, "Parcel", "string id = 1 [(rules.rule).text.min = 1];", &[]);
+        project.write_schema("parcels-value.proto", &text);
+        let printed = project.workspace.expect("init", 0, "left out, because only its options are used").await;
+        project.apply("register a stub").await;
+        let first = build(project, Client::ProtobufClass, &printed, "Protobuf, where ID").await;
+        project.expect_not_found(&first).await;
+
+        let stub = json!({"schemaType": "PROTOBUF", "schema": "syntax = \"proto3\";\npackage rules;\n"});
+        project.registry.send(Method::POST, "/subjects/rules%2Frules.proto/versions", Some(stub)).await;
+
+        project.expect_right_values(&first).await;
+        project.add_to_builds("rules/rules.proto", &texts::rules("bool newer = 3;"));
+        let second = build(project, Client::ProtobufClass, &printed, "Protobuf, where ID").await;
+        project.expect_right_values(&second).await;
+    })
+    .await;
 }

@@ -21,7 +21,8 @@ async fn removed_field_shifts_the_values_of_an_older_class_that_uses_the_latest_
         let older = project.build(AvroClass, &[LOOK_UP]).await;
 
         project.write_schema("parcels-value.avsc", &texts::avro_with_id(&["city"]));
-        project.merge(&["use.latest.version: 1 FieldsShift"]).await;
+        project.workspace.expect("check --against-git HEAD --verbose", 0, "warning[FieldsShift]").await;
+        project.merge(&["; 0 warnings"]).await;
 
         assert_eq!(project.produce(&older.with("use.latest.version=true")).await["read"]["city"], "phone");
         project.expect_right_values(&older).await;
@@ -82,6 +83,27 @@ async fn import_with_only_options_needs_its_file() {
         project.write_schema("post/labels.proto", LABELS);
         assert!(!project.apply("registered").await.contains("NotFindable"));
         project.expect_right_values(&build).await;
+    })
+    .await;
+}
+
+#[tokio::test]
+async fn two_dotted_options_are_found_in_the_printed_spelling() {
+    with_project("dotted-options", async |project| {
+        const MERGED: &str = "(rules.rule).text = {min: 1, max: 64}";
+        let parcel =
+            |options| texts::protobuf(texts::IMPORT_RULES, "Parcel", &format!("string id = 1 [{options}];"), &[]);
+        project.configure("normalize: [PROTOBUF]");
+        project.write_schema("rules/rules.proto", &texts::rules(""));
+        project.write_schema("parcels-value.proto", &parcel("(rules.rule).text.min = 1, (rules.rule).text.max = 64"));
+        project.merge(&["warning[NotFindable]", MERGED]).await;
+        project.expect_not_found(&project.build(ProtobufClass, &[LOOK_UP, NORMALIZE]).await).await;
+
+        project.write_schema("parcels-value.proto", &parcel(MERGED));
+        // The registry spells the option's type with its package.
+        project.write_schema("rules/rules.proto", &texts::rules("bool newer = 3;"));
+        project.merge(&["; 0 warnings"]).await;
+        project.expect_right_values(&project.build(ProtobufClass, &[LOOK_UP, NORMALIZE]).await).await;
     })
     .await;
 }

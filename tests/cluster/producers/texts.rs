@@ -13,6 +13,17 @@ import "google/protobuf/descriptor.proto";
 extend google.protobuf.FieldOptions { bool personal = 50001; }
 "#;
 
+pub const IMPORT_RULES: &str = r#"import "rules/rules.proto";"#;
+
+/// Options like those of protovalidate.
+pub fn rules(further_field: &str) -> String {
+    format!(
+        "syntax = \"proto3\";\npackage rules;\nimport \"google/protobuf/descriptor.proto\";
+message Rule {{ Text text = 1; }}\nmessage Text {{ int32 min = 1; int32 max = 2; {further_field} }}
+extend google.protobuf.FieldOptions {{ Rule rule = 50001; }}\n"
+    )
+}
+
 pub fn avro(first_field: Value, optional: &[&str]) -> String {
     let optional = optional.iter().map(|name| json!({"name": name, "type": ["null", "string"], "default": null}));
     let fields: Vec<_> = [first_field].into_iter().chain(optional).collect();

@@ -16,8 +16,7 @@ const REPOSITORY_LAYERS: &str = "paths formats tree renderers project references
     environments cluster past coverage";
 
 /// The same within `gate`.
-const GATE_LAYERS: &str =
-    "progress remote counterexample diagnostic input matching history verdict plan report check apply lookup";
+const GATE_LAYERS: &str = "progress remote counterexample diagnostic release_table input matching history verdict plan report check apply lookup";
 
 /// Modules of one folder that import each other, directly or indirectly.
 struct Cycle {
@@ -86,7 +85,7 @@ const ACCEPTED_CYCLES: &[Cycle] = &[
     },
     Cycle {
         folder: "schema::canonical::protobuf",
-        members: "mod names normalize options statements",
+        members: "mod dotted_options names normalize options statements",
         reason: "the root runs the passes, which use its tokenizer",
     },
     Cycle {

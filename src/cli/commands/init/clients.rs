@@ -34,9 +34,6 @@ pub enum Schemas {
     All,
     Unions,
     ExceptUnions,
-    /// The registry has the file's text as it is.
-    Verbatim,
-    ExceptVerbatim,
 }
 
 pub const CLIENTS: [&Client; 4] = [&JAVA, &GO, &NODE, &PYTHON];
@@ -62,9 +59,13 @@ pub const JAVA: Client = Client {
                 &[LOOK_UP, "use.schema.id=ID"],
             )
         },
-        recipe("Protobuf on Confluent", Protobuf, &[LOOK_UP, NORMALIZE]),
-        // With an id, the serializer would still look up the imports.
-        recipe("Protobuf on Karapace and Apicurio", Protobuf, &[LOOK_UP, "use.latest.version=true"]),
+        // The record keeps the id. The last two lines only end the lookups of its imports' texts.
+        recipe(
+            "Protobuf, where ID is the id that lookup prints for the build's files",
+            Protobuf,
+            &[LOOK_UP, "use.schema.id=ID", "use.latest.version=true", "latest.compatibility.strict=false"],
+        ),
+        recipe("Protobuf on Confluent, without an id", Protobuf, &[LOOK_UP, NORMALIZE]),
         // A class without `@Schema` sends a schema that is derived from its fields, which no lookup finds.
         recipe(
             "JSON Schema",
@@ -188,27 +189,16 @@ const PYTHON: Client = Client {
     language: "Python",
     library: "confluent-kafka 2.16.2",
     build_files: &["pyproject.toml", "requirements.txt", "setup.py", "Pipfile"],
-    explanation: "`schema_id` is the id that `schema-registrar lookup` prints for the build's files, `schema_text` is the \
-                  file's text, and `Order` is a generated class.",
+    explanation: "`schema_id` is the id that `schema-registrar lookup` prints for the build's files, and `Order` is a \
+                  generated class.",
     comment: "#",
     looks_up: true,
     recipes: &[
-        Recipe {
-            schemas: Schemas::Verbatim,
-            ..recipe(
-                "Avro producer",
-                Avro,
-                &[PYTHON_PRODUCER, "serializer = AvroSerializer(client, schema_text, conf=config)"],
-            )
-        },
-        Recipe {
-            schemas: Schemas::ExceptVerbatim,
-            ..recipe(
-                "Avro producer, with shared types or normalization",
-                Avro,
-                &[PYTHON_PRODUCER, "serializer = AvroSerializer(client, client.get_schema(schema_id), conf=config)"],
-            )
-        },
+        recipe(
+            "Avro producer",
+            Avro,
+            &[PYTHON_PRODUCER, "serializer = AvroSerializer(client, client.get_schema(schema_id), conf=config)"],
+        ),
         recipe(
             "Avro reader",
             Avro,
@@ -242,22 +232,11 @@ const PYTHON: Client = Client {
             Protobuf,
             &[r#"deserializer = ProtobufDeserializer(Order, {"subject.name.strategy.type": "TOPIC"})"#],
         ),
-        Recipe {
-            schemas: Schemas::Verbatim,
-            ..recipe(
-                "JSON Schema producer",
-                Json,
-                &[PYTHON_PRODUCER, "serializer = JSONSerializer(schema_text, client, conf=config)"],
-            )
-        },
-        Recipe {
-            schemas: Schemas::ExceptVerbatim,
-            ..recipe(
-                "JSON Schema producer, with shared types or normalization",
-                Json,
-                &[PYTHON_PRODUCER, "serializer = JSONSerializer(client.get_schema(schema_id), client, conf=config)"],
-            )
-        },
+        recipe(
+            "JSON Schema producer",
+            Json,
+            &[PYTHON_PRODUCER, "serializer = JSONSerializer(client.get_schema(schema_id), client, conf=config)"],
+        ),
         recipe(
             "JSON Schema reader",
             Json,

@@ -9,8 +9,9 @@ use super::matching::SchemaFile;
 use super::rules::SubjectRule;
 use super::shared_types::Usages;
 use super::survey::{File, relative_path_text};
-use crate::api::SchemaType;
+use crate::api::{Level, SchemaType};
 use crate::compat::diff::listed;
+use crate::policy;
 use crate::reconcile::producer::java_strings::has_java_strings;
 use crate::repository::formats::plain::PlainFile;
 use crate::repository::references::imports::ImportIndex;
@@ -29,6 +30,8 @@ pub struct Recipe {
     inlines_avro_types: bool,
     /// The files that are only registered inside others.
     inlined_files: Vec<String>,
+    /// The JSON Schema files with an object that allows undeclared properties by default.
+    open_models: Vec<String>,
     /// Whether the repository has the build file of an application.
     has_applications: bool,
     needs_no_lookups: bool,
@@ -84,6 +87,8 @@ impl Recipe {
         let names = schemas.iter().map(|schema| &schema.name);
         recipe.inlined_files = names.filter(|name| usages.of(name) == Usage::Part).cloned().collect();
         recipe.inlined_files.sort();
+        recipe.open_models =
+            schemas.iter().filter(|schema| is_open_model(schema)).map(|open| open.name.clone()).collect();
         recipe.clients = clients.into_iter().map(|client| (client, recipe.groups(client, schemas, rules))).collect();
         recipe
     }
@@ -95,7 +100,7 @@ impl Recipe {
         let mut groups = Vec::<Group>::new();
         for recipe in client.recipes {
             let is_normalized = self.normalized.contains(&recipe.format);
-            for schema in written.iter().filter(|schema| is_for(recipe, schema, is_normalized)) {
+            for schema in written.iter().filter(|schema| is_for(recipe, schema)) {
                 let mut settings: Vec<_> = recipe.lines.iter().map(|line| (*line).to_owned()).collect();
                 if recipe.lines.contains(&REMOVE_JAVA_STRINGS) {
                     settings.retain(|line| line != REMOVE_JAVA_STRINGS || !with_java_strings.contains(&*schema.name));
@@ -130,6 +135,10 @@ impl Recipe {
         self.needs_no_lookups
     }
 
+    pub fn has_open_models(&self) -> bool {
+        !self.open_models.is_empty()
+    }
+
     pub fn inlines_avro_types(&self) -> bool {
         self.inlines_avro_types
     }
@@ -145,6 +154,13 @@ impl Recipe {
             lines.push(format!(
                 "Shared types without a subject: {}. If a producer writes one by itself, give it a rule.",
                 listed(&self.inlined_files)
+            ));
+        }
+        if adoption.is_none() && self.has_open_models() {
+            lines.push(format!(
+                "Open models: {}. The registry would reject each new property. On Confluent, enable compatibilityPolicy: \
+                 LENIENT in registrar.yaml. Elsewhere, set additionalProperties: false before the first version.",
+                listed(&self.open_models)
             ));
         }
         for (client, groups) in self.clients.iter().filter(|(_, groups)| !groups.is_empty()) {
@@ -197,22 +213,29 @@ fn files_with_java_strings(schemas: &[SchemaFile]) -> HashSet<&str> {
     found
 }
 
+fn is_open_model(schema: &SchemaFile) -> bool {
+    let version = || policy::Version {
+        name: String::new(),
+        schema_type: SchemaType::Json,
+        text: (*schema.body.text).into(),
+        is_from_idl: false,
+        imports: Vec::new(),
+        tags: Default::default(),
+    };
+    schema.body.schema_type == SchemaType::Json
+        && policy::first_version_advice(&version(), &[Level::Backward]).is_some()
+}
+
 fn is_union(schema: &SchemaFile) -> bool {
     schema.body.text.trim_start().starts_with('[')
 }
 
-fn is_for(recipe: &clients::Recipe, schema: &SchemaFile, is_normalized: bool) -> bool {
-    let body = &schema.body;
-    // IDL is registered as the text that it compiles to.
-    let has_shared_types = !body.uses.is_subset(&body.defines) || body.links.names_other_documents();
-    let is_verbatim = !is_normalized && !body.is_translated() && !has_shared_types;
-    body.schema_type == recipe.format
+fn is_for(recipe: &clients::Recipe, schema: &SchemaFile) -> bool {
+    schema.body.schema_type == recipe.format
         && match recipe.schemas {
             Schemas::All => true,
             Schemas::Unions => is_union(schema),
             Schemas::ExceptUnions => !is_union(schema),
-            Schemas::Verbatim => is_verbatim,
-            Schemas::ExceptVerbatim => !is_verbatim,
         }
 }
 

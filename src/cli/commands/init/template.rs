@@ -82,6 +82,10 @@ pub fn render_project_file(layout: &Layout, releases: Option<&str>, directory: &
             layout.level.map(|level| format!("compatibility: {level}")),
         ),
         (
+            "Lets Confluent accept new optional properties in an open JSON Schema.",
+            always("# compatibilityPolicy: LENIENT").filter(|_| layout.recipe.has_open_models()),
+        ),
+        (
             "The registry's global level. `check` assumes it, and `apply --global` sets it.",
             global_level.map(|level| format!("globalCompatibility: {level}")),
         ),

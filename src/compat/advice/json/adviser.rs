@@ -89,8 +89,6 @@ pub(super) struct Adviser<'a, 'v> {
     pub(super) rejected: HashSet<(Direction, String)>,
     /// A changed `$schema` has been reported.
     pub(super) is_draft_reported: bool,
-    /// The registry accepts the change.
-    pub(super) is_accepted: bool,
     /// Directions that are proven compatible.
     pub(super) proven: Breaks,
     /// Directions that may fail although the registry accepts them, including those that the level does not guarantee.
@@ -109,7 +107,6 @@ impl<'a, 'v> Adviser<'a, 'v> {
             covered: Vec::new(),
             rejected: HashSet::new(),
             is_draft_reported: false,
-            is_accepted: false,
             proven: Breaks::NOBODY,
             breaks: Breaks::NOBODY,
         }

@@ -25,7 +25,6 @@ use crate::compat::decoding::json::schemas::Side;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::finding::Finding;
 use crate::compat::model::impact::Impact;
-use crate::compat::model::levels::directions;
 use crate::compat::model::rule::json::Rule;
 use crate::schema::json::{Object, RawSchema, Schema, Value};
 use adviser::{Adviser, MAX_STEPS, Pair, Segment, covered, place_in_data};
@@ -43,7 +42,6 @@ pub(super) fn of_change(
     let mut adviser = Adviser {
         covered: reported.iter().chain(&collected).map(covered).collect(),
         rejected: rejected(compared),
-        is_accepted: !directions(change.level).iter().any(|direction| compared.holds(*direction) == Some(false)),
         ..Adviser::new(change, new, old)
     };
     for direction in BOTH {

@@ -18,9 +18,9 @@ const MAX_LEFT: usize = 1;
 type Listed<'v> = (&'v str, &'v Value<'v>);
 
 impl<'v> Adviser<'_, 'v> {
-    /// Reports likely property renames. Only for an accepted change; a rejection already names the property.
+    /// Reports likely property renames. A rejection gets them too, because its help may lead to LENIENT.
     pub(super) fn renames(&mut self, pair: &Pair<'v>, new: &'v Object<'v>, old: &'v Object<'v>) {
-        if !self.is_accepted || pair.is_negated {
+        if pair.is_negated {
             return;
         }
         let (added, removed) = (only_in(new, old), only_in(old, new));
@@ -31,20 +31,20 @@ impl<'v> Adviser<'_, 'v> {
             removed.iter().map(|removed| (describe(removed.0).concat(), *removed)).collect();
         for one in &added {
             let is_alone = added.len().max(removed.len()) <= MAX_LEFT;
-            let guessed = || {
-                removed.iter().copied().find(|removed| is_alone && likeness(&describe(one.0), &describe(removed.0)) > 0)
-            };
-            let was = spelled.remove(&describe(one.0).concat()).or_else(guessed);
-            if let Some(was) = was.filter(|was| self.may_be_one(pair, *one, *was)) {
+            let same_words = spelled.remove(&describe(one.0).concat());
+            let Some(was) = same_words.or(removed.first().copied().filter(|_| is_alone)) else { continue };
+            let (new_types, old_types) = self.types_of(pair, *one, was);
+            let is_alike = same_words.is_some() || likeness(&describe(one.0), &describe(was.0)) > 0;
+            if new_types & old_types != 0 && (is_alike || new_types == old_types) {
                 self.rename(pair, one.0, was.0);
             }
         }
     }
 
-    /// Whether the new and the old property have a type in common.
-    fn may_be_one(&mut self, pair: &Pair<'v>, (_, is): Listed<'v>, (_, was): Listed<'v>) -> bool {
+    /// The types that the new and the old property allow, as sets of bits.
+    fn types_of(&mut self, pair: &Pair<'v>, (_, is): Listed<'v>, (_, was): Listed<'v>) -> (u8, u8) {
         let (is, was) = (self.schemas.new.child(pair.new, is), self.schemas.old.child(pair.old, was));
-        self.schemas.allowed_types((Side::New, is), 0) & self.schemas.allowed_types((Side::Old, was), 0) != 0
+        (self.schemas.allowed_types((Side::New, is), 0), self.schemas.allowed_types((Side::Old, was), 0))
     }
 
     fn rename(&mut self, pair: &Pair<'v>, is: &'v str, was: &'v str) {

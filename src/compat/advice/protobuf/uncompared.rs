@@ -91,7 +91,11 @@ impl Adviser<'_> {
         let (is, was) = (ResolvedType::of(&new.field_type, self.new), ResolvedType::of(&old.field_type, self.old));
         let is_repeated = |field: &Field| field.label == Some(Label::Repeated);
         // Messages are compared by name, and unresolved types by spelling.
-        let same_type = is.is_wire_compatible(&was) && (!matches!(is, ResolvedType::Message(..)) || is.is_same(&was));
+        let is_same_name = match (&is, &was) {
+            (ResolvedType::Message(new), ResolvedType::Message(old)) => may_name_one_type(new, old),
+            _ => true,
+        };
+        let same_type = is.is_wire_compatible(&was) && is_same_name;
         if same_type {
             if is_repeated(new) != is_repeated(old) {
                 let (message, remedy) = self.cardinality_message(subject, new, old);
@@ -117,6 +121,12 @@ impl Adviser<'_> {
             format!("keep type {} and add a field with an unused number for the new type", describe(old, &was));
         self.report(Code::NotCompared, path, message, remedy);
     }
+}
+
+/// Normalization writes `Rules` as `.shop.Rules`, and the type of an extension is not resolved.
+fn may_name_one_type(one: &str, other: &str) -> bool {
+    let qualifies = |full: &str, short: &str| full.starts_with('.') && full.ends_with(&format!(".{short}"));
+    one == other || qualifies(one, other) || qualifies(other, one)
 }
 
 /// Strips the leading dot of a fully qualified name.

@@ -28,6 +28,11 @@ pub fn fixes(text: &str, difference: &Finding, direction: Direction) -> Vec<Fix>
     undone.into_iter().chain(change).collect()
 }
 
+/// Whether a message has moved to an import. Declaring it again would not compile.
+pub fn is_moved_to_import(difference: &Finding) -> bool {
+    difference.rule.of_protobuf() == Some(Rule::MessageRemoved) && difference.facts.reader.literal().starts_with('.')
+}
+
 /// Applies the edit that [`hint`] describes.
 fn apply_fix(text: &str, difference: &Finding, direction: Direction) -> Option<String> {
     let schema = outline(text).ok()?;

@@ -17,9 +17,9 @@ use std::collections::{HashMap, HashSet};
 use std::path::PathBuf;
 
 use self::ledger::{Ledger, Outcome, Write};
-use self::outcomes::{StepResults, SubjectPlans};
+use self::outcomes::SubjectPlans;
 use self::report::ReleaseReport;
-use self::search::{Attempt, Search};
+use self::search::{Attempt, Search, StepResults};
 use self::steps::{Step, StepBuilder};
 use self::texts::TextReader;
 use self::timeline::{Release, Timeline, TimelineReader};

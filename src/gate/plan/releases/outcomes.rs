@@ -4,7 +4,7 @@ use std::collections::{BTreeSet, HashMap};
 
 use super::ledger::{Ledger, Outcome, Write};
 use super::order::HEAD;
-use super::search::rejection;
+use super::search::{StepResults, rejection};
 use super::steps::StepId;
 use super::texts::{Found, ReleasedText};
 use super::timeline::Timeline;
@@ -15,9 +15,6 @@ use crate::gate::release_table::Omission;
 use crate::reconcile::dry_run::one_shot::Planned;
 use crate::reconcile::dry_run::prediction::ExpectedAction;
 use crate::repository::past::revision::{PlacedSchema, is_new_version};
-
-/// For each step, why it is left out. None if it is written.
-pub type StepResults = HashMap<StepId, Option<Omission>>;
 
 /// What the plan does with each subject.
 pub struct SubjectPlans<'a> {

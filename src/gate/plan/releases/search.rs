@@ -7,7 +7,6 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 use std::sync::Arc;
 
 use super::order::Role;
-use super::outcomes::StepResults;
 use super::steps::{Progress, Step, StepId};
 use crate::api::{LastApplied, ManagedKind, Reason, Schema};
 use crate::compat::advice::Code;
@@ -29,6 +28,9 @@ use crate::repository::past::revision::PlacedSchema;
 use crate::schema::Version;
 
 type Omissions = HashMap<StepId, Omission>;
+
+/// For each step, why it is left out. None if it is written.
+pub type StepResults = HashMap<StepId, Option<Omission>>;
 
 /// The dry run of a step that passes.
 #[derive(Clone)]

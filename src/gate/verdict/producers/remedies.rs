@@ -47,9 +47,6 @@ fn remedy_in_project(obstacle: &LookupProblem, placed: &PlacedSchema) -> Option<
         LookupProblem::MissedByRegistry { .. } if keeps_references_despite_inlining(placed) => {
             "set use.schema.id in those producers to the id of their own version".to_owned()
         }
-        LookupProblem::ImportWithoutReference { .. } => {
-            "copy the file that your build uses to that path, below a directory of include in registrar.yaml".to_owned()
-        }
         LookupProblem::SurplusReference { name } => {
             format!("in registrar.yaml, add {name:?} to exclude, or remove it from the references of its rule")
         }

@@ -146,6 +146,13 @@ pub async fn invalid(message: String, target: &Target) -> Answer {
 
 /// Adds a known cause to the registry's error message.
 pub fn explain_failure(message: String, target: &Target) -> String {
+    let Candidate { schema_type, text, .. } = &target.candidate;
+    if *schema_type == SchemaType::Protobuf
+        && target.session.quirks().needs_ascii_in_protobuf
+        && let Some((index, _)) = text.lines().enumerate().find(|(_, line)| !line.is_ascii())
+    {
+        return format!("it takes only ASCII in Protobuf, even in a comment, so edit line {}", index + 1);
+    }
     if target.has_unsupported_draft() {
         return format!("it compares JSON Schema only up to draft 7; registry message: {message}");
     }

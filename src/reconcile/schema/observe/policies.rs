@@ -219,10 +219,10 @@ async fn first_version_advice(scope: &PolicyScope, observed: &Observed, target: 
     let session = &target.session;
     let declared = &observed.settings.levels;
     let is_json = target.candidate.schema_type == SchemaType::Json;
-    // No advice for keys, or where the registry's JSON rules are unknown. Nor in the `apply` command (volatile
-    // statuses), which registers the version at once.
+    // No advice for keys, or where the registry's JSON rules are unknown. The `apply` command (volatile statuses)
+    // registers the version at once, after which only a JSON Schema has a remedy.
     if scope.is_key
-        || session.env.has_volatile_statuses
+        || (session.env.has_volatile_statuses && !is_json)
         || (is_json && !session.profile().profile.judges(SchemaType::Json))
     {
         return None;

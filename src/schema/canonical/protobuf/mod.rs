@@ -1,5 +1,6 @@
 //! The canonical form of a Protobuf text: its tokens, and its statements in a fixed order and spelling.
 
+mod dotted_options;
 mod names;
 mod normalize;
 mod options;
@@ -9,6 +10,7 @@ use crate::schema::protobuf::Scalar;
 use crate::schema::protobuf::scanner::{NotClosed, Scanner};
 use crate::schema::text::{MAX_DEPTH, TextError};
 
+pub(crate) use dotted_options::merged_spelling_of_dotted_options;
 pub(crate) use names::DeclaredNames;
 pub(crate) use normalize::canonical;
 

@@ -3,6 +3,7 @@
 mod applied_ref;
 mod bad_days;
 mod bindings;
+mod generated_texts;
 mod history;
 mod inlined_types;
 mod input;

@@ -199,3 +199,13 @@ async fn plan_of_a_late_tag_agrees_with_its_job() {
     setting.in_clone("v1.1.0", "", &format!("{plan}{FLAG}"), 1, "do not publish it").await;
     setting.promote("v1.1.0", 1, "do not publish it").await;
 }
+
+#[tokio::test]
+async fn job_of_a_deleted_tag_writes_no_unmerged_draft() {
+    let setting = Setting::with_workflow().await;
+    setting.workspace.git("checkout --quiet -b draft");
+    setting.publish("v1.1.0", B);
+    let command = format!("git push --quiet origin :v1.1.0 && {}", command_of_guide());
+    setting.in_clone("v1.1.0", "", &command, 0, "only checks").await;
+    assert_eq!(setting.sizes("orders-value"), [1]);
+}

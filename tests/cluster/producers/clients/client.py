@@ -27,7 +27,7 @@ def message_class(job):
 def run_lines(job):
     scope = vars(schema_registry) | vars(avro) | vars(json_schema) | vars(protobuf)
     client = schema_registry.SchemaRegistryClient({"url": job["url"], "max.retries": 0})
-    scope |= {"client": client, "schema_id": job["id"], "schema_text": job["text"], "Order": message_class(job)}
+    scope |= {"client": client, "schema_id": job["id"], "Order": message_class(job)}
     exec(job["lines"], scope)  # noqa: S102
     return scope
 
