@@ -132,7 +132,7 @@ fn finds_the_json_schema_changes_that_break_a_consumer(
 #[case::forbidden(
     ["<>,'additionalProperties':false", "<'a':S>", "<'a':S>,'additionalProperties':false"],
     r#"does not allow field "a", which this version writes"#,
-    ["leave out the field", "declare the field"]
+    ["leave out the field", "declare the field, or remove additionalProperties: false if the code ignores unknown fields, as zod does"]
 )]
 #[case::map(
     ["<>,'additionalProperties':false", "<>,'additionalProperties':S", "<>"],

@@ -43,7 +43,7 @@ fn hints_at(schema_type: SchemaType, level: Level, versions: &[&str], new: &str)
 #[case::property_removed_from_closed(
     r#"{"properties":{"a":{"type":"string"},"b":{"type":"object"}},"required":["b"],"additionalProperties":false}"#,
     r#"{"properties":{"a":{"type":"string"}},"additionalProperties":false}"#,
-    r#"keep property "b""#
+    r#"if no reader validates old records against this schema, set compatibilityPolicy: LENIENT in a SubjectConfig; otherwise keep property "b""#
 )]
 #[case::removed_property_conflicts_with_additional(
     r#"{"properties":{"a":{"type":"integer"}},"additionalProperties":{"type":"string"}}"#,

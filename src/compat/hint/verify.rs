@@ -130,7 +130,8 @@ impl<'a, 'e> FixVerifier<'a, 'e> {
         let edit = edit?;
         let is_removal = difference.rule.of_json() == Some(Rule::Listed(Part::Property, Listing::RemovedFromClosed));
         let has_lenient = self.terms.profile.json.is_some_and(|rules| rules.has_lenient);
-        let is_offered = is_removal && has_lenient && *direction == Direction::Backward;
+        let is_only_backward = !directions(self.terms.level).contains(&Direction::Forward);
+        let is_offered = is_removal && has_lenient && is_only_backward && *direction == Direction::Backward;
         Some(if is_offered {
             VerifiedFix { hint: format!("{SET_POLICY}; otherwise {}", edit.hint), ..edit }
         } else {

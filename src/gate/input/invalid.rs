@@ -101,7 +101,11 @@ fn missing_import(snapshot: &Snapshot) -> Option<SchemaError> {
     let error = protobuf::parse(text, &borrowed(&snapshot.references), Reading::New).err()?;
     let protobuf::ParseError::Undefined { name, .. } = error else { return None };
 
-    let remedy = if snapshot.resource.source.plain.is_some() {
+    let is_plain = snapshot.resource.source.plain.is_some();
+    // The subject of that path is shared, and may hold only a stub.
+    let remedy = if is_plain && missing.iter().all(|path| path.ends_with("validate/validate.proto")) {
+        "copy the file below a directory of include, and give it a subject of your own in a rule"
+    } else if is_plain {
         "add the file, or list the directory that the import is relative to in registrar.yaml or in a valid buf.yaml; \
          if only the registry has it, list it under references in a rule"
     } else {

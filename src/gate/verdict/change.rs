@@ -3,6 +3,8 @@
 use serde::Serialize;
 
 use crate::api::{BrokenConsumer, Level};
+use crate::codes::Audience;
+use crate::compat::advice::Code;
 use crate::gate::diagnostic::{Diagnostic, Severity, environments_suffix};
 use crate::reconcile::producer::obstacle::LookupProblem;
 use crate::reconcile::settings::LevelChange;
@@ -165,12 +167,20 @@ impl Change {
         self.findings.iter().any(|finding| finding.severity == Severity::Error)
     }
 
-    /// Whether the help of its first violation has the override. The policy LENIENT is the better way.
+    /// Whether the help leads with the override, because nothing speaks against it. An override permits the whole text.
     pub fn leads_with_override(&self) -> bool {
-        let mut hints = self.findings.iter().filter_map(|finding| finding.hint.as_ref());
-        let has_other_way =
-            self.first_step.is_some() || hints.any(|hint| hint.contains("LENIENT") || hint.contains("acknowledge"));
-        self.keeps_data_valid && self.is_incompatible && self.offer.is_some() && !has_other_way
+        let is_objection = |finding: &Diagnostic| {
+            let is_about_data =
+                finding.code.parse::<Code>().is_ok_and(|code| code.finding().audience == Audience::Author);
+            !finding.is_violation && (finding.severity == Severity::Error || is_about_data)
+        };
+        let mut violations = self.findings.iter().filter(|finding| finding.is_violation);
+        let passes_if_lenient = violations
+            .all(|finding| finding.hint.as_ref().is_some_and(|hint| hint.contains("compatibilityPolicy: LENIENT")));
+        let has_better_way = self.first_step.is_some() || passes_if_lenient;
+        let is_harmless =
+            self.keeps_data_valid && self.broken_consumers.is_empty() && !self.findings.iter().any(is_objection);
+        is_harmless && self.offer.is_some() && !has_better_way
     }
 
     pub fn warn(&mut self, code: &str, message: String, location: Location) {

@@ -123,6 +123,8 @@ pub fn explain(
         let offers: Vec<_> =
             past.suspects.iter().map(|suspect| offer_of_acknowledgement(suspect, placed, head)).collect();
         let mut hint = Some(offers.join("; "));
+        // An override would name the rejected text.
+        entry.keeps_data_valid = false;
         // The hints and the advice would all lead back to a rejected text.
         entry.findings.retain(|finding| finding.code.parse::<Code>().is_err());
         for violation in entry.findings.iter_mut().filter(|finding| finding.is_violation) {

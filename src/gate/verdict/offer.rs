@@ -113,7 +113,7 @@ pub fn mark_if_denied(PlacedSchema { catalog, resource, subject, .. }: &PlacedSc
     if has_foreign_level || catalog.denies_override(resource, subject) {
         offer.instruction =
             "this namespace may not use an override; change the schema, or ask the registry's owner for \
-             allow: {overrides: true} in its access rule, and add this one:"
+             allow: {override: true} in its access rule, and add this one:"
                 .to_owned();
     }
 }

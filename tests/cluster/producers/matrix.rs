@@ -93,12 +93,7 @@ async fn first_version_edit_and_revert(row: &Row, project: &mut Project) {
     project.expect_right_values(&first).await;
 
     row.write(project, &["note"]);
-    let expected = match row.heading {
-        "A union" => "warning[FieldsShift]",
-        // Readers with a closed JSON Schema reject the new property.
-        "JSON Schema" => "1 LatestClients",
-        _ => NO_WARNINGS,
-    };
+    let expected = if row.heading == "A union" { "warning[FieldsShift]" } else { NO_WARNINGS };
     project.merge(&[expected]).await;
     let second = row.build(project, &printed).await;
     project.expect_right_values(&second).await;

@@ -10,6 +10,7 @@ use super::texts::{self, AVRO_FEE};
 
 const MISSED: &str = "warning[NotFindable]: the lookups of Confluent's Java and Python serializers do not find";
 const NO_WARNINGS: &str = "; 0 warnings";
+const OPTIONS: &str = "buf/validate/validate.proto";
 const SCHEMAS: [&str; 6] = ["shared_type", "json", "options", "comment", "map", "import"];
 
 fn write(project: &mut Project, schema: &str, optional: &[&str]) -> (Client, &'static str) {
@@ -137,19 +138,24 @@ async fn older_protobuf_build_survives_an_override(#[case] server: Server<'_>, #
 #[tokio::test]
 async fn one_stub_serves_every_version_of_foreign_options(#[case] server: Server<'_>, #[case] name: &str) {
     with_project_on(server, name, async |project| {
-        project.write_schema("rules/rules.proto", &texts::rules(""));
-        let text = texts::protobuf(texts::IMPORT_RULES, "Parcel", "string id = 1 [(rules.rule).text.min = 1];", &[]);
+        project.write_schema(OPTIONS, &texts::rules(""));
+        let text = texts::protobuf(
+            &format!("import {OPTIONS:?};"),
+            "Parcel",
+            "string id = 1 [(rules.rule).text.min = 1];",
+            &[],
+        );
         project.write_schema("parcels-value.proto", &text);
-        let printed = project.workspace.expect("init", 0, "left out, because only its options are used").await;
+        let printed = project.workspace.expect("init", 0, "left out, because it has another owner's options").await;
         project.apply("register a stub").await;
         let first = build(project, Client::ProtobufClass, &printed, "Protobuf, where ID").await;
         project.expect_not_found(&first).await;
 
         let stub = json!({"schemaType": "PROTOBUF", "schema": "syntax = \"proto3\";\npackage rules;\n"});
-        project.registry.send(Method::POST, "/subjects/rules%2Frules.proto/versions", Some(stub)).await;
+        project.registry.send(Method::POST, "/subjects/buf%2Fvalidate%2Fvalidate.proto/versions", Some(stub)).await;
 
         project.expect_right_values(&first).await;
-        project.add_to_builds("rules/rules.proto", &texts::rules("bool newer = 3;"));
+        project.add_to_builds(OPTIONS, &texts::rules("bool newer = 3;"));
         let second = build(project, Client::ProtobufClass, &printed, "Protobuf, where ID").await;
         project.expect_right_values(&second).await;
     })

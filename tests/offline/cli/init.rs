@@ -126,12 +126,12 @@ async fn init_names_a_schema_whose_extension_is_not_read() {
 }
 
 #[tokio::test]
-async fn json_schema_with_a_reference_gets_the_python_line_for_shared_types() {
+async fn json_schema_with_a_reference_gets_no_rule_for_the_referenced_file() {
     let order = json!({"type": "object", "properties": {"size": {"$ref": "size.json"}}}).to_string();
     let files = [("schemas/orders-value.json", &*order), ("schemas/size.json", &json_schema("string"))];
     let workspace = committed(&[files[0], files[1], ("requirements.txt", "")]);
 
-    let printed = workspace.expect("init", 0, "with shared types or normalization: schemas/orders-value.json").await;
+    let printed = workspace.expect("init", 0, "client.get_schema(schema_id)").await;
 
     assert!(!printed.contains("only its file name") && !workspace.read("registrar.yaml").contains("size.json"));
 }

@@ -222,7 +222,9 @@ fn is_open_model(schema: &SchemaFile) -> bool {
         imports: Vec::new(),
         tags: Default::default(),
     };
+    let is_key = schema.path.file_stem().is_some_and(|stem| stem.to_string_lossy().ends_with("-key"));
     schema.body.schema_type == SchemaType::Json
+        && !is_key
         && policy::first_version_advice(&version(), &[Level::Backward]).is_some()
 }
 

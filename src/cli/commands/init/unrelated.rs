@@ -3,17 +3,22 @@
 
 use std::collections::{HashMap, HashSet};
 use std::path::{Path, PathBuf};
+use std::sync::LazyLock;
+
+use regex::Regex;
 
 use super::survey::{ExistingResources, File};
 use crate::api::SchemaType;
 use crate::repository::formats::plain::SchemaBody;
 use crate::repository::paths;
 use crate::repository::project::names_a_subject;
-use crate::schema::protobuf::{self, Body, FieldType, Message};
 
 const GRPC: &str = "it belongs to a gRPC service; remove it from exclude if it is also sent to Kafka";
-const OPTIONS: &str = "only its options are used, and teams with other versions of it would share its subject";
+const OPTIONS: &str =
+    "it has another owner's options, whose subject all teams share; remove it from exclude if you use its types";
 const NO_SUBJECT: &str = "nothing ties this JSON Schema to a subject; remove it from exclude if it has one";
+
+const FOREIGN_OPTIONS: [&str; 2] = ["validate/validate.proto", "gogoproto/gogo.proto"];
 
 /// Each file with the reason. Avro has hardly any other use, so it is never among them.
 pub fn unrelated_files(files: &[File], existing: &ExistingResources) -> HashMap<PathBuf, &'static str> {
@@ -35,7 +40,7 @@ pub fn unrelated_files(files: &[File], existing: &ExistingResources) -> HashMap<
             || services.iter().any(|(file, service)| paths::parent(file) == paths::parent(path) || uses(service, path));
         let importers = || all.iter().filter(|(_, user)| uses(user, path));
         match body.schema_type {
-            SchemaType::Protobuf if has_foreign_options(body, importers().map(|(_, user)| *user)) => Some(OPTIONS),
+            _ if FOREIGN_OPTIONS.iter().any(|known| path.ends_with(known)) => Some(OPTIONS),
             _ if !existing.has_written_schemas => {
                 (declares_a_service(body) && importers().count() == 0).then_some(GRPC)
             }
@@ -51,29 +56,6 @@ pub fn unrelated_files(files: &[File], existing: &ExistingResources) -> HashMap<
 }
 
 fn declares_a_service(body: &SchemaBody) -> bool {
-    body.schema_type == SchemaType::Protobuf && body.text.lines().any(|line| line.trim_start().starts_with("service "))
-}
-
-/// Whether a file defines options for files of another top-level package, none of which uses one of its types.
-fn has_foreign_options<'a>(body: &SchemaBody, importers: impl Iterator<Item = &'a SchemaBody>) -> bool {
-    let Some(file) = body.text.contains("extend").then(|| protobuf::outline(&body.text).ok()).flatten() else {
-        return false;
-    };
-    let package = &*file.main().package;
-    let owner = |package: &str| package.split('.').next().map(str::to_owned);
-    let is_own_type = |field_type: &FieldType| {
-        let value = if let FieldType::Map(entry) = field_type { &entry.1 } else { field_type };
-        matches!(value, FieldType::Named(named) if named.written.trim_start_matches('.').starts_with(&format!("{package}.")))
-    };
-    let uses_only_options = |user: &protobuf::Schema| {
-        let has_type = |message: &Message| message.all_fields().any(|field| is_own_type(&field.field_type));
-        owner(&user.main().package) != owner(package)
-            && !user
-                .definitions()
-                .any(|definition| matches!(&definition.body, Body::Message(message) if has_type(message)))
-    };
-    let users: Option<Vec<_>> = importers.map(|user| protobuf::outline(&user.text).ok()).collect();
-    !package.is_empty()
-        && file.main().extensions.iter().any(|extension| extension.extended.ends_with("Options"))
-        && users.is_some_and(|users| !users.is_empty() && users.iter().all(uses_only_options))
+    static SERVICE: LazyLock<Option<Regex>> = LazyLock::new(|| Regex::new(r"(?m)^\s*service\s+\w+\s*\{").ok());
+    body.schema_type == SchemaType::Protobuf && SERVICE.as_ref().is_some_and(|service| service.is_match(&body.text))
 }

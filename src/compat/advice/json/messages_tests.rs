@@ -69,15 +69,11 @@ fn remedy_suggests_removing_a_new_property_or_pattern(#[case] old: &str, #[case]
 }
 
 #[rstest]
-#[case::different_case_style("first_name", "firstName", true)]
-#[case::suffix_dropped("phone_number", "phone", true)]
-#[case::prefix_dropped("customer_mail", "mail", true)]
-#[case::unrelated_names("note", "total", false)]
-fn similar_property_names_are_reported_as_a_possible_rename(
-    #[case] was: &str,
-    #[case] is: &str,
-    #[case] is_reported: bool,
-) {
+#[case::different_case_style("first_name", "firstName")]
+#[case::suffix_dropped("phone_number", "phone")]
+#[case::prefix_dropped("customer_mail", "mail")]
+#[case::unrelated_names("note", "total")]
+fn replaced_property_of_the_same_type_is_a_possible_rename(#[case] was: &str, #[case] is: &str) {
     let of = |name: &str| {
         format!(
             r#"{{"type":"object","properties":{{"{name}":{{"type":"string"}}}},"additionalProperties":{{"type":"string"}}}}"#
@@ -88,8 +84,7 @@ fn similar_property_names_are_reported_as_a_possible_rename(
          find the values that version 3 wrote as {was:?}"
     );
     let remedy = format!("keep the name {was:?}, or acknowledge this advice if the properties are unrelated");
-    let expected = if is_reported { vec![(message, remedy)] } else { Vec::new() };
-    assert_eq!(said(&json(&of(was), &of(is)).at(Level::Full)), expected);
+    assert_eq!(said(&json(&of(was), &of(is)).at(Level::Full)), [(message, remedy)]);
 }
 
 #[test]

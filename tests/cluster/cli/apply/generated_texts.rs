@@ -2,6 +2,7 @@
 
 use rstest::rstest;
 use test_support::fake::{Answer, Fault};
+use test_support::harness::workspace::consumer;
 
 use super::*;
 
@@ -55,7 +56,7 @@ async fn override_under_a_transitive_level_names_the_ways_out() {
 
 #[rstest]
 #[case::lenient(&OPEN.replace(r#""id":"#, r#""note": {"type": "string"}, "id":"#), "compatibilityPolicies: [LENIENT]")]
-#[case::override_(&with_typed_constant(), "allow: {overrides: true}")]
+#[case::override_(&with_typed_constant(), "override: true")]
 #[tokio::test]
 async fn way_that_the_access_rules_forbid_names_the_platforms_line(#[case] text: &str, #[case] line: &str) {
     let setting = committed("registryRef: {kind: ClusterSchemaRegistry, name: main}", JSON, OPEN).await;
@@ -63,7 +64,17 @@ async fn way_that_the_access_rules_forbid_names_the_platforms_line(#[case] text:
     setting.workspace.write("platform.yaml", resource("ClusterSchemaRegistry", "main", rule));
     setting.workspace.commit();
     setting.workspace.write(JSON, text);
-    setting.workspace.expect(CHECK, 1, line).await;
+    let output = setting.workspace.expect(CHECK, 1, &format!("allow: {{{line}}}")).await;
+
+    let permitting = rule.replace("levels:", &format!("{line}, levels:"));
+    setting.workspace.write("platform.yaml", resource("ClusterSchemaRegistry", "main", &permitting));
+    let key = match output.split_once("- {subject").and_then(|(_, rest)| rest.split_once('}')) {
+        Some((entry, _)) => format!("overrides: [{{subject{entry}}}]"),
+        None => "compatibilityPolicy: LENIENT".to_owned(),
+    };
+    setting.workspace.write("registrar.yaml", setting.workspace.read("registrar.yaml") + &key);
+
+    setting.workspace.expect(CHECK, 0, "").await;
 }
 
 #[tokio::test]
@@ -115,7 +126,50 @@ async fn karapaces_error_for_a_comment_outside_ascii_names_the_line() {
 async fn consumer_with_a_closed_export_is_told_to_open_it() {
     let closed = OPEN.replacen('{', r#"{"additionalProperties": false, "#, 1);
     let setting = committed("", JSON, &closed.replace(r#""id":"#, r#""note": {"type": "string"}, "id":"#)).await;
-    let reader = test_support::harness::workspace::consumer("web", "orders-value", "schemaType: JSON", &closed);
+    let reader = consumer("web", "orders-value", "schemaType: JSON", &closed);
     setting.workspace.write("consumer.yaml", reader);
     setting.workspace.expect(CHECK, 1, "remove additionalProperties: false").await;
+}
+
+#[rstest]
+#[case::renamed_property(&with_typed_constant().replace(r#""id""#, r#""number""#), "compatibilityPolicy: LENIENT", None)]
+#[case::blocking_consumer(
+    r#"{"type": "object", "properties": {"via": {"const": "web", "type": "string"}}}"#,
+    "",
+    Some(OPEN)
+)]
+#[tokio::test]
+async fn override_does_not_lead_if_it_would_permit_more(
+    #[case] text: &str,
+    #[case] settings: &str,
+    #[case] reader: Option<&str>,
+) {
+    let required = |text: &str| text.replacen('{', r#"{"required": ["id"], "#, 1);
+    let setting = committed(settings, JSON, &if reader.is_some() { required(OPEN) } else { OPEN.to_owned() }).await;
+    if let Some(reader) = reader {
+        let spec = "schemaType: JSON, enforcement: Block";
+        setting.workspace.write("web.yaml", consumer("web", "orders-value", spec, &required(reader)));
+        setting.workspace.commit();
+    }
+    setting.workspace.write(JSON, text);
+    assert!(!setting.workspace.expect(CHECK, 1, "TYPE_CHANGED").await.contains("fingerprint"));
+}
+
+#[tokio::test]
+async fn init_keeps_a_teams_own_options_and_a_file_whose_comment_mentions_a_service() {
+    let workspace = Workspace::new();
+    let options =
+        "import \"google/protobuf/descriptor.proto\"; extend google.protobuf.FieldOptions { bool own = 50001; }";
+    workspace.write("proto/acme/options.proto", format!("syntax = \"proto3\"; package acme; {options}"));
+    let log = "import \"acme/options.proto\";\n/* The\nservice that wrote it */\nmessage Log { int32 a = 1; }";
+    workspace.write("proto/shop/log.proto", format!("{HEADER}{log}"));
+    assert!(!workspace.expect("init", 0, "2 schema files").await.contains("left out"));
+}
+
+#[tokio::test]
+async fn file_that_extends_protovalidate_is_not_sent_to_the_stub() {
+    let text =
+        format!("{HEADER}import \"buf/validate/validate.proto\";\nmessage Order {{ buf.validate.Violation why = 1; }}");
+    let setting = committed("", PROTO, &text).await;
+    assert!(!setting.workspace.expect("check", 1, "a subject of your own").await.contains("references"));
 }

@@ -49,11 +49,11 @@ async fn an_override_names_the_level_that_apply_needs(#[case] level: &str, #[cas
 }
 
 #[rstest::rstest]
-#[case::record("RECORD", "", 0, "1 FieldsShift; --verbose")]
+#[case::record("RECORD", "", 0, "1 changed; 0 warnings")]
 #[case::union("[RECORD]", "", 0, r#"has the position that "phone" had"#)]
 #[case::policy("RECORD", "policies: [{name: positions, enforcement: Block, failOn: [FieldsShift]}]", 1, "positions")]
 #[tokio::test]
-async fn a_shifted_field_is_one_line_except_in_a_union(
+async fn a_shifted_field_needs_verbose_except_in_a_union(
     #[case] template: &str,
     #[case] policies: &str,
     #[case] code: i32,

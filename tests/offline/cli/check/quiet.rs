@@ -68,7 +68,7 @@ async fn warning_on_a_shared_type_is_printed_and_counted_once(#[case] format: &s
 
     let warnings: Vec<_> = output.lines().filter(|line| line.contains(marker)).collect();
     assert!(warnings.len() == 1 && warnings[0].contains("status.avsc"), "{output}");
-    assert!(output.contains("this affects 3 Schemas") && output.contains("3 LatestClients"), "{output}");
+    assert!(output.contains("this affects 3 Schemas") && !output.contains("LatestClients"), "{output}");
 }
 
 #[tokio::test]
