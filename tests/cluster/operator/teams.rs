@@ -106,7 +106,9 @@ async fn forgotten_registry_ref_is_corrected_in_place_and_is_then_immutable() {
 
     // The revert is refused, even while the registry resource is missing.
     repository.write("schemas.yaml", yaml(&forgotten));
-    repository.expect("check --against-git HEAD --cluster", 1, "registryRef is immutable; restore it, or remove").await;
+    repository
+        .expect("check --against-git HEAD --cluster", 1, "registryRef is immutable; restore it, or take two")
+        .await;
     repository.commit();
     repository.write("schemas.yaml", yaml(&corrected));
     repository.expect("check --against-git HEAD --cluster", 0, "0 warnings").await;
