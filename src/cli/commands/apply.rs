@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use super::check::CheckArguments;
 use crate::cli::output;
-use crate::cli::output::render::render_report;
+use crate::cli::output::render::{Format, render_report};
 use crate::gate::history::applied_ref::{AppliedRef, WriteRight};
 use crate::gate::history::tags;
 use crate::gate::history::trigger::Trigger;
@@ -114,7 +114,10 @@ pub fn run(arguments: &ApplyArguments) -> Result<u8, CommandError> {
         _ => Ok(None),
     };
     report.notes.extend(advanced.iter().flatten().cloned());
-    output::print(&render_report(&report, input.output)?)?;
+    // A refusal has only the table of the releases, without which the other formats would look clean.
+    if report.error.is_none() || !report.entries.is_empty() || matches!(input.output, Format::Human | Format::Json) {
+        output::print(&render_report(&report, input.output)?)?;
+    }
     report.error.map_or(advanced.map(|_| code), Err)
 }
 

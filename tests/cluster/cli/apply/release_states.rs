@@ -355,4 +355,5 @@ async fn refusal_stands_beside_the_table_in_json() {
     let report = setting.workspace.report(&setting.line("")).await;
     assert!(report["notes"].to_string().contains("the registry is empty"), "{report}");
     assert_eq!(report["releases"][0]["state"], "missing");
+    assert_eq!(setting.workspace.pipe(&setting.line("-o junit"), "").await.stdout, "");
 }
