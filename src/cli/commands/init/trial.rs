@@ -36,7 +36,7 @@ pub fn unresolved_imports(text: &str, top: &Path) -> Result<BTreeSet<String>, Co
                      import a path of its own."
                 ))),
                 None => drop(problems.insert(format!(
-                    "The import {import:?} is not registered from here. If it has only options, as protovalidate does, do not copy \
+                    "The import {import:?} has no file to register. If it has only options, as protovalidate does, do not copy \
                      it; Java producers then need a stub, as the clients guide shows. Otherwise add it below an include \
                      directory, or name its subject under a rule's references."
                 ))),

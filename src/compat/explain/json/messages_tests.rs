@@ -224,7 +224,7 @@ const BREAKING: &[[&str; 5]] = &[
     ["PROPERTY_REMOVED_FROM_CLOSED_CONTENT_MODEL",
         r#"{"properties":{"b":{}},"patternProperties":{"^x":{}}}"#, r#"{"patternProperties":{"^x":{}}}"#,
         r#"property "a.b" is declared in version 3 but not in this schema, which the registry rejects although all data stays valid"#,
-        r#"keep property "a.b""#],
+        r#"if no reader validates old records against this schema, set compatibilityPolicy: LENIENT in a SubjectConfig; otherwise keep property "a.b""#],
     ["PROPERTY_REMOVED_NOT_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL",
         r#"{"properties":{"b":{"type":"number"}},"additionalProperties":{"type":"string"}}"#, r#"{"additionalProperties":{"type":"string"}}"#,
         r#"property "a.b" of version 3 is missing in this schema, which does not accept all of its values as an undeclared property, so this schema rejects data that version 3 allows"#,
