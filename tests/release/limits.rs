@@ -58,8 +58,8 @@ fn huge_or_malformed_files_get_a_clear_exit_code_and_message() {
         ("numbers.json", &|| format!("[{}1]", "1,".repeat(4_000_000)), 0, "skipped"),
         ("huge.json", &|| objects(9 << 20), 0, "skipped (larger than 64 MiB)"),
         ("huge.avsc", &|| objects(2 << 20), 2, "larger than the limit of 8 MiB"),
-        ("large.avsc", &|| objects(1_000_000), 1, "at most 524288"),
-        ("large.jsonschema", &|| format!("{{\"enum\": {}}}", objects(1_000_000)), 1, "at most 524288"),
+        ("large.avsc", &|| objects(1_000_000), 1, "may have 524288"),
+        ("large.jsonschema", &|| format!("{{\"enum\": {}}}", objects(1_000_000)), 1, "may have 524288"),
         (
             "list.json",
             &|| format!("{{\"apiVersion\": \"schemaregistrar.dev/v1alpha1\", \"items\": {}}}", objects(7 << 20)),
