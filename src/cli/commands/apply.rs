@@ -99,7 +99,8 @@ pub fn run(arguments: &ApplyArguments) -> Result<u8, CommandError> {
             options.against_git = applied_ref.default_revision();
         }
         let is_plan = false;
-        let report = Report { warnings: vec![warning.clone()], ..check::run(&options, is_plan, &connect)? };
+        let mut report = check::run(&options, is_plan, &connect)?;
+        report.warnings.insert(0, warning.clone());
         output::print(&render_report(&report, input.output)?)?;
         return Ok(report.exit_code(is_plan));
     }
