@@ -11,10 +11,17 @@ fn rules(documents: &[Value]) -> Vec<Value> {
     the("PrometheusRule", documents)["spec"]["groups"][0]["rules"].as_array().expect("a list of rules").clone()
 }
 
+#[rstest::rstest]
+#[case::of_0_6("0176c93d")]
+#[case::of_0_7("2c68fc68")]
 #[tokio::test]
-async fn released_alerts_keep_their_conditions_and_labels() {
-    let released = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/cluster/chart/released/0176c93d.tgz");
-    let released = rules(&documents(&harness::helm_offline(&["template", "demo", released, ALERTS]).await.ok()));
+async fn released_alerts_keep_their_conditions_and_labels(#[case] commit: &str) {
+    let released = format!("{}/tests/cluster/chart/released/{commit}.tgz", env!("CARGO_MANIFEST_DIR"));
+    let mut released = rules(&documents(&harness::helm_offline(&["template", "demo", &released, ALERTS]).await.ok()));
+    // The links depend on the project's address.
+    for rule in &mut released {
+        rule["annotations"].as_object_mut().unwrap().remove("runbook_url");
+    }
 
     let mut current = rules(&rendered(&[ALERTS, "--set=monitoring.runbookUrl=null"]).await);
 

@@ -120,11 +120,19 @@ async fn hardened_operator_reads_only_its_own_secrets_and_is_never_forbidden() {
 }
 
 /// Helm then keeps the released values, which lack the newer keys.
+#[rstest]
+#[case::from_0_6("0176c93d", "0.6.0", "yes")]
+#[case::from_0_7("2c68fc68", "0.7.0", "no")]
 #[tokio::test]
-async fn upgrade_with_reused_values_keeps_the_account_and_narrows_its_rights() {
+async fn upgrade_with_reused_values_keeps_the_account_with_narrow_rights(
+    #[case] commit: &str,
+    #[case] version: &str,
+    #[case] read_all_secrets: &str,
+) {
     let _turn = turn().await;
     let server = ApiServer::start("chart-reuse").await;
-    let released = format!("{ROOT}/tests/cluster/chart/released/0176c93d.tgz");
+    let released = format!("{ROOT}/tests/cluster/chart/released/{commit}.tgz");
+    let same_image = format!("--set=image.tag={version}");
     let helm = async |command: &str, chart: &str, flags: &[&str]| {
         server.helm(&[&[command, release::NAME, chart, "--namespace", release::NAME], flags].concat()).await.ok()
     };
@@ -135,10 +143,10 @@ async fn upgrade_with_reused_values_keeps_the_account_and_narrows_its_rights() {
         server.kubectl(&["get", kinds, selector, "--all-namespaces", pod], "").await.ok()
     };
     helm("install", &released, &["--create-namespace", "--set=denyNamespacedRegistries=true"]).await;
-    until_secrets_are_readable(&server, "kube-system", "yes").await;
+    until_secrets_are_readable(&server, "kube-system", read_all_secrets).await;
     let before = objects().await;
 
-    helm("upgrade", &chart(), &["--reuse-values", "--set=image.tag=0.6.0"]).await;
+    helm("upgrade", &chart(), &["--reuse-values", &same_image]).await;
 
     assert_eq!(objects().await, before);
     until_secrets_are_readable(&server, "kube-system", "no").await;
@@ -147,7 +155,7 @@ async fn upgrade_with_reused_values_keeps_the_account_and_narrows_its_rights() {
     for guide in [include_str!("../../../docs/guides/upgrade.md"), include_str!("../../../docs/guides/production.md")] {
         let command = guide.lines().find(|line| line.starts_with("helm upgrade")).unwrap();
         let about_values = command.split(' ').filter(|word| word.ends_with("-values"));
-        helm("upgrade", &chart(), &about_values.chain(["--set=image.tag=0.6.0"]).collect::<Vec<_>>()).await;
+        helm("upgrade", &chart(), &about_values.chain([same_image.as_str()]).collect::<Vec<_>>()).await;
         assert_eq!(objects().await, before, "this has dropped the values: {command}");
     }
 }

@@ -22,6 +22,7 @@ use crate::fixture::world::World;
 #[case::from_6ca64dc3_on_confluent("6ca64dc3-confluent", Flavour::Confluent, include_str!("6ca64dc3-confluent.json"))]
 #[case::from_9d4dd571_on_confluent("9d4dd571-confluent", Flavour::Confluent, include_str!("9d4dd571-confluent.json"))]
 #[case::from_0176c93d_on_confluent("0176c93d-confluent", Flavour::Confluent, include_str!("0176c93d-confluent.json"))]
+#[case::from_2c68fc68_on_confluent("2c68fc68-confluent", Flavour::Confluent, include_str!("2c68fc68-confluent.json"))]
 #[tokio::test]
 async fn an_upgrade_writes_nothing(#[case] name: &str, #[case] flavour: Flavour, #[case] fixture: &str) {
     let (world, fake) = (World::lease("upgrade").await, Fake::start(flavour).await);
@@ -60,9 +61,11 @@ async fn an_upgrade_writes_nothing(#[case] name: &str, #[case] flavour: Flavour,
         for field in ["/latestVersion", "/id", "/lastApplied/version", "/compatibility/level", "/earlierVersion"] {
             assert_eq!(now.object["status"].pointer(field), old["status"].pointer(field), "{field} of {now}");
         }
-        // A revert of the level depends on this record, which only later releases have.
-        if let Some(record) = old["status"].get("appliedSettings") {
-            assert_eq!(now.object["status"]["appliedSettings"], *record, "{now}");
+        // Reverts and restores depend on these records, which only later releases have.
+        for field in ["appliedSettings", "earlierSchema", "loosenedSubjects"] {
+            if let Some(record) = old["status"].get(field) {
+                assert_eq!(now.object["status"][field], *record, "{field} of {now}");
+            }
         }
     }
     let log = fake.log();
