@@ -1,5 +1,5 @@
 # Health checks and actions for Argo CD:
-#   kubectl -n argocd patch configmap argocd-cm --field-manager=flux-client-side-apply --type merge --patch-file argocd-cm.yaml
+#   kubectl -n argocd patch configmap argocd-cm --type merge --patch-file argocd-cm.yaml
 data:
   resource.customizations.health.schemaregistrar.dev_Schema: &health |
     local status, conditions = obj.status or {}, {}

@@ -446,7 +446,7 @@ other_findings! {
         reporter: Operator, audience: Author,
         remedy: "delete this resource before its namespace; see [Run without cluster rights](../guides/production.md#run-without-cluster-rights)",
     }
-    /// The change breaks a [consumer](../concepts/consumers.md) that does not hold it.
+    /// The change breaks a [consumer](../guides/consumers.md) that does not hold it.
     BREAKS_CONSUMER = "BreaksConsumer" {
         reporter: Operator, audience: Author,
         remedy: "keep the field, or tell the named team",
@@ -492,7 +492,7 @@ other_findings! {
     /// for them.
     PODS_NOT_SELECTED = "PodsNotSelected" {
         reporter: Operator, audience: Author,
-        remedy: "with Flagger, [select both values](../guides/deploy-consumers.md#with-flagger)",
+        remedy: "with Flagger, [select both values](../guides/consumers.md#with-flagger)",
     }
     /// On a consumer with `enforcement: Block`: its subject has no version, and `transientSubjects` gives up its ids.
     SUBJECT_TRANSIENT = "SubjectTransient" {
@@ -502,7 +502,7 @@ other_findings! {
     /// On a consumer: this cluster only observes the registry, so `enforcement: Block` can hold nothing.
     REGISTRY_NOT_WRITTEN = "RegistryNotWritten" {
         reporter: Operator, audience: Author,
-        remedy: "declare the consumer in the [cluster that writes](../guides/multi-cluster.md)",
+        remedy: "declare the consumer in the [cluster that writes](../guides/production.md#run-in-several-clusters)",
     }
     /// On a consumer: no Schema manages the subject, so `enforcement: Block` can hold nothing.
     SUBJECT_NOT_MANAGED = "SubjectNotManaged" {
@@ -638,7 +638,7 @@ other_findings! {
         reporter: CommandLine, audience: Author,
         remedy: "correct or remove it",
     }
-    /// A [consumer](../concepts/consumers.md) that this change does not edit, or that a reported change breaks, would
+    /// A [consumer](../guides/consumers.md) that this change does not edit, or that a reported change breaks, would
     /// not be Ready.
     CONSUMER_NOT_READY = "ConsumerNotReady" {
         reporter: CommandLine, audience: UntouchedFile,

@@ -54,7 +54,7 @@ async fn each_example_passes_crd_validation() {
 async fn each_manifest_in_the_docs_passes_crd_validation() {
     let all = docs::manifests();
     assert!(all.iter().any(|block| block.contains("kind: Schema\n")), "a first Schema is shown");
-    for block in all {
+    for block in all.into_iter().chain(docs::excerpts()) {
         without_operator().await.kubectl(&DRY_RUN, &block).await.ok();
     }
 }

@@ -1,9 +1,10 @@
 //! The operator does what the README shows.
 
 use serde_json::{Value, json};
-use test_support::fake::Flavour;
+use test_support::fake::{Fake, Flavour};
 
 use crate::fixture::stage::Stage;
+use crate::fixture::world::World;
 
 const README: &str = include_str!("../../../README.md");
 const NAME: &str = "orders-value";
@@ -30,11 +31,13 @@ async fn apply(stage: &Stage<'_>, yaml: &str) {
 
 #[tokio::test]
 async fn edit_is_rejected_with_the_shown_event_and_its_fix_is_registered() {
-    let (stage, _fake) = Stage::with_fake("readme", Flavour::Confluent).await;
+    // A ClusterSchemaRegistry would be seen by every test of the shared cluster.
+    let (world, fake) = (World::lease("readme").await, Fake::start(Flavour::Confluent).await);
+    let stage = Stage::bare(&world, "readme", &fake.url()).await;
     let (first, diffs) = (blocks("yaml")[0], blocks("diff"));
     apply(&stage, first).await;
     stage.until_version(NAME, 1).await;
-    stage.until_config_is(NAME, "True", "InSync").await;
+    stage.until_schema_is(NAME, "True", "InSync").await;
 
     let broken = patched(first, diffs[0]);
     apply(&stage, &broken).await;
@@ -49,5 +52,7 @@ async fn edit_is_rejected_with_the_shown_event_and_its_fix_is_registered() {
     // The same text is compatible with version 2, so the verdict must not blame that one.
     apply(&stage, &broken).await;
     stage.until_message("Schema", NAME, "not BACKWARD_TRANSITIVE compatible: field").await;
+    stage.kubectl("delete rschema --all").await;
+    stage.kubectl("delete rcregistry main").await;
     stage.end_without_vetting().await;
 }

@@ -67,6 +67,12 @@ async fn every_schema_in_the_guides_produces() {
                     schemas.push(resource("Schema", name, json!({"schema": text})).parse().unwrap());
                 }
             }
+            if page.ends_with("register.md") {
+                // The recordings have these subjects without the namespace's prefix.
+                for schema in &mut schemas {
+                    schema["metadata"]["name"] = text_at(schema, "/metadata/name").replace("shop.", "").into();
+                }
+            }
             let name = format!("guide-{}-{number}", page.file_stem().unwrap().display());
             with_project(&name, async |project| produce_with_each(project, &schemas).await).await;
             count += 1;

@@ -1,13 +1,14 @@
 //! The recipes of the manual do what they say.
 
 use rstest::rstest;
+use test_support::harness::docs;
 use test_support::harness::workspace::{manifest, record};
 
 use crate::cli::repository::{CHECK, committed};
 
-const NEW_TOPIC: &str = include_str!("../../../docs/guides/new-topic.md");
+const NEW_TOPIC: &str = include_str!("../../../docs/guides/rejected-change.md");
 const EVENT_TYPES: &str = include_str!("../../../docs/guides/event-types.md");
-const LEVELS: &str = include_str!("../../../docs/guides/choose-a-level.md");
+const LEVELS: &str = include_str!("../../../docs/guides/levels.md");
 
 /// The rest of the code block that starts with `first_line`.
 fn block(page: &'static str, first_line: &str) -> &'static str {
@@ -70,9 +71,10 @@ async fn record_name_strategy_gives_each_type_a_subject(#[case] strategy: &str, 
     assert!(EVENT_TYPES.contains(&format!("`{subject}`")));
 }
 
-/// The guide's SubjectConfig, with this subject and level.
+/// The guide's SubjectConfig, with this subject and level. Like the Schemas of these tests, it names no registry.
 fn subject_config(subject: &str, level: &str) -> String {
-    block(LEVELS, "# customers-value.yaml").replace("customers-value", subject).replace("BACKWARD_TRANSITIVE", level)
+    let manifest = block(LEVELS, "# customers-value.yaml").replace(docs::REGISTRY_REF, "");
+    manifest.replace("customers-value", subject).replace("BACKWARD_TRANSITIVE", level)
 }
 
 #[rstest]

@@ -32,8 +32,8 @@ fn example_of_a_service_has_the_recommended_settings() {
 
 /// `own_fields` are those that every user chooses.
 #[rstest]
-#[case::readme("README.md", &["urls"])]
-#[case::connection("docs/guides/connect.md", &["urls", "auth", "tls"])]
+#[case::readme("README.md", &["urls", "access"])]
+#[case::connection("docs/guides/connect.md", &["urls", "auth"])]
 #[case::shared_registry("examples/platform/shared-registry.yaml", &["urls", "auth", "global", "transientSubjects", "access"])]
 #[case::producer("examples/producer/manifests/shop.receipts-value.yaml", &["subject", "schema", "schemaType", "registryRef"])]
 fn first_resource_of_a_recipe_has_the_recommended_settings(#[case] file: &str, #[case] own_fields: &[&str]) {
@@ -45,6 +45,31 @@ fn first_resource_of_a_recipe_has_the_recommended_settings(#[case] file: &str, #
     resource["spec"].as_object_mut().unwrap().retain(|field, _| !own_fields.contains(&field.as_str()));
 
     assert_eq!(resource["spec"], Preset::Recommended.spec(resource["kind"].as_str().unwrap(), json!({})));
+}
+
+/// The block on the page of recommended settings that starts with this comment.
+fn recommended_block(comment: &str) -> Value {
+    let page = include_str!("../../../docs/reference/recommended.md");
+    let (_, rest) = page.split_once(&format!("# {comment}\n")).expect(comment);
+    serde_saphyr::from_str(rest.split_once("```").unwrap().0).unwrap()
+}
+
+#[test]
+fn manual_recommends_the_project_file_that_init_writes() {
+    let written: Value = serde_saphyr::from_str(&Preset::Recommended.project_file("")).unwrap();
+
+    assert_eq!(recommended_block("In registrar.yaml"), written);
+}
+
+#[rstest]
+#[case::registry("ClusterSchemaRegistry", &["global", "transientSubjects", "backup"])]
+#[case::schema("Schema", &["registryRef"])]
+fn manual_recommends_the_settings_of_the_preset(#[case] kind: &str, #[case] own_fields: &[&str]) {
+    let mut block = recommended_block(&format!("In a {kind}"));
+
+    block["spec"].as_object_mut().unwrap().retain(|field, _| !own_fields.contains(&field.as_str()));
+
+    assert_eq!(block["spec"], Preset::Recommended.spec(kind, json!({})));
 }
 
 #[test]

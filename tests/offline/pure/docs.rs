@@ -11,7 +11,8 @@ use schema_registrar::api::{PAUSED_ANNOTATION, RECONCILE_ANNOTATION, crds};
 use schema_registrar::cli::Arguments;
 use schema_registrar::compat::PROFILES;
 use schema_registrar::telemetry::{Metrics, RefusedBy, RegistryFigures};
-use serde_json::{Value, json};
+use serde_json::Value;
+use test_support::harness::docs::completed;
 
 use super::repository::{ROOT, pages};
 
@@ -146,20 +147,6 @@ fn the_documented_metrics_are_the_ones_that_are_served() {
     assert_eq!(first_cells("metric | labels | meaning"), names.collect::<BTreeSet<_>>());
 }
 
-/// An excerpt, which starts with `# In a KIND`, completed with the fields that its kind requires.
-fn completed(excerpt: &str) -> Option<String> {
-    let kind = excerpt.strip_prefix("# In a ")?.split_whitespace().next()?;
-    let mut resource: Value = serde_saphyr::from_str(excerpt).expect("an excerpt is YAML");
-    let spec = &mut resource["spec"];
-    if kind.ends_with("Registry") {
-        spec["urls"] = json!(["https://registry.example.com"]);
-    } else if kind == "Schema" {
-        spec["schema"] = json!(r#"{"type": "record", "name": "Order", "fields": []}"#);
-    }
-    let api_version = "schemaregistrar.dev/v1alpha1";
-    Some(json!({"apiVersion": api_version, "kind": kind, "metadata": {"name": "excerpt"}, "spec": spec}).to_string())
-}
-
 #[test]
 fn every_manifest_and_excerpt_in_the_manual_passes_check() {
     let file = Path::new(env!("CARGO_TARGET_TMPDIR")).join("manual-manifest.yaml");
@@ -184,17 +171,19 @@ fn every_manifest_and_excerpt_in_the_manual_passes_check() {
     assert!(checked > 15, "only {checked} manifests were found");
 }
 
-/// Flux undoes the edits of kubectl's own field managers.
+/// Flux undoes the edits of kubectl's own field managers. That matters only for an annotation that has to stay.
 #[test]
-fn documented_edits_use_the_field_manager_that_flux_keeps() {
+fn only_lasting_annotations_use_the_field_manager_that_flux_keeps() {
     let pages = pages();
-    let commands = pages.iter().flat_map(|(_, text)| text.lines()).map(|line| line.trim_start_matches("$ "));
-    let edits: Vec<_> =
-        commands.filter(|it| it.starts_with("kubectl annotate") || it.starts_with("kubectl patch")).collect();
-    assert!(!edits.is_empty());
-    for edit in edits {
-        assert!(edit.contains("--field-manager=flux-client-side-apply"), "{edit}");
+    let manual = pages.iter().filter(|(path, _)| path.starts_with("docs") && !path.ends_with("upgrade.md"));
+    let lines = manual.flat_map(|(_, text)| text.lines()).map(|line| line.trim_start().trim_start_matches("$ "));
+    let mut lasting = 0;
+    for command in lines.filter(|line| line.starts_with("kubectl ")) {
+        let has_to_stay = ["/paused=", "/deleted-ids=", "/accept-identity="].iter().any(|it| command.contains(it));
+        assert_eq!(command.contains("--field-manager=flux-client-side-apply"), has_to_stay, "{command}");
+        lasting += usize::from(has_to_stay);
     }
+    assert!(lasting >= 3, "only {lasting} such commands were found");
 }
 
 #[test]

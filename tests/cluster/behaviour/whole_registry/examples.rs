@@ -104,9 +104,14 @@ async fn the_manifests_in_the_docs_become_ready() {
     // The page on references assumes these two.
     stage.apply(&stage.resource("Schema", "money", json!({"schema": record("shop.Money", "cents:long")}))).await;
     stage.registry.register("address", "AVRO", &record("shop.Address", "city:string")).await.ok();
-    let mut manifests = docs::manifests();
-    // A shared registry's rules would deny the others, and a consumer needs its subject.
-    manifests.retain(|it| !it.contains("\nkind: ClusterSchemaRegistry\n"));
+    // A ClusterSchemaRegistry would be seen by every test of the shared cluster, so the stage's connection replaces it.
+    let without_shared_registry = |block: String| {
+        let others = block.split("---\n").filter(|it| !it.contains("\nkind: ClusterSchemaRegistry\n"));
+        others.collect::<Vec<_>>().join("---\n").replace(docs::REGISTRY_REF, "")
+    };
+    let mut manifests: Vec<_> = docs::manifests().into_iter().map(without_shared_registry).collect();
+    manifests.retain(|it| !it.is_empty());
+    // A consumer needs its subject.
     manifests.sort_by_key(|it| it.contains("\nkind: SchemaConsumer\n"));
     for manifest in manifests {
         become_ready(&stage, &manifest).await;
