@@ -11,8 +11,10 @@ const STORE_URL: &str = "http://store.kafka:9000";
 fn restore_job(image: &str) -> String {
     let guide = include_str!("../../docs/guides/recovery.md");
     let job = guide.split("```").find_map(|block| block.strip_prefix("yaml").filter(|yaml| yaml.contains("kind: Job")));
-    job.expect("the guide has a Job")
-        .replace(concat!("registry.example.com/schema-registrar:", env!("CARGO_PKG_VERSION")), image)
+    let job = job.expect("the guide has a Job");
+    let published = job.lines().find_map(|line| line.trim().strip_prefix("image: ")).expect("the Job has an image");
+    assert!(published.ends_with(concat!("/schema-registrar:", env!("CARGO_PKG_VERSION"))), "{published}");
+    job.replace(published, image)
         .replace("https://minio.example.com", STORE_URL)
         .replace("https://registry.example.com", REGISTRY_URL)
 }
