@@ -12,10 +12,12 @@ async fn new_team_registers_a_schema_through_an_operator_that_reads_no_other_sec
     let cluster = Cluster::get().await;
     cluster.delete_earlier_resources().await;
     let values = format!("--values={}", source("examples/hardened/values.yaml").display());
-    let second_token =
-        "--set-json=serviceAccount.tokens[1]={\"name\":\"api\",\"audience\":\"https://kubernetes.default.svc\"}";
-    cluster.install(&[&values, second_token]).await;
     let operator = cluster.namespace(chart::NAME);
+    // An API server's audience is its issuer by default, which differs between clusters.
+    let discovery = operator.kubectl("get --raw=/.well-known/openid-configuration").await.ok();
+    let issuer = discovery.parse::<Value>().unwrap()["issuer"].take();
+    let second_token = format!("--set-json=serviceAccount.tokens[1]={}", json!({"name": "api", "audience": issuer}));
+    cluster.install(&[&values, &second_token]).await;
     for namespace in ["kube-system", "kafka", "default"] {
         let question = format!("auth can-i get secrets --as={}", chart::USER);
         assert_eq!(cluster.namespace(namespace).kubectl(&question).await.stdout.trim(), "no", "{namespace}");

@@ -92,7 +92,7 @@ start_kubernetes() {
     start kube-apiserver --etcd-servers=http://127.0.0.1:2379 --advertise-address=10.200.0.1 \
         --service-cluster-ip-range=10.96.0.0/24 --authorization-mode=RBAC --token-auth-file=/run/node/tokens.csv \
         --tls-cert-file=/run/node/server.crt --tls-private-key-file=/run/node/server.key \
-        --service-account-issuer=https://kubernetes.default.svc \
+        --service-account-issuer=https://kubernetes.default.svc.cluster.local \
         --service-account-key-file=/run/node/server.crt --service-account-signing-key-file=/run/node/server.key \
         --kubelet-client-certificate=/run/node/client.crt --kubelet-client-key=/run/node/client.key
     start containerd --config="$settings/containerd.toml"
