@@ -1,9 +1,12 @@
 FROM docker.io/library/rust:1.95-bookworm AS build
+RUN apt-get update && apt-get install --yes --no-install-recommends python3-venv
 WORKDIR /source
 COPY . .
 RUN --mount=type=cache,target=/usr/local/cargo/registry,sharing=locked \
     --mount=type=cache,target=/source/target,sharing=locked \
-    cargo build --locked --release && scripts/rootfs.sh target/release/schema-registrar /rootfs
+    scripts/ca-bundle.sh >/ca-bundle.pem && \
+    binary=$(scripts/static.sh) && \
+    CA_BUNDLE=/ca-bundle.pem scripts/rootfs.sh "$binary" /rootfs
 
 # scripts/image.sh writes the same settings; tests/release/image compares them.
 FROM scratch
@@ -13,3 +16,8 @@ ENV PATH=/usr/local/bin
 EXPOSE 8080/tcp
 ENTRYPOINT ["/usr/local/bin/schema-registrar"]
 CMD ["run"]
+LABEL org.opencontainers.image.description="A Kubernetes operator for Kafka schema registries"
+LABEL org.opencontainers.image.licenses="Apache-2.0"
+LABEL org.opencontainers.image.source="https://github.com/OWNER/schema-registrar"
+LABEL org.opencontainers.image.title="Schema Registrar"
+LABEL org.opencontainers.image.version="0.8.0"

@@ -8,7 +8,7 @@ DENY := $(DENY_ROOT)/bin/cargo-deny
 TARGET := $(or $(CARGO_TARGET_DIR),target)
 OPTIMISED := CARGO_INCREMENTAL=0 RUSTC_WORKSPACE_WRAPPER="$(CURDIR)/scripts/optimising-rustc.sh"
 
-.PHONY: demo sandbox test servers check lint fmt clippy deny advisories unit docs address image dist release-binary bench bench-scale fuzz
+.PHONY: demo sandbox test servers check lint fmt clippy deny advisories unit docs address notices image dist bench bench-scale fuzz fuzz-seeds
 .PHONY: test-all test-rest test-extra extra-binary test-stress test-fakes test-harness test-operations test-oauth test-release test-pod test-generated
 .PHONY: test-registry test-restore test-long test-soak test-random
 
@@ -109,23 +109,36 @@ test-random:
 docs:
 	scripts/site.sh "$(TARGET)/site"
 
-## address: replaces the placeholder in the manual and the chart with the repository that Cargo.toml names
+## address: replaces the placeholder in every file with the repository that Cargo.toml names
 address:
-	name=$$(sed -n 's|^repository = "https://github.com/\(.*\)"$$|\1|p' Cargo.toml) && test -n "$$name" && \
-		git grep -l OWNER/schema-registrar -- SECURITY.md docs charts examples | xargs -r sed -i "s|OWNER/schema-registrar|$$name|g"
+	scripts/address.sh
+
+ABOUT_VERSION := 0.9.3
+ABOUT_ROOT := $(CACHE)/cargo-about-$(ABOUT_VERSION)
+ABOUT := $(ABOUT_ROOT)/bin/cargo-about
+
+## notices: writes THIRD-PARTY-NOTICES.txt, the licences of the dependencies, which each tarball and image has
+notices: $(ABOUT)
+	scripts/notices.sh $(ABOUT)
+
+$(ABOUT):
+	env -u CARGO_TARGET_DIR cargo install cargo-about --version $(ABOUT_VERSION) --features cli --locked --root $(ABOUT_ROOT)
 
 IMAGE ?= schema-registrar:$(shell sed -n 's/^appVersion: //p' charts/schema-registrar/Chart.yaml)
 
-## image: an image tarball, without a container engine; IMAGE sets its name, BINARY packs an existing build
-image: $(if $(BINARY),,release-binary)
-	scripts/image.sh "$(or $(BINARY),$(TARGET)/release/schema-registrar)" "$(IMAGE)" "$(TARGET)/image.tar"
+# A command that prints the path of the image's binary, which it builds unless BINARY names one.
+IMAGE_BINARY = $(if $(BINARY),echo "$(BINARY)",scripts/static.sh)
 
-# The architectures that get a static binary. Without any, the one tarball has the image's binary.
+## image: an image tarball, without a container engine; IMAGE sets its name, BINARY packs an existing build
+image:
+	binary=$$($(IMAGE_BINARY)) && scripts/image.sh "$$binary" "$(IMAGE)" "$(TARGET)/image.tar"
+
+# The architectures that get a tarball. Without any, the one tarball has the image's binary.
 STATIC ?= $(if $(BINARY),,amd64 arm64)
 
 ## dist: the files of a release in target/dist: tarballs with static binaries, the image, the chart, a manifest, an SBOM and their checksums
-dist: $(if $(BINARY),,release-binary)
-	scripts/dist.sh "$(or $(BINARY),$(TARGET)/release/schema-registrar)" "$(IMAGE)" "$(TARGET)/dist" $(STATIC)
+dist:
+	binary=$$($(IMAGE_BINARY)) && scripts/dist.sh "$$binary" "$(IMAGE)" "$(TARGET)/dist" $(STATIC)
 
 ## test-pod: those files in real pods, on a new node that needs root, or in KUBECONFIG's cluster with DISPOSABLE_CLUSTER=yes
 test-pod: STATIC =
@@ -135,9 +148,6 @@ ifeq ($(DISPOSABLE_CLUSTER),yes)
 else
 	cargo test --locked --test pod -- --ignored --exact node::suite_passes_on_a_new_node
 endif
-
-release-binary:
-	cargo build --locked --release
 
 ## check: the lints and the quick tests; run it before each commit
 check: lint unit
@@ -200,14 +210,20 @@ endif
 MINUTES ?= 10
 FUZZ_VERSION := 0.13.2
 FUZZ := $(CACHE)/cargo-fuzz-$(FUZZ_VERSION)/bin/cargo-fuzz
-FUZZ_TARGETS := parse_avro parse_json parse_protobuf compare
+FUZZ_TARGETS := parse_avro parse_json parse_protobuf compare consumers policies rejections
+# The targets without a dictionary of their own take the same input as `compare`.
+FUZZ_DICTIONARY = $(firstword $(wildcard fuzz/dictionaries/$*) fuzz/dictionaries/compare)
 
-## fuzz: fuzzes the parsers and the comparison; needs a nightly toolchain
+## fuzz: fuzzes the code that reads a team's text; `make fuzz-policies` runs one target
 fuzz: $(addprefix fuzz-,$(FUZZ_TARGETS))
 
-fuzz-%: $(FUZZ)
-	cargo run --quiet --package schema-registrar-fuzz --example seeds
-	RUSTUP_TOOLCHAIN=nightly $(FUZZ) run $* -- -max_total_time=$$((60 * $(MINUTES))) -timeout=10 -rss_limit_mb=1024 -max_len=20000 -dict=fuzz/dictionaries/$*
+# We have no unsafe code for a sanitizer to check, and without one the stable toolchain suffices.
+fuzz-%: $(FUZZ) fuzz-seeds
+	$(OPTIMISED) $(FUZZ) run --dev --sanitizer none $* -- \
+		-max_total_time=$$((60 * $(MINUTES))) -timeout=10 -rss_limit_mb=1024 -max_len=20000 -dict=$(FUZZ_DICTIONARY)
+
+fuzz-seeds:
+	cargo run --locked --quiet --package schema-registrar-fuzz --example seeds
 
 $(FUZZ):
 	env -u CARGO_TARGET_DIR cargo install cargo-fuzz --version $(FUZZ_VERSION) --locked --debug --root $(CACHE)/cargo-fuzz-$(FUZZ_VERSION)

@@ -39,7 +39,6 @@ sed -i "s|^  repository: .*|  repository: ${image%:*}|" "$values"
 if [ "${image##*:}" != "$version" ]; then
     sed -i "s|^  tag: \"\"|  tag: \"${image##*:}\"|" "$values"
 fi
-echo "home: $(repository_url "$source")" >>"$work/chart/schema-registrar/Chart.yaml"
 archive --directory "$work/chart" schema-registrar | gzip --no-name >"$output/schema-registrar-$version.tgz"
 "$source/scripts/manifest.sh" "$work/chart/schema-registrar" >"$output/schema-registrar-$version.yaml"
 "$source/scripts/sbom.sh" >"$output/schema-registrar-$version.cdx.json"

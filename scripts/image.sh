@@ -11,8 +11,9 @@ digest() {
 
 [ $# -eq 3 ] || fail "usage: image.sh BINARY REPOSITORY:TAG OUTPUT"
 binary=$1 image=$2 output=$3
-[[ $image =~ ^[a-z0-9][a-z0-9._:/-]*:[A-Za-z0-9_][A-Za-z0-9._-]*$ ]] || fail "\"$image\" is not a valid REPOSITORY:TAG"
+[[ $image =~ ^[a-z0-9][a-z0-9._:/-]*:[A-Za-z0-9_][A-Za-z0-9._-]*$ ]] || fail "\"$image\" is not a valid REPOSITORY:TAG; it needs a tag, and a repository in lower case"
 architecture=$(architecture)
+source=$(dirname "$0")/..
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -28,7 +29,14 @@ cat >"$work/config" <<JSON
     "Env": ["PATH=/usr/local/bin"],
     "ExposedPorts": {"8080/tcp": {}},
     "Entrypoint": ["/usr/local/bin/schema-registrar"],
-    "Cmd": ["run"]
+    "Cmd": ["run"],
+    "Labels": {
+      "org.opencontainers.image.description": "A Kubernetes operator for Kafka schema registries",
+      "org.opencontainers.image.licenses": "Apache-2.0",
+      "org.opencontainers.image.source": "$(repository_url "$source")",
+      "org.opencontainers.image.title": "Schema Registrar",
+      "org.opencontainers.image.version": "$(crate_version "$source")"
+    }
   },
   "rootfs": {"type": "layers", "diff_ids": ["sha256:$(digest "$work/layer.tar")"]}
 }

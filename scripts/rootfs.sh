@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Assembles the image's file system: the binary, the libraries it loads, a CA bundle and a non-root user.
+# Assembles the image's file system: the binary, a CA bundle, the licences and a non-root user.
 # The Dockerfile and image.sh both use it, so that both images have the layout that tests/release/image runs.
 set -euo pipefail
 umask 022
@@ -9,13 +9,29 @@ fail() {
     exit 1
 }
 
+add_glibc() {
+    grep -o '/[^ ]*' <<<"$libraries" | while read -r library; do
+        install -D -m 755 "$library" "$root$library"
+        # Before 2.34, glibc loads its resolver at run time, so ldd does not list it.
+        for module in "${library%/*}"/lib{nss_dns,nss_files,resolv}.so.2; do
+            if [ -f "$module" ]; then install -m 755 "$module" "$root$module"; fi
+        done
+    done
+    for notice in /usr/share/doc/{libc6,libgcc-s1}/copyright; do
+        if [ -f "$notice" ]; then install -D -m 644 "$notice" "$root$notice"; fi
+    done
+    echo 'hosts: files dns' >"$root/etc/nsswitch.conf"
+}
+
 [ $# -eq 2 ] || fail "usage: [CA_BUNDLE=FILE] rootfs.sh BINARY NEW_DIRECTORY"
 binary=$1 root=$2
 [ "$(uname -s)" = Linux ] || fail "this needs Linux; use the Dockerfile on other systems"
-libraries=$(ldd "$binary") || fail "\"$binary\" is not a dynamically linked executable for this machine"
+[ -f "$binary" ] && [ "$(head -c 4 "$binary")" = $'\x7fELF' ] || fail "\"$binary\" is not a Linux executable"
+# A released binary is static. The libraries are for a build that someone already has, such as that of the tests.
+libraries=$(ldd "$binary" 2>/dev/null || true)
 [[ $libraries != *"not found"* ]] || fail "a library is missing: $libraries"
 if grep -qF test.schemaregistrar.dev/timings "$binary"; then
-    echo "rootfs.sh: warning: \"$binary\" was built for tests, so resources can change its timings; rebuild it with cargo build --release" >&2
+    echo "rootfs.sh: warning: \"$binary\" was built for tests, so resources can change its timings; rebuild it with scripts/static.sh" >&2
 fi
 
 bundle=${CA_BUNDLE:-}
@@ -27,19 +43,9 @@ grep -qs 'BEGIN CERTIFICATE' "$bundle" || fail "no certificates in \"$bundle\"; 
 mkdir "$root"
 install -D -m 755 "$binary" "$root/usr/local/bin/schema-registrar"
 install -D -m 644 "$bundle" "$root/etc/ssl/certs/ca-certificates.crt"
-install -D -m 644 "$(dirname "$0")/../LICENSE" "$root/usr/share/doc/schema-registrar/LICENSE"
-
-grep -o '/[^ ]*' <<<"$libraries" | while read -r library; do
-    install -D -m 755 "$library" "$root$library"
-    # Before 2.34, glibc loads its resolver at run time, so ldd does not list it.
-    for module in "${library%/*}"/lib{nss_dns,nss_files,resolv}.so.2; do
-        if [ -f "$module" ]; then install -m 755 "$module" "$root$module"; fi
-    done
-done
-for notice in /usr/share/doc/{libc6,libgcc-s1}/copyright; do
-    if [ -f "$notice" ]; then install -D -m 644 "$notice" "$root$notice"; fi
-done
+install -D -m 644 --target-directory="$root/usr/share/doc/schema-registrar" \
+    "$(dirname "$0")"/../{LICENSE,THIRD-PARTY-NOTICES.txt}
+if [[ $libraries == */* ]]; then add_glibc; fi
 
 echo 'nonroot:x:65532:65532::/nonexistent:/sbin/nologin' >"$root/etc/passwd"
 echo 'nonroot:x:65532:' >"$root/etc/group"
-echo 'hosts: files dns' >"$root/etc/nsswitch.conf"

@@ -1,14 +1,15 @@
 #!/usr/bin/env bash
-# Builds a static Linux binary for amd64 or arm64 on any machine, and prints its path. Zig compiles and links the C parts.
+# Builds a static Linux binary on any machine, and prints its path. Zig compiles and links the C parts.
+# The architecture is this machine's by default.
 set -euo pipefail
 
 # shellcheck source-path=SCRIPTDIR
 source "$(dirname "$0")/packaging.sh"
 
-case ${1:-} in
+case ${1:-$(architecture)} in
     amd64) target=x86_64-unknown-linux-musl ;;
     arm64) target=aarch64-unknown-linux-musl ;;
-    *) fail "usage: static.sh amd64|arm64" ;;
+    *) fail "usage: static.sh [amd64|arm64]" ;;
 esac
 cd "$(dirname "$0")/.."
 

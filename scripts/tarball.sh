@@ -15,6 +15,7 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 mkdir -p "$output"
 cp "$binary" "$work/$program"
-cp "$source/LICENSE" "$source/README.md" "$work"
-archive --directory "$work" "$program" LICENSE README.md | gzip --no-name >"$output/$name"
+documents=(LICENSE README.md THIRD-PARTY-NOTICES.txt)
+cp "${documents[@]/#/$source/}" "$work"
+archive --directory "$work" "$program" "${documents[@]}" | gzip --no-name >"$output/$name"
 echo "$name"

@@ -25,7 +25,7 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-      - name: Check that the tag, the crate and the chart have the same version, and the repository's address
+      - name: Check that the tag, the crate and the chart have the same version, the repository's address, and the changelog
         id: names
         run: |
           version=${GITHUB_REF_NAME#v}
@@ -33,13 +33,15 @@ jobs:
           grep -Fx "version: $version" charts/schema-registrar/Chart.yaml
           grep -Fx "appVersion: $version" charts/schema-registrar/Chart.yaml
           grep -Fx "repository = \"$GITHUB_SERVER_URL/$GITHUB_REPOSITORY\"" Cargo.toml
-          if git grep OWNER/schema-registrar -- SECURITY.md docs charts examples; then echo "run make address" >&2; exit 1; fi
+          make address
+          git diff --exit-code --stat || { echo "run make address, and commit the result" >&2; exit 1; }
+          scripts/release-notes.sh
           echo "version=$version" >> "$GITHUB_OUTPUT"
           echo "image=ghcr.io/${GITHUB_REPOSITORY,,}" >> "$GITHUB_OUTPUT"
       - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --no-self-update
       - run: cargo test --locked --lib --test offline
 
-  build:
+  linux:
     needs: check
     strategy:
       matrix:
@@ -60,12 +62,12 @@ jobs:
       - uses: azure/setup-helm@9bc31f4ebc9c6b171d7bfbaa5d006ae7abdb4310 # v5.0.1
         with:
           version: v4.2.0
-      # In the Dockerfile's builder, so that the image has the same glibc as one that is built from it.
-      - name: Build the image, the chart, the manifest and the SBOM
+      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --no-self-update
+      - name: Build the static binary, its tarball and image, the chart, the manifest and the SBOM
         run: |
-          builder=$(awk '/^FROM .* AS build$/ {print $2}' Dockerfile)
-          docker run --rm --volume "$PWD:/source" --volume "$(command -v helm):/usr/local/bin/helm:ro" \
-              --workdir /source "$builder" make dist STATIC= IMAGE="$IMAGE"
+          scripts/ca-bundle.sh > "$RUNNER_TEMP/ca-bundle.pem"
+          CA_BUNDLE=$RUNNER_TEMP/ca-bundle.pem make dist STATIC= IMAGE="$IMAGE"
+          "$(scripts/static.sh)" check examples/generate
       - name: Start the image
         run: |
           docker load --input target/dist/*-image.tar
@@ -73,7 +75,9 @@ jobs:
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: dist-${{ matrix.arch }}
-          path: target/dist/*-image.tar
+          path: |
+            target/dist/*-image.tar
+            target/dist/*.tar.gz
           if-no-files-found: error
       # Both builds write these under the same names. Downloading two of each into one directory can corrupt them.
       - if: matrix.arch == 'amd64'
@@ -93,13 +97,11 @@ jobs:
           docker tag "$IMAGE" "$IMAGE-$ARCH"
           docker push "$IMAGE-$ARCH"
 
-  binaries:
+  other-systems:
     needs: check
     strategy:
       matrix:
         include:
-          - {platform: linux-amd64, runner: ubuntu-24.04}
-          - {platform: linux-arm64, runner: ubuntu-24.04-arm}
           - {platform: darwin-amd64, runner: macos-15-intel}
           - {platform: darwin-arm64, runner: macos-15}
           - {platform: windows-amd64, runner: windows-2025}
@@ -114,12 +116,8 @@ jobs:
       - name: Build the binary, and start it
         run: |
           source scripts/packaging.sh
-          if [[ $PLATFORM == linux-* ]]; then
-            binary=$(scripts/static.sh "${PLATFORM#linux-}")
-          else
-            CARGO_PROFILE_RELEASE_STRIP=true cargo build --locked --release
-            binary=target/release/$(program_name "$PLATFORM")
-          fi
+          CARGO_PROFILE_RELEASE_STRIP=true cargo build --locked --release
+          binary=target/release/$(program_name "$PLATFORM")
           "$binary" check examples/generate
           scripts/tarball.sh "$binary" "$PLATFORM" target/dist
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
@@ -129,7 +127,7 @@ jobs:
           if-no-files-found: error
 
   publish:
-    needs: [check, build, binaries]
+    needs: [check, linux, other-systems]
     runs-on: ubuntu-24.04
     permissions:
       contents: write
@@ -187,6 +185,7 @@ jobs:
         working-directory: dist
         run: |
           sha256sum schema-registrar-* > SHA256SUMS
-          flags=(--verify-tag --generate-notes)
+          ../scripts/release-notes.sh > "$RUNNER_TEMP/notes.md"
+          flags=(--verify-tag --notes-file "$RUNNER_TEMP/notes.md")
           if [[ $VERSION == *-* ]]; then flags+=(--prerelease); fi
           gh release create "$GITHUB_REF_NAME" "${flags[@]}" schema-registrar-* SHA256SUMS

@@ -1,4 +1,4 @@
-# The image of the operator. No public image exists yet: build one and name it here.
+# The image of the operator. The published chart names the published image. In a checkout, build one and name it here.
 image:
   repository: schema-registrar
   # Default: the chart's appVersion.

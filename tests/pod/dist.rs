@@ -8,7 +8,7 @@ use test_support::harness::tools;
 use crate::dist_file;
 
 #[tokio::test]
-async fn checksums_match_and_the_unpacked_binary_is_this_version() {
+async fn checksums_match_and_the_tarball_has_this_version_with_its_notices() {
     let (tarball, unpacked) = (dist_file(".tar.gz"), tempfile::tempdir().unwrap());
     let script = r#"sha256sum --check --quiet SHA256SUMS; tar xzf "$0" -C "$1"; "$1/schema-registrar" --version"#;
     let mut shell = Command::new("sh");
@@ -17,6 +17,7 @@ async fn checksums_match_and_the_unpacked_binary_is_this_version() {
     let printed = tools::run("sh", shell, "").await.ok();
 
     assert_eq!(printed, concat!("schema-registrar ", env!("CARGO_PKG_VERSION"), "\n"));
+    assert!(unpacked.path().join("THIRD-PARTY-NOTICES.txt").is_file());
 }
 
 #[test]

@@ -50,7 +50,7 @@ async fn released(program: &str) -> Workspace {
     let workflow = include_str!("../../../.github/workflows/release.yaml");
     let sum = workflow.lines().find(|line| line.trim().starts_with("sha256sum ")).expect("it writes checksums");
     let script = format!(
-        r#"cp -R "$SOURCE/scripts" "$SOURCE/LICENSE" "$SOURCE/README.md" action
+        r#"cp -R "$SOURCE/scripts" "$SOURCE/LICENSE" "$SOURCE/README.md" "$SOURCE/THIRD-PARTY-NOTICES.txt" action
         chmod +x schema-registrar tools/*
         mkdir temp
         git() {{ GIT_CONFIG_GLOBAL=/dev/null command git -C action -c user.name=a -c user.email=a@example.com "$@"; }}

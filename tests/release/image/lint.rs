@@ -22,7 +22,7 @@ async fn scripts_pass_shellcheck() {
     let mut command = Command::new(shellcheck);
     command
         .args([source(".ci/run"), source("examples/ci/apply.sh"), source("examples/producer/checkout.sh")])
-        .args(files("scripts"));
+        .args(files("scripts").filter(|file| file.is_file()));
     command.args(files("tests/pod/node").filter(|file| file.extension().is_some_and(|extension| extension == "sh")));
     tools::run("shellcheck", command, "").await.ok();
 }

@@ -2,6 +2,7 @@
 
 mod lint;
 mod pod;
+mod publication;
 mod tarball;
 
 use std::path::{Path, PathBuf};

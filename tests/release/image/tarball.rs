@@ -71,16 +71,27 @@ async fn tar(scratch: &Scratch, arguments: &[&str]) -> String {
 #[tokio::test]
 async fn image_config_matches_the_dockerfile() {
     let Some(Image { config, .. }) = Image::build().await else { return };
-    let expected = [
+    let labels = config["Labels"].as_object().unwrap().iter().map(|(name, value)| format!("LABEL {name}={value}"));
+    let mut expected = vec![
         format!("USER {}", config["User"].as_str().unwrap()),
         format!("ENV {}", config["Env"][0].as_str().unwrap()),
         format!("EXPOSE {}", config["ExposedPorts"].as_object().unwrap().keys().next().unwrap()),
         format!("ENTRYPOINT {}", config["Entrypoint"]),
         format!("CMD {}", config["Cmd"]),
     ];
+    expected.extend(labels);
     let dockerfile = fs::read_to_string(source("Dockerfile")).unwrap();
     let (_, settings) = dockerfile.split_once("COPY --from=build /rootfs /\n").unwrap();
     assert_eq!(settings.lines().collect::<Vec<_>>(), expected);
+}
+
+#[tokio::test]
+async fn image_has_the_licence_and_the_notices_of_the_dependencies() {
+    let Some(image) = Image::build().await else { return };
+    for name in ["LICENSE", "THIRD-PARTY-NOTICES.txt"] {
+        let packed = fs::read(image.root.join("usr/share/doc/schema-registrar").join(name)).unwrap();
+        assert!(packed == fs::read(source(name)).unwrap(), "{name} differs");
+    }
 }
 
 /// The pod test cannot show this: in its user namespace, user 65532 owns the unpacked files.
@@ -94,7 +105,8 @@ async fn files_are_readable_by_any_user_and_writable_only_by_root() {
 }
 
 #[rstest]
-#[case::missing_binary("missing", TAG, "", "not a dynamically linked executable")]
+#[case::missing_binary("missing", TAG, "", "not a Linux executable")]
+#[case::upper_case(BINARY, "ghcr.io/Acme-Corp/operator:1", "", "a repository in lower case")]
 #[case::missing_tag(BINARY, "example.com:5000/operator", "", "not a valid REPOSITORY:TAG")]
 #[case::empty_ca_bundle(BINARY, TAG, "/dev/null", "no certificates")]
 #[tokio::test]
