@@ -29,6 +29,9 @@ pub mod cli;
 mod codes;
 pub mod compat;
 pub mod controller;
+#[cfg(feature = "fuzzing")]
+#[doc(hidden)]
+pub mod fuzzing;
 mod gate;
 mod ids;
 mod matching;

@@ -31,7 +31,7 @@ impl Rejection {
     }
 
     /// Parses the error of a register call.
-    pub(super) fn of_register(message: &str) -> Rejection {
+    pub(crate) fn of_register(message: &str) -> Rejection {
         let message = bounded(message);
         let (sentence, violations) = if let Some((sentence, details)) = message.split_once(", details: [") {
             (sentence, confluent::violations(confluent::items(details)))
@@ -44,7 +44,7 @@ impl Rejection {
     }
 
     /// Builds a rejection from the messages of a verbose check; there may be none.
-    pub(super) fn of_check(messages: &[String]) -> Rejection {
+    pub(crate) fn of_check(messages: &[String]) -> Rejection {
         let mut left = MAX_BYTES;
         let bounded = messages.iter().map(|message| bounded(message)).take_while(|message| {
             left = left.saturating_sub(message.len());

@@ -9,7 +9,7 @@ use syn::visit::{self, Visit};
 /// A module may import only those before it.
 const LAYERS: &str = "sync signals backoff codes api schema matching compat::model compat::check compat::source compat::explain compat::formats \
     compat::verdicts compat::hint compat::diff compat::decoding compat::consumer compat::advice compat::assess \
-    compat::facade compat policy registry ids reconcile backup telemetry controller repository gate cli released";
+    compat::facade compat policy registry ids reconcile backup telemetry controller repository gate cli released fuzzing";
 
 /// The same within `repository`.
 const REPOSITORY_LAYERS: &str = "paths formats tree renderers project references resources scope inventory deployers \
