@@ -8,7 +8,7 @@ DENY := $(DENY_ROOT)/bin/cargo-deny
 TARGET := $(or $(CARGO_TARGET_DIR),target)
 OPTIMISED := CARGO_INCREMENTAL=0 RUSTC_WORKSPACE_WRAPPER="$(CURDIR)/scripts/optimising-rustc.sh"
 
-.PHONY: demo sandbox test servers check lint fmt clippy deny advisories unit docs address notices image dist bench bench-scale fuzz fuzz-seeds
+.PHONY: demo sandbox test servers check lint fmt clippy deny advisories unit docs address notices image dist release-binary bench bench-scale fuzz fuzz-seeds
 .PHONY: test-all test-rest test-extra extra-binary test-stress test-fakes test-harness test-operations test-oauth test-release test-pod test-generated
 .PHONY: test-registry test-restore test-long test-soak test-random
 
@@ -148,6 +148,10 @@ ifeq ($(DISPOSABLE_CLUSTER),yes)
 else
 	cargo test --locked --test pod -- --ignored --exact node::suite_passes_on_a_new_node
 endif
+
+# A build for this machine's C library, for BINARY.
+release-binary:
+	cargo build --locked --release
 
 ## check: the lints and the quick tests; run it before each commit
 check: lint unit

@@ -21,3 +21,6 @@ placeholder=OWNER
         -e "s|ghcr\.io/$placeholder/schema-registrar|ghcr.io/${owner,,}/${name,,}|g" \
         -e "s|ghcr\.io/$placeholder/|ghcr.io/${owner,,}/|g" \
         -e "s|$placeholder/schema-registrar|$owner/$name|g"
+
+grep -qFx "home: $url" charts/schema-registrar/Chart.yaml ||
+    fail "the files already have another address than Cargo.toml; undo the earlier \"make address\" with git, and run it again"

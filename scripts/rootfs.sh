@@ -9,6 +9,12 @@ fail() {
     exit 1
 }
 
+# Prints the magic number and the architecture in an executable's header.
+elf_kind() {
+    od -An -tx1 -N4 "$1"
+    od -An -tx1 -j18 -N2 "$1"
+}
+
 add_glibc() {
     grep -o '/[^ ]*' <<<"$libraries" | while read -r library; do
         install -D -m 755 "$library" "$root$library"
@@ -26,7 +32,8 @@ add_glibc() {
 [ $# -eq 2 ] || fail "usage: [CA_BUNDLE=FILE] rootfs.sh BINARY NEW_DIRECTORY"
 binary=$1 root=$2
 [ "$(uname -s)" = Linux ] || fail "this needs Linux; use the Dockerfile on other systems"
-[ -f "$binary" ] && [ "$(head -c 4 "$binary")" = $'\x7fELF' ] || fail "\"$binary\" is not a Linux executable"
+[ -f "$binary" ] && [ "$(elf_kind "$binary")" = "$(elf_kind "$BASH")" ] ||
+    fail "\"$binary\" is not a Linux executable for this machine's architecture"
 # A released binary is static. The libraries are for a build that someone already has, such as that of the tests.
 libraries=$(ldd "$binary" 2>/dev/null || true)
 [[ $libraries != *"not found"* ]] || fail "a library is missing: $libraries"

@@ -46,6 +46,11 @@ pub(super) enum Diagnosis {
         "the DNS lookup failed; write a Service's name as NAME.NAMESPACE, because a short name works only in the namespace where schema-registrar runs"
     )]
     ShortName,
+    /// musl, unlike glibc, tries no search domain for a name with at least `ndots` dots.
+    #[error(
+        "the DNS lookup failed; check the host name in the URL; if the pod lowers ndots, write a Service's full name, such as NAME.NAMESPACE.svc.cluster.local"
+    )]
+    DnsInPod,
     #[error("the connection goes through HTTPS_PROXY; check the proxy, or add the host to NO_PROXY")]
     Proxy,
     #[error(transparent)]
@@ -64,6 +69,7 @@ pub(super) fn diagnose(error: &reqwest::Error, url: &Url) -> (Cause, Option<Diag
     let diagnosis = match cause {
         _ if error.is_connect() && PROXY.for_url(url.as_str()).is_some() => Some(Diagnosis::Proxy),
         Cause::Dns if is_in_pod() && url.domain().is_some_and(|host| !host.contains('.')) => Some(Diagnosis::ShortName),
+        Cause::Dns if is_in_pod() => Some(Diagnosis::DnsInPod),
         Cause::Dns => Some(Diagnosis::Dns),
         Cause::Reset if is_in_pod() => Some(Diagnosis::ClosedInPod),
         Cause::Reset => Some(Diagnosis::Closed),

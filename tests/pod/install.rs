@@ -41,6 +41,9 @@ async fn following_the_messages_leads_from_a_short_name_to_a_tls_connection() {
     team.connect(json!({"urls": ["https://schema-registry:8443/apis/ccompat/v7"]})).await;
     team.until_condition("rregistry/default", "to suggest a longer name", has_message("NAME.NAMESPACE")).await;
 
+    team.connect(json!({"urls": ["https://misspelt.kafka:8443/apis/ccompat/v7"]})).await;
+    team.until_condition("rregistry/default", "to suggest the full name", has_message("svc.cluster.local")).await;
+
     let urls = ["https://schema-registry.kafka:8443/apis/ccompat/v7"];
     team.connect(json!({"urls": urls})).await;
     team.until_condition("rregistry/default", "to ask for a CA", has_message("set spec.tls.caRef")).await;

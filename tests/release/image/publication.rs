@@ -13,10 +13,15 @@ use crate::image::source;
 /// In two parts, so that `make address` leaves this file alone.
 const PLACEHOLDER: &str = concat!("OWN", "ER");
 
-/// A git repository with our scripts, a crate of version 1.2.3 at `url`, and one further file.
+/// A git repository with our scripts, a crate of version 1.2.3 at `url`, its chart, and one further file.
 async fn repository(url: &str, file: &str, text: &str) -> Scratch {
     let scratch = Scratch::new("publication");
     scratch.write("Cargo.toml", &format!("[package]\nversion = \"1.2.3\"\nrepository = \"{url}\"\n"));
+    fs::create_dir_all(scratch.join("charts/schema-registrar")).expect("the scratch directory is writable");
+    scratch.write(
+        "charts/schema-registrar/Chart.yaml",
+        &format!("home: https://github.com/{PLACEHOLDER}/schema-registrar\n"),
+    );
     scratch.write(file, text);
     run(&scratch, r#"git init --quiet && git add --all && cp -R "$SCRIPTS" ."#).await.ok();
     scratch
@@ -44,6 +49,17 @@ async fn address_is_in_lower_case_only_for_the_container_registry() {
         run(&repository, "scripts/address.sh").await.ok();
         assert_eq!(fs::read_to_string(repository.join("a page.md")).unwrap(), after);
     }
+}
+
+#[tokio::test]
+async fn corrected_address_fails_while_the_files_have_the_misspelt_one() {
+    let repository = repository("https://github.com/acne/registrar", "README.md", "").await;
+    run(&repository, "scripts/address.sh && sed -i s/acne/acme/ Cargo.toml").await.ok();
+
+    let error = run(&repository, "scripts/address.sh").await.rejected();
+
+    assert!(error.contains("already have another address"), "{error}");
+    run(&repository, "git checkout --quiet charts && scripts/address.sh").await.ok();
 }
 
 #[rstest]

@@ -104,6 +104,21 @@ async fn files_are_readable_by_any_user_and_writable_only_by_root() {
     }
 }
 
+#[tokio::test]
+async fn binary_of_another_architecture_is_not_packed() {
+    let Some(()) = require_linux() else { return };
+    let scratch = Scratch::new("image-foreign");
+    let mut program = fs::read("/bin/sh").unwrap();
+    // The header's field for the architecture. This value is RISC-V.
+    program[18] = 243;
+    let binary = scratch.join("binary");
+    fs::write(&binary, program).unwrap();
+
+    let error = pack(binary.to_str().unwrap(), TAG, "", &scratch.join("image.tar")).await.rejected();
+
+    assert!(error.contains("for this machine's architecture"), "{error}");
+}
+
 #[rstest]
 #[case::missing_binary("missing", TAG, "", "not a Linux executable")]
 #[case::upper_case(BINARY, "ghcr.io/Acme-Corp/operator:1", "", "a repository in lower case")]
