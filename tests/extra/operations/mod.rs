@@ -1,6 +1,8 @@
 //! Running in production: replicas, the webhook, API server faults, restarts, monitoring and GitOps tools.
 
 mod advice;
+// Tests start in the order of their names, and this one waits for minutes.
+mod alert_routes;
 mod api_faults;
 mod gitops;
 mod install;
@@ -8,6 +10,5 @@ mod leader;
 mod monitoring;
 mod namespaces;
 mod prometheus;
-mod routing;
 mod site;
 mod webhook;
