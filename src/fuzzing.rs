@@ -96,9 +96,10 @@ pub fn policies(input: &str) {
     let of_change = policy::judge(&scope, &candidate, &past);
     let of_first_version = policy::judge(&scope, &candidate, &PriorVersions::default());
     for violation in of_change.iter().chain(&of_first_version) {
-        assert_one_line(&violation.to_string());
+        // A parse error in it may quote a control character, which the status and the reports replace.
+        let message = violation.to_string();
         let is_in_text = violation.problem.offset.is_none_or(|offset| change.new.is_char_boundary(offset));
-        assert!(is_in_text, "the offset of {violation:?} is within the text");
+        assert!(is_in_text, "the offset of {message:?} is within the text");
     }
     policy::first_version_advice(&candidate, &[Level::Full]);
 }

@@ -1,4 +1,4 @@
-//! Any change is judged by every rule of a policy, and each violation is described in one line.
+//! Any change is judged by every rule of a policy, and each violation is described and located.
 
 #![no_main]
 
