@@ -1,5 +1,6 @@
 //! Builds HTTP clients, and decides which addresses they may reach and through which proxy.
 
+use std::io;
 use std::net::{IpAddr, Ipv6Addr, SocketAddr};
 use std::sync::LazyLock;
 use std::time::Duration;
@@ -71,15 +72,27 @@ fn without_link_local(resolved: impl Iterator<Item = SocketAddr>) -> Result<Vec<
     if allowed.is_empty() && !refused.is_empty() { Err(LinkLocalError) } else { Ok(allowed) }
 }
 
-struct FilteringResolver;
+struct Resolver {
+    timeout: Duration,
+    allow_link_local: bool,
+}
 
-impl Resolve for FilteringResolver {
+impl Resolve for Resolver {
     fn resolve(&self, name: Name) -> Resolving {
+        let Resolver { timeout, allow_link_local } = *self;
         Box::pin(async move {
-            let allowed = without_link_local(tokio::net::lookup_host((name.as_str(), 0)).await?)?;
+            let resolved = answer_within(timeout, tokio::net::lookup_host((name.as_str(), 0))).await?;
+            let allowed = if allow_link_local { resolved.collect() } else { without_link_local(resolved)? };
             Ok(Box::new(allowed.into_iter()) as Addrs)
         })
     }
+}
+
+/// If a DNS server refuses a name, musl waits for another answer. That must count as a failed lookup, and not as a
+/// timeout of the registry, or a misspelt host would pass for an outage.
+async fn answer_within<T>(timeout: Duration, lookup: impl Future<Output = io::Result<T>>) -> io::Result<T> {
+    let answer = tokio::time::timeout(timeout, lookup).await;
+    answer.unwrap_or_else(|_| Err(io::Error::other("no DNS server has answered")))
 }
 
 /// The host and port for messages, such as `registry.kafka:8081`.
@@ -94,17 +107,19 @@ pub(crate) fn http_client(
     timeout: Duration,
     allow_link_local: bool,
 ) -> reqwest::Result<reqwest::Client> {
-    let builder = reqwest::Client::builder()
+    // Must expire first: only a connect timeout proves that a write was not sent.
+    let connect_timeout = CONNECT_TIMEOUT.min(timeout / 2);
+    reqwest::Client::builder()
         .user_agent(concat!("schema-registrar/", env!("CARGO_PKG_VERSION")))
         .redirect(reqwest::redirect::Policy::none())
         .referer(false)
         .proxy(reqwest::Proxy::custom(|url| PROXY.for_url(url.as_str())))
         .tls_backend_preconfigured(tls)
-        // Must expire first: only a connect timeout proves that a write was not sent.
-        .connect_timeout(CONNECT_TIMEOUT.min(timeout / 2))
+        .dns_resolver(Resolver { timeout: connect_timeout * 9 / 10, allow_link_local })
+        .connect_timeout(connect_timeout)
         .timeout(timeout)
-        .pool_idle_timeout(IDLE_TIMEOUT);
-    if allow_link_local { builder } else { builder.dns_resolver(FilteringResolver) }.build()
+        .pool_idle_timeout(IDLE_TIMEOUT)
+        .build()
 }
 
 pub(crate) fn is_in_pod() -> bool {
@@ -138,6 +153,12 @@ mod tests {
         let [local, other] = ["169.254.1.2:0", "10.0.0.1:0"].map(|address| address.parse().unwrap());
         assert_eq!(without_link_local([local, other].into_iter()), Ok(vec![other]));
         assert_eq!(without_link_local([local].into_iter()), Err(LinkLocalError));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn unanswered_lookup_fails_without_the_kind_of_a_timeout() {
+        let error = answer_within(CONNECT_TIMEOUT, std::future::pending::<io::Result<()>>()).await.unwrap_err();
+        assert_eq!(error.kind(), io::ErrorKind::Other);
     }
 
     #[rstest]
