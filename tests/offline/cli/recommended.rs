@@ -51,7 +51,8 @@ fn first_resource_of_a_recipe_has_the_recommended_settings(#[case] file: &str, #
 fn recommended_block(comment: &str) -> Value {
     let page = include_str!("../../../docs/reference/recommended.md");
     let (_, rest) = page.split_once(&format!("# {comment}\n")).expect(comment);
-    serde_saphyr::from_str(rest.split_once("```").unwrap().0).unwrap()
+    let (block, _) = rest.split_once("```").expect("the block ends");
+    serde_saphyr::from_str(block).expect("the block is YAML")
 }
 
 #[test]
