@@ -99,7 +99,7 @@ test-random:
 		cargo test --locked --test cluster random_histories -- --nocapture
 	HISTORY_SEED=$(or $(SEED),$(shell date +%s)) HISTORY_SECONDS=$(or $(HISTORY_SECONDS),600) \
 		cargo test --locked --test cluster random_id_histories -- --nocapture
-	HISTORY_SEED=$(or $(SEED),$(shell date +%s)) cargo test --locked --test cluster -- random_releases repair_histories tag_histories level_histories late_histories
+	HISTORY_SEED=$(or $(SEED),$(shell date +%s)) cargo test --locked --test cluster -- random_releases correction_histories tag_histories level_histories late_histories
 	PROPERTY_SEED=$(or $(SEED),$(shell date +%s)) HISTORY_SECONDS=$(or $(HISTORY_SECONDS),120) \
 		cargo test --locked --test cluster stress::pipelines
 	HISTORY_SEED=$(or $(SEED),$(shell date +%s)) HISTORY_SECONDS=$(or $(HISTORY_SECONDS),300) \

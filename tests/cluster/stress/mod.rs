@@ -5,6 +5,8 @@
 mod apply_histories;
 mod bindings;
 mod chart_upgrades;
+// Tests start in the order of their names, and these take minutes.
+mod correction_histories;
 mod crash;
 mod duties;
 mod gate;
@@ -25,7 +27,6 @@ mod pipelines;
 mod plan_histories;
 mod recreated_objects;
 mod release_histories;
-mod repair_histories;
 mod rollout_histories;
 mod scale;
 mod tag_histories;

@@ -5,9 +5,11 @@ use std::process::Command;
 use std::sync::{Arc, Mutex};
 
 use serde_json::{Value, json};
-use test_support::fake::{Answer, Fake, Fault, Flavour};
+use test_support::fake::{Answer, Fake, Fault, Flavour, Store};
 use test_support::harness::workspace::record;
-use test_support::harness::{self, ApiServer, Preset, Process, Scratch, TIMEOUT, chart, free_port, programs, until};
+use test_support::harness::{
+    self, ApiServer, Operator, Preset, Process, Scratch, TIMEOUT, chart, free_port, programs, until,
+};
 
 use crate::operations::prometheus::Prometheus;
 
@@ -131,28 +133,50 @@ async fn until_all_fire(prometheus: &Prometheus, alertmanager: &Alertmanager) {
     prometheus.until_data(&format!("{has_fired} and absent(count({pending}))")).await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn team_is_notified_of_a_bypass_and_not_of_a_fault_of_the_registry() {
-    let (Some(command), Some(alertmanager)) = (Prometheus::command(), Alertmanager::start()) else { return };
-    let (cluster, fake) = (Cluster(ApiServer::start("routing").await), Fake::start(Flavour::Confluent).await);
-    chart::install(&cluster.0).await;
-    let operator = chart::start_operator_with(&cluster.0, &[], &[("POD_NAMESPACE", chart::NAME)]).await;
-    let metadata = json!({"name": "registry", "labels": {"schemaregistrar.dev/credentials": "true"}});
-    let login = json!({"username": "operator", "password": "secret"});
-    let secret = json!({"apiVersion": "v1", "kind": "Secret", "metadata": metadata, "stringData": login});
-    cluster.0.kubectl(&["apply", "--namespace", chart::NAME, "-f-"], &secret.to_string()).await.ok();
-    let empty = fake.backup();
-    let access = json!([{"namespaceSelector": {}, "subjects": ["{namespace}.*"]}]);
-    let global = json!({"compatibility": "BACKWARD"});
-    let auth = json!({"basic": {"secretRef": {"name": "registry"}}});
-    let main = json!({"urls": [fake.url()], "auth": auth, "driftCheckSeconds": 5, "global": global, "access": access});
-    cluster.apply("ClusterSchemaRegistry", "default", "main", main).await;
-    for namespace in ["shop", "billing"] {
-        cluster.0.kubectl(&["create", "namespace", namespace], "").await.ok();
-        cluster.release(namespace, "").await;
+/// Two teams' converged resources, with no alert.
+struct Platform {
+    prometheus: Prometheus,
+    alertmanager: Alertmanager,
+    _operator: Operator,
+    cluster: Cluster,
+    fake: Fake,
+    /// The registry before the first release.
+    empty: Store,
+}
+
+impl Platform {
+    /// None if the test is skipped.
+    async fn start() -> Option<Platform> {
+        let (command, alertmanager) = (Prometheus::command()?, Alertmanager::start()?);
+        let (cluster, fake) = (Cluster(ApiServer::start("routing").await), Fake::start(Flavour::Confluent).await);
+        chart::install(&cluster.0).await;
+        let operator = chart::start_operator_with(&cluster.0, &[], &[("POD_NAMESPACE", chart::NAME)]).await;
+        let metadata = json!({"name": "registry", "labels": {"schemaregistrar.dev/credentials": "true"}});
+        let login = json!({"username": "operator", "password": "secret"});
+        let secret = json!({"apiVersion": "v1", "kind": "Secret", "metadata": metadata, "stringData": login});
+        cluster.0.kubectl(&["apply", "--namespace", chart::NAME, "-f-"], &secret.to_string()).await.ok();
+        let empty = fake.backup();
+        let access = json!([{"namespaceSelector": {}, "subjects": ["{namespace}.*"]}]);
+        let global = json!({"compatibility": "BACKWARD"});
+        let auth = json!({"basic": {"secretRef": {"name": "registry"}}});
+        let main =
+            json!({"urls": [fake.url()], "auth": auth, "driftCheckSeconds": 5, "global": global, "access": access});
+        cluster.apply("ClusterSchemaRegistry", "default", "main", main).await;
+        for namespace in ["shop", "billing"] {
+            cluster.0.kubectl(&["create", "namespace", namespace], "").await.ok();
+            cluster.release(namespace, "").await;
+        }
+        let prometheus = Prometheus::start(command, &operator, Some(&alertmanager.address));
+        until_quiet(&prometheus).await;
+        Some(Platform { prometheus, alertmanager, _operator: operator, cluster, fake, empty })
     }
-    let prometheus = Prometheus::start(command, &operator, Some(&alertmanager.address));
-    until_quiet(&prometheus).await;
+}
+
+// Each alert takes most of a minute to end, so the events are divided between two tests that wait side by side.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn team_is_not_notified_of_a_fault_of_the_registry() {
+    let Some(platform) = Platform::start().await else { return };
+    let Platform { prometheus, alertmanager, cluster, fake, .. } = &platform;
 
     let faults = [
         ("a wrong password", Answer::error(401, 401, "Unauthorized"), " scale:int=2"),
@@ -161,24 +185,30 @@ async fn team_is_notified_of_a_bypass_and_not_of_a_fault_of_the_registry() {
     for (fault, answer, fields) in faults {
         fake.fail("*", usize::MAX, Fault::Reply(answer));
         cluster.release("shop", fields).await;
-        until_all_fire(&prometheus, &alertmanager).await;
+        until_all_fire(prometheus, alertmanager).await;
         assert_eq!(alertmanager.sent(""), ["platform SchemaRegistrarRegistryDown main"], "during {fault}");
         fake.heal();
         // A rejected login is tried again only after a long pause.
         let request = format!("schemaregistrar.dev/reconcile-requested-at={fault}");
         cluster.0.kubectl(&["annotate", "--overwrite", "rcregistry/main", &request], "").await.ok();
-        until_quiet(&prometheus).await;
+        until_quiet(prometheus).await;
         assert_eq!(alertmanager.sent("team"), [""; 0], "after {fault}");
         alertmanager.notifications.lock().expect("no panic while it was locked").clear();
     }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn team_is_notified_of_a_bypass_and_not_of_a_wipe() {
+    let Some(platform) = Platform::start().await else { return };
+    let Platform { prometheus, alertmanager, fake, .. } = &platform;
 
     let full = fake.backup();
-    fake.restore(empty);
-    until_all_fire(&prometheus, &alertmanager).await;
+    fake.restore(platform.empty.clone());
+    until_all_fire(prometheus, alertmanager).await;
     let expected = ["platform SchemaRegistrarIdsMissing main", "platform SchemaRegistrarRegistryDown main"];
     assert_eq!(alertmanager.sent(""), expected);
     fake.restore(full);
-    until_quiet(&prometheus).await;
+    until_quiet(prometheus).await;
     assert_eq!(alertmanager.sent("team"), [""; 0], "after a wipe");
 
     let newer = json!({"schema": record("Money", "cents:long unit:int=0")});
@@ -187,7 +217,7 @@ async fn team_is_notified_of_a_bypass_and_not_of_a_fault_of_the_registry() {
     alertmanager.until_sent("team-shop SchemaRegistrarBypassed shop.money UndeclaredLevel").await;
     // The guide has no route for that team.
     alertmanager.until_sent("platform SchemaRegistrarBypassed billing.money Drifted").await;
-    let newer = json!({"schema": record("Money", "cents:long scale:int=2 sign:int=1 unit:int=0")});
+    let newer = json!({"schema": record("Money", "cents:long unit:int=0")});
     fake.behind("POST", "/subjects/shop.money/versions", newer);
     alertmanager.until_sent("team-shop SchemaRegistrarBypassed shop.money Drifted").await;
     assert_eq!(alertmanager.sent("team").len(), 2, "{:#?}", alertmanager.sent("team"));

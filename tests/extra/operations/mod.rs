@@ -1,7 +1,7 @@
 //! Running in production: replicas, the webhook, API server faults, restarts, monitoring and GitOps tools.
 
 mod advice;
-// Tests start in the order of their names, and this one waits for minutes.
+// Tests start in the order of their names, and these wait for minutes.
 mod alert_routes;
 mod api_faults;
 mod gitops;
