@@ -212,12 +212,11 @@ async fn team_is_notified_of_a_bypass_and_not_of_a_wipe() {
     assert_eq!(alertmanager.sent("team"), [""; 0], "after a wipe");
 
     let newer = json!({"schema": record("Money", "cents:long unit:int=0")});
-    fake.behind("POST", "/subjects/billing.money/versions", newer);
+    fake.behind("POST", "/subjects/billing.money/versions", newer.clone());
     fake.behind("PUT", "/config/shop.money", json!({"compatibility": "NONE"}));
     alertmanager.until_sent("team-shop SchemaRegistrarBypassed shop.money UndeclaredLevel").await;
     // The guide has no route for that team.
     alertmanager.until_sent("platform SchemaRegistrarBypassed billing.money Drifted").await;
-    let newer = json!({"schema": record("Money", "cents:long unit:int=0")});
     fake.behind("POST", "/subjects/shop.money/versions", newer);
     alertmanager.until_sent("team-shop SchemaRegistrarBypassed shop.money Drifted").await;
     assert_eq!(alertmanager.sent("team").len(), 2, "{:#?}", alertmanager.sent("team"));
