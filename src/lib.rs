@@ -1,34 +1,17 @@
-//! Schema Registrar: a Kubernetes operator for Kafka schema registries. See docs/architecture.md.
+//! Schema Registrar: a Kubernetes operator for Kafka schema registries. docs/architecture.md describes its modules.
 //!
 //! To parse and compare schemas without Kubernetes or a registry, start at [`compat::Engine`]; [`compat`] has an
-//! example.
-//!
-//! A module imports only those listed before it:
-//!
-//! - `codes`: the table of advice codes and warnings.
-//! - [`api`]: the custom resources, with their CEL rules, columns and conditions.
-//! - `matching`: label selectors and subject patterns.
-//! - [`schema`]: parsers, canonical form, subjects and versions. No IO.
-//! - [`compat`]: compatibility verdicts, explanations, hints and advice. No IO.
-//! - `policy`: the rules of policies. No IO.
-//! - [`registry`]: the REST client.
-//! - `ids`: the ledger of known schema ids. No IO.
-//! - `reconcile`: observe, plan and apply, without a Kubernetes client.
-//! - `backup`: backup files, their stores, and the restore.
-//! - [`telemetry`]: logs, metrics and health endpoints.
-//! - [`controller`]: watches, status writes and events.
-//! - `repository`: files, revisions, renderers and environments, read as resources.
-//! - `gate`: the verdicts of `check`, `plan` and `apply`.
-//! - [`cli`]: the command line.
+//! example. The hidden items are public only for the binary, the tests, the benchmarks and the fuzz targets.
 #![forbid(unsafe_code)]
 
 pub mod api;
 mod backoff;
 mod backup;
+#[doc(hidden)]
 pub mod cli;
 mod codes;
 pub mod compat;
-pub mod controller;
+mod controller;
 #[cfg(feature = "fuzzing")]
 #[doc(hidden)]
 pub mod fuzzing;
@@ -37,14 +20,14 @@ mod ids;
 mod matching;
 mod policy;
 mod reconcile;
+#[doc(hidden)]
 pub mod registry;
-mod released;
 mod repository;
 pub mod schema;
 mod signals;
 mod sync;
+#[doc(hidden)]
 pub mod telemetry;
 
-pub use reconcile::dry_run::one_shot;
 #[doc(hidden)]
-pub use reconcile::timings::Timings;
+pub use reconcile::{dry_run::one_shot, timings::Timings};

@@ -10,9 +10,8 @@ use std::time::Duration;
 
 use core_time::core_time;
 use schema_registrar::api::{Level, SchemaType};
-use schema_registrar::compat::engine::{self, Parsed};
-use schema_registrar::compat::history::{Answer, Past, judge_candidate};
-use schema_registrar::compat::{CONFLUENT_8_3, CONFLUENT_NEXT, Policy, Profile};
+use schema_registrar::compat::steps::{self, Past, evaluate_candidate};
+use schema_registrar::compat::{Answer, CONFLUENT_8_3, CONFLUENT_NEXT, Engine, Parsed, Policy, Profile, SchemaText};
 use schema_registrar::schema::{Reading, Version};
 
 /// Minimum CPU time per case; the clock's resolution is 10 ms.
@@ -61,11 +60,11 @@ fn measure_pair(case: &Case) {
 }
 
 fn compare(schema_type: SchemaType, old: &str, new: &str, profile: &Profile) {
-    let read = |text: &str, reading| engine::read(schema_type, text, &[], reading, profile);
+    let read = |text: &str, reading| Engine::new(profile).parse(SchemaText::new(schema_type, text), reading);
     let old = read(old, Reading::Stored).unwrap_or_else(|error| unreachable!("the old schema is read: {error}"));
     let new = read(new, Reading::New).unwrap_or_else(|error| unreachable!("the new schema is read: {error}"));
     let differences = |reader: &Parsed, writer: &Parsed| {
-        let found = engine::differences(reader, writer, profile, Policy::Strict);
+        let found = steps::differences(reader, writer, profile, Policy::Strict);
         found.unwrap_or_else(|failure| unreachable!("they are compared: {failure}")).len()
     };
     std::hint::black_box(differences(&new, &old) + differences(&old, &new));
@@ -76,7 +75,8 @@ fn measure_history(schema_type: SchemaType, text: fn(usize) -> String) {
     let profile = &CONFLUENT_8_3;
     const VERSIONS: usize = 1_000;
     let times = [VERSIONS / 2, VERSIONS].map(|versions| {
-        let read = |number: usize, reading| engine::read(schema_type, &text(number), &[], reading, profile);
+        let read =
+            |number: usize, reading| Engine::new(profile).parse(SchemaText::new(schema_type, &text(number)), reading);
         let past = |number: usize| Past {
             version: Version::new(number as i64).unwrap_or(Version::FIRST),
             schema: read(number, Reading::Stored),
@@ -84,7 +84,7 @@ fn measure_history(schema_type: SchemaType, text: fn(usize) -> String) {
         let history: Vec<Past> = (1..=versions).map(past).collect();
         let candidate = read(versions + 1, Reading::New);
         average(|| {
-            let judged = judge_candidate(&candidate, &history, Level::BackwardTransitive, profile, Policy::Strict);
+            let judged = evaluate_candidate(&candidate, &history, Level::BackwardTransitive, profile, Policy::Strict);
             assert_eq!(Answer::from(&judged.verdict), Answer::Compatible, "each version adds a field with a default");
         })
     });

@@ -7,7 +7,7 @@
 
 use libfuzzer_sys::fuzz_target;
 use schema_registrar::api::{Level, SchemaType};
-use schema_registrar::compat::advice::{Change, standing};
+use schema_registrar::compat::steps::{Change, standing};
 use schema_registrar::compat::{
     CONFLUENT_7_9, CONFLUENT_8_3, CONFLUENT_NEXT, Engine, Policy, Profile, SchemaText, Side, Verdict, locate_findings,
 };

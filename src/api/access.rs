@@ -10,7 +10,6 @@ use super::vocabulary::{Level, Mode};
 /// Grants some namespaces the right to manage some subjects.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct AccessRule {
     /// The namespaces that the rule applies to. An empty selector matches all.
     pub namespace_selector: NamespaceSelector,
@@ -33,7 +32,6 @@ pub struct AccessRule {
 /// The values that an access rule permits.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Allow {
     /// The permitted compatibility levels. compatibilityGroup weakens the check, and needs NONE here. Unset: all.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -64,7 +62,6 @@ pub struct Allow {
 
 /// A kind of resource that names a subject.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 #[schemars(transform = crate::api::vocabulary::leave_the_description_to_the_field)]
 pub enum ManagedKind {
     /// A Schema.
@@ -78,7 +75,6 @@ pub enum ManagedKind {
 
 /// A deletion policy of either kind.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 #[schemars(transform = crate::api::vocabulary::leave_the_description_to_the_field)]
 pub enum AnyDeletionPolicy {
     /// Leaves the registry unchanged.
@@ -95,7 +91,6 @@ pub enum AnyDeletionPolicy {
 /// A Kubernetes label selector.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct NamespaceSelector {
     /// Labels that the namespace must have. Use kubernetes.io/metadata.name to select by name.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -110,7 +105,6 @@ pub struct NamespaceSelector {
 /// A requirement on one label.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct LabelRequirement {
     /// The label key.
     #[schemars(length(max = 317))]
@@ -125,7 +119,6 @@ pub struct LabelRequirement {
 
 /// The operator of a label requirement.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 #[schemars(transform = crate::api::vocabulary::leave_the_description_to_the_field)]
 pub enum LabelOperator {
     /// The label has one of the values.

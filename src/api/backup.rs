@@ -8,7 +8,6 @@ use super::common::LocalRef;
 /// Where and how often a registry is backed up.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 #[schemars(extend("x-kubernetes-validations" = [{
     "rule": "has(self.secretRef) != (has(self.workloadIdentity) && self.workloadIdentity)",
     "message": "set either secretRef or workloadIdentity: true",
@@ -55,7 +54,6 @@ fn default_keep() -> i32 {
 /// The newest backup.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct BackupStatus {
     /// The URL of the object.
     #[schemars(length(max = 1024))]

@@ -31,31 +31,15 @@ pub(super) const DATA_KEY: &str = r"^[-._a-zA-Z0-9]+$";
 /// An object in the same namespace.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct LocalRef {
     /// The name of the object, in the namespace of this resource.
     #[schemars(length(min = 1, max = 253), regex(pattern = OBJECT_NAME))]
     pub name: String,
-    /// Only `tls.clientCertificateRef` has these two keys in its CRD. They are here because that field's type is released.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schemars(skip)]
-    pub(crate) certificate_key: Option<String>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schemars(skip)]
-    pub(crate) private_key_key: Option<String>,
-}
-
-impl LocalRef {
-    /// A field that was required in earlier releases keeps its type, and has no name if it is left out.
-    pub(crate) fn is_unset(&self) -> bool {
-        self.name.is_empty()
-    }
 }
 
 /// One key of a Secret or ConfigMap in the same namespace.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct KeyRef {
     /// The name of the object, in the namespace of this resource.
     #[schemars(length(min = 1, max = 253), regex(pattern = OBJECT_NAME))]
@@ -63,13 +47,6 @@ pub struct KeyRef {
     /// The key that holds the value.
     #[schemars(length(min = 1, max = 253), regex(pattern = DATA_KEY))]
     pub key: String,
-}
-
-impl KeyRef {
-    /// Like [`LocalRef::is_unset`].
-    pub(crate) fn is_unset(&self) -> bool {
-        self.name.is_empty()
-    }
 }
 
 /// A reference to a registry resource.

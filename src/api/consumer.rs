@@ -55,7 +55,6 @@ use super::vocabulary::{Level, SchemaType};
     )
 )]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct SchemaConsumerSpec {
     /// The registry of the subject. Default: the SchemaRegistry named default in the same namespace.
     #[serde(default)]
@@ -127,7 +126,6 @@ pub struct SchemaConsumerSpec {
 /// A schema that a consumer's text uses.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct ImportedSchema {
     /// The name by which it is used. That is the full name of an Avro type, the path of a Protobuf import, or a JSON $ref.
     #[schemars(length(min = 1, max = 1024))]
@@ -140,7 +138,6 @@ pub struct ImportedSchema {
 /// Whether the consumer can read the subject.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct SchemaConsumerStatus {
     /// The generation that the status describes; -1 before the first reconcile.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -228,7 +225,6 @@ pub struct SchemaConsumerStatus {
 /// Data of one version that a consumer cannot read.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct ReadProblemStatus {
     /// The field in the consumer's schema, such as customer.id. Absent for the schema as a whole.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -247,7 +243,6 @@ pub struct ReadProblemStatus {
 /// A change that waits for a consumer.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct WaitingChange {
     /// The first affected field in the consumer's schema, or (root).
     #[schemars(length(max = 512))]

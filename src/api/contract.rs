@@ -10,7 +10,6 @@ use serde::{Deserialize, Serialize};
 // Server-side apply turns a granular object that loses all its keys into null, so `{}` could not clear it.
 #[schemars(extend("x-kubernetes-map-type" = "atomic"))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Metadata {
     /// Free-form properties, such as owner.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -30,7 +29,6 @@ pub struct Metadata {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[schemars(extend("x-kubernetes-map-type" = "atomic"))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct RuleSet {
     /// Rules that validate or transform records.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -49,7 +47,6 @@ pub struct RuleSet {
 /// One rule of a data contract.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct ContractRule {
     /// The unique name of the rule.
     #[schemars(length(min = 1, max = 64))]

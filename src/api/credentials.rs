@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::common::{DATA_KEY, KeyRef, LocalRef, OBJECT_NAME};
@@ -13,7 +13,6 @@ const TOKEN_NAME: &str = r"^[a-z0-9]([-a-z0-9]*[a-z0-9])?$";
 /// How the operator authenticates to the registry.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 #[schemars(extend("x-kubernetes-validations" = [{
     "rule": "(has(self.basic) ? 1 : 0) + (has(self.bearer) ? 1 : 0) + (has(self.oauth2) ? 1 : 0) <= 1",
     "message": "set at most one of basic, bearer and oauth2",
@@ -51,7 +50,6 @@ impl Auth {
 /// HTTP basic authentication.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct BasicAuth {
     /// The Secret with the user name and password.
     pub secret_ref: LocalRef,
@@ -68,15 +66,14 @@ pub struct BasicAuth {
 /// A bearer token.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 #[schemars(extend("x-kubernetes-validations" = [{
     "rule": "has(self.secretRef) != has(self.serviceAccountToken)",
     "message": "set exactly one of secretRef and serviceAccountToken",
 }]))]
 pub struct BearerAuth {
     /// The Secret with the token.
-    #[serde(default, skip_serializing_if = "LocalRef::is_unset")]
-    pub secret_ref: LocalRef,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub secret_ref: Option<LocalRef>,
     /// The key of the token. Default: token.
     #[serde(default = "token_key")]
     #[schemars(length(min = 1, max = 253), regex(pattern = DATA_KEY))]
@@ -98,7 +95,6 @@ pub struct BearerAuth {
 /// The OAuth2 client credentials grant.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 #[schemars(extend("x-kubernetes-validations" = [
     {
         "rule": "has(self.clientSecretRef) != has(self.serviceAccountToken)",
@@ -125,11 +121,11 @@ pub struct OAuth2 {
     #[schemars(length(min = 1, max = 2048))]
     pub client_id: Option<String>,
     /// The Secret key with the client id.
-    #[serde(default, skip_serializing_if = "KeyRef::is_unset")]
-    pub client_id_ref: KeyRef,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub client_id_ref: Option<KeyRef>,
     /// The Secret key with the client secret.
-    #[serde(default, skip_serializing_if = "KeyRef::is_unset")]
-    pub client_secret_ref: KeyRef,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub client_secret_ref: Option<KeyRef>,
     /// The name of one of the chart's serviceAccount.tokens, in place of clientSecretRef. It is sent as the client
     /// assertion (RFC 7523). Only a ClusterSchemaRegistry may set it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -165,7 +161,6 @@ pub struct OAuth2 {
 
 /// Where a token request carries the client id and secret.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 #[schemars(transform = crate::api::vocabulary::leave_the_description_to_the_field)]
 pub enum ClientAuthentication {
     /// In the Authorization header.
@@ -178,15 +173,13 @@ pub enum ClientAuthentication {
 /// TLS settings for https:// URLs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Tls {
     /// The PEM certificates to trust for the registry. Unset: the system's CA bundle.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ca_ref: Option<CaRef>,
     /// A Secret with a certificate and its private key, for mutual TLS.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schemars(schema_with = "client_certificate_schema")]
-    pub client_certificate_ref: Option<LocalRef>,
+    pub client_certificate_ref: Option<ClientCertificateRef>,
     /// The name that the registry's certificate must have. Unset: the host of the URL.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 253))]
@@ -196,23 +189,26 @@ pub struct Tls {
     pub insecure_skip_verify: bool,
 }
 
-fn client_certificate_schema(_: &mut SchemaGenerator) -> Schema {
-    let text = |description, pattern| json_schema!({"description": description, "type": "string", "minLength": 1, "maxLength": 253, "pattern": pattern});
-    json_schema!({
-        "type": "object",
-        "required": ["name"],
-        "properties": {
-            "name": text("The name of the Secret.", OBJECT_NAME),
-            "certificateKey": text("The key of the certificate, such as Strimzi's user.crt. Unset: tls.crt.", DATA_KEY),
-            "privateKeyKey": text("The key of the private key, such as Strimzi's user.key. Unset: tls.key.", DATA_KEY),
-        },
-    })
+/// A Secret with a certificate and its private key.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct ClientCertificateRef {
+    /// The name of the Secret.
+    #[schemars(length(min = 1, max = 253), regex(pattern = OBJECT_NAME))]
+    pub name: String,
+    /// The key of the certificate, such as Strimzi's user.crt. Unset: tls.crt.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 1, max = 253), regex(pattern = DATA_KEY))]
+    pub certificate_key: Option<String>,
+    /// The key of the private key, such as Strimzi's user.key. Unset: tls.key.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 1, max = 253), regex(pattern = DATA_KEY))]
+    pub private_key_key: Option<String>,
 }
 
 /// The location of a CA bundle.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct CaRef {
     /// Secret (default) or ConfigMap.
     #[serde(default)]
@@ -228,7 +224,6 @@ pub struct CaRef {
 
 /// The kinds of object that hold data under keys.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub enum DataKind {
     /// A Secret.
     #[default]
@@ -249,7 +244,6 @@ impl std::fmt::Display for DataKind {
 /// A header that is sent with every registry request.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 #[schemars(extend("x-kubernetes-validations" = [{
     "rule": "has(self.value) != has(self.secretKeyRef)",
     "message": "set exactly one of value and secretKeyRef",

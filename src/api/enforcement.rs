@@ -5,7 +5,6 @@ use serde::{Deserialize, Serialize};
 
 /// The effect of a consumer on a change that breaks it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 #[schemars(transform = crate::api::vocabulary::leave_the_description_to_the_field)]
 pub enum Enforcement {
     /// The change is registered, and reported to both sides.
@@ -17,7 +16,6 @@ pub enum Enforcement {
 
 /// The effect of a blocking consumer on a change that may break it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 #[schemars(transform = crate::api::vocabulary::leave_the_description_to_the_field)]
 pub enum WhenUnsure {
     /// The change is registered, with advice.
@@ -30,7 +28,6 @@ pub enum WhenUnsure {
 /// The declared consumers of a subject.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct ConsumersStatus {
     /// The consumers that the pending or the last change breaks, blocking ones first. Includes those that hold the
     /// change because they cannot be evaluated, are not rolled out or are missing. At most 10.
@@ -47,7 +44,6 @@ pub struct ConsumersStatus {
 /// A consumer that a change breaks.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct BrokenConsumer {
     /// The SchemaConsumer, as namespace/name.
     #[schemars(length(max = 317))]

@@ -8,7 +8,6 @@ use super::vocabulary::{Level, Mode};
 /// One level for a group of subjects.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct LevelEntry {
     /// Subject patterns, with an asterisk for any text and ? for one character. They match only within the registry's
     /// context.
@@ -25,7 +24,6 @@ pub struct LevelEntry {
 /// The result of one entry of spec.levels.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct LevelEntryStatus {
     /// The entry's patterns.
     #[schemars(length(max = 64), inner(length(max = 1024)))]
@@ -43,7 +41,6 @@ pub struct LevelEntryStatus {
 /// The subjects that did not get an entry's level, for one cause.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct LeftAlone {
     /// SubjectConfig, Stricter, WouldLoosen, Unreadable, Override, Waiting, Planned or Failed.
     #[schemars(length(max = 64))]
@@ -58,7 +55,6 @@ pub struct LeftAlone {
 /// A subject to which a Schema has given a weaker level.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct LoosenedSubject {
     /// The subject.
     #[schemars(length(max = 1024))]
@@ -70,7 +66,6 @@ pub struct LoosenedSubject {
 /// The level and mode that a resource has applied. The operator needs them once their declaration is removed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct AppliedSettings {
     /// The declared level that the registry was last seen to have.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -8,7 +8,6 @@ use super::vocabulary::Level;
 /// Derives the subject as a Kafka serializer does.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 #[schemars(extend("x-kubernetes-validations" = [{
     "rule": "has(self.topic) == (self.strategy != 'RECORD_NAME')",
     "message": "topic is required for TOPIC_NAME and TOPIC_RECORD_NAME, and not allowed for RECORD_NAME",
@@ -33,7 +32,6 @@ pub struct SubjectNaming {
 
 /// A subject name strategy.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 #[schemars(transform = crate::api::vocabulary::leave_the_description_to_the_field)]
 #[serde(rename_all = "SCREAMING_SNAKE_CASE")]
 pub enum NamingStrategy {
@@ -48,7 +46,6 @@ pub enum NamingStrategy {
 
 /// The part of a Kafka record that a schema describes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 #[schemars(transform = crate::api::vocabulary::leave_the_description_to_the_field)]
 #[serde(rename_all = "SCREAMING_SNAKE_CASE")]
 pub enum RecordRole {
@@ -61,7 +58,6 @@ pub enum RecordRole {
 
 /// The effect of deleting a Schema.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 #[schemars(transform = crate::api::vocabulary::leave_the_description_to_the_field)]
 pub enum DeletionPolicy {
     /// The subject is kept.
@@ -75,7 +71,6 @@ pub enum DeletionPolicy {
 
 /// The effect of deleting a SubjectConfig.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 #[schemars(transform = crate::api::vocabulary::leave_the_description_to_the_field)]
 pub enum ConfigDeletionPolicy {
     /// The settings are kept.
@@ -88,7 +83,6 @@ pub enum ConfigDeletionPolicy {
 /// Permission for one breaking change.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Override {
     /// The fingerprint of the new schema.
     #[schemars(length(min = 1, max = 128))]
@@ -104,7 +98,6 @@ pub struct Override {
 /// The record of an override.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct OverrideStatus {
     /// The override as declared.
     #[serde(flatten)]

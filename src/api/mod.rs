@@ -41,7 +41,9 @@ pub use consumer::{
 pub use contract::{ContractRule, Metadata, RuleSet};
 pub(crate) use crds::{crd_of, kind_names};
 pub use crds::{crds, to_yaml};
-pub use credentials::{Auth, BasicAuth, BearerAuth, CaRef, ClientAuthentication, DataKind, Header, OAuth2, Tls};
+pub use credentials::{
+    Auth, BasicAuth, BearerAuth, CaRef, ClientAuthentication, ClientCertificateRef, DataKind, Header, OAuth2, Tls,
+};
 pub use enforcement::{BrokenConsumer, ConsumersStatus, Enforcement, WhenUnsure};
 pub use levels::{AppliedSettings, LeftAlone, LevelEntry, LevelEntryStatus, LoosenedSubject};
 pub use lifecycle::{

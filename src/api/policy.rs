@@ -31,7 +31,6 @@ fn has_a_rule() -> serde_json::Value {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[schemars(extend("x-kubernetes-validations" = has_a_rule()))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct SchemaPolicy {
     /// The name by which messages refer to the policy.
     #[schemars(length(min = 1, max = 63))]
@@ -91,7 +90,6 @@ pub struct SchemaPolicy {
 
 /// A rule that needs no settings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 #[schemars(transform = crate::api::vocabulary::leave_the_description_to_the_field)]
 pub enum Requirement {
     /// Types and fields have a description.
@@ -124,7 +122,6 @@ impl Requirement {
 
 /// A style of field names.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 #[schemars(transform = crate::api::vocabulary::leave_the_description_to_the_field)]
 pub enum NameStyle {
     /// Such as `user_id`.
@@ -137,7 +134,6 @@ pub enum NameStyle {
 
 /// A tag that some fields must have.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct RequiredTag {
     /// Patterns of field names, with an asterisk for any text. Letter case is ignored.
     #[schemars(length(min = 1, max = 64), inner(length(min = 1, max = 256)))]
@@ -149,7 +145,6 @@ pub struct RequiredTag {
 
 /// Exempts some subjects from one rule.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct PolicyException {
     /// Subject patterns, as in the policy.
     #[schemars(length(min = 1, max = 64), inner(length(min = 1, max = 1024)))]

@@ -12,7 +12,6 @@ use super::reason::Reason;
 
 /// A rule of a policy that rejects the spec.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct ViolatedRule {
     /// The name of the policy.
     #[schemars(length(max = 253))]
@@ -29,7 +28,6 @@ pub struct ViolatedRule {
 /// The ids that a registry has lost.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct LossStatus {
     /// The ids that have to stand for their schemas again.
     #[serde(default, skip_serializing_if = "String::is_empty")]

@@ -9,7 +9,6 @@ use super::common::{KeyRef, LocalRef};
 /// The location of the schema text.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct SchemaSource {
     /// The ConfigMap key with the text. Editing it has the same effect as editing spec.schema.
     pub config_map_key_ref: KeyRef,
@@ -18,7 +17,6 @@ pub struct SchemaSource {
 /// Another schema that this schema uses.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 #[schemars(extend("x-kubernetes-validations" = [
     {"rule": "has(self.schemaRef) != has(self.subject)", "message": "set exactly one of schemaRef and subject"},
     {
@@ -61,7 +59,6 @@ fn version_schema(_: &mut SchemaGenerator) -> Schema {
 
 /// When a reference moves to a newer version.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub enum Follow {
     /// The next time the referring schema changes.
     #[default]
@@ -73,7 +70,6 @@ pub enum Follow {
 /// A reference, resolved to a version.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct ReferenceStatus {
     /// The name used in the schema text.
     #[schemars(length(max = 1024))]
@@ -90,7 +86,6 @@ pub struct ReferenceStatus {
 /// A Schema that this schema's new version would break.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct BrokenDependent {
     /// The first violation.
     #[schemars(length(max = 1024))]

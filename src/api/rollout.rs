@@ -11,7 +11,6 @@ use super::access::LabelRequirement;
 /// The pods of the application.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct ConsumerPods {
     /// Selects every pod of the application in this namespace, whatever its version.
     pub selector: PodSelector,
@@ -33,7 +32,6 @@ fn default_min_ready_seconds() -> i32 {
 /// A Kubernetes label selector.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct PodSelector {
     /// Labels that the pod must have.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -48,7 +46,6 @@ pub struct PodSelector {
 /// What the operator has seen of a consumer's rollouts.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct RolloutStatus {
     /// The last 10 combinations of schema and spec.pods.current, oldest first. The newest one that matches a pod says
     /// which schema that pod reads with.
@@ -76,7 +73,6 @@ pub struct RolloutStatus {
 /// A schema that the application may read with.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct DeclaredSchema {
     /// The names and aliases of its fields at any depth, or their numbers in Protobuf. Absent if they are unknown or too
     /// many.
@@ -93,7 +89,6 @@ pub struct DeclaredSchema {
 /// The pods of other schemas than the declared one.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct EarlierPods {
     /// When the operator saw that none is left. Absent while one can run.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -106,7 +101,6 @@ pub struct EarlierPods {
 /// The schema that some pods read with.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct PodDeclaration {
     /// Only pods that were created after this time match.
     #[serde(default, skip_serializing_if = "Option::is_none")]

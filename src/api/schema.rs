@@ -191,7 +191,6 @@ pub enum DriftPolicy {
 
 /// What the registry must have for a Schema to be Ready.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 #[schemars(transform = crate::api::vocabulary::leave_the_description_to_the_field)]
 pub enum ReadyWhen {
     /// The schema is the latest version.
@@ -372,7 +371,6 @@ impl SchemaStatus {
 /// A live version that is not the latest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct EarlierVersion {
     /// The registry's id of the version.
     pub id: i64,
@@ -383,7 +381,6 @@ pub struct EarlierVersion {
 /// The schema of an accepted earlier version.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct EarlierSchema {
     /// A hash of the schema that ignores formatting.
     #[schemars(length(max = 128))]
@@ -420,7 +417,6 @@ pub struct LastApplied {
 /// A version whose id the registry has lost.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct MissingVersion {
     /// A hash of the schema that ignores formatting.
     #[schemars(length(max = 128))]

@@ -180,7 +180,6 @@ impl SchemaRegistrySpec {
 
 /// Whether a registry is a copy of another one.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 #[schemars(transform = crate::api::vocabulary::leave_the_description_to_the_field)]
 pub enum Role {
     /// The registry accepts writes.
@@ -193,7 +192,6 @@ pub enum Role {
 /// The settings that subjects inherit.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct GlobalConfig {
     /// The level of subjects that have none of their own.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -12,7 +12,6 @@ use super::vocabulary::Level;
 /// A write that has got no answer. Without a fingerprint, a level and settings, it removed the level.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct UnansweredWrite {
     /// When its last request failed, or was about to be sent.
     #[schemars(schema_with = "time_schema")]

@@ -48,20 +48,22 @@
 //! from sibling keywords. The *operands* of a finding are the arguments of its message. *Standing* advice is
 //! informational, and is not caused by a change. To *charge* work is to subtract it from the work budget.
 
-pub mod advice;
+pub(crate) mod advice;
 pub(crate) mod assess;
 pub(crate) mod check;
-pub mod consumer;
+pub(crate) mod consumer;
 pub(crate) mod decoding;
 pub(crate) mod diff;
 pub(crate) mod explain;
 mod facade;
 pub(crate) mod formats;
-pub mod hint;
+pub(crate) mod hint;
 pub(crate) mod model;
 pub(crate) mod source;
 pub(crate) mod verdicts;
 
+pub use advice::{Advice, Code};
+pub use consumer::{Effect, Problem};
 pub use explain::locate::{Located, Side};
 pub use facade::{
     ConsumerError, Diff, Engine, Finding, Report, SchemaText, Verdict, Violation, check_consumer, locate_findings,
@@ -75,5 +77,15 @@ pub use model::profile::{
 pub use model::rule::Rule;
 pub use verdicts::Answer;
 
+/// The steps behind [`Engine::check`] and [`check_consumer`], for the tests and benchmarks that need one of them alone.
 #[doc(hidden)]
-pub use crate::released::compat::*;
+pub mod steps {
+    pub use super::advice::{Change, frozen, of_change, standing};
+    pub use super::consumer::{breaks, parse as parse_for_consumer, problems};
+    pub use super::formats::{differences, render};
+    pub use super::hint::{Candidate, Older, Terms, suggest};
+    pub use super::model::finding::Finding;
+    pub use super::model::impact::Impact;
+    pub use super::model::levels::Verdict;
+    pub use super::verdicts::{Evaluation, Past, evaluate_candidate};
+}

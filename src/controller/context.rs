@@ -7,13 +7,11 @@ use super::cache::cluster::Cluster;
 use super::queue::recounts::RecountQueue;
 use super::queue::triggers::Queue;
 use super::report::events::Events;
-use super::service_account_tokens::ServiceAccountTokens;
 use crate::api::{ManagedKind, Reason, SchemaRegistrySpec, SchemaRegistryStatus};
 use crate::reconcile::common::state::StateStore;
 use crate::reconcile::consumer::drive::ConsumerState;
 use crate::reconcile::index::Index;
 use crate::reconcile::index::consumer_index::BlockingConsumers;
-use crate::reconcile::installation::Installation;
 use crate::reconcile::schema::SchemaState;
 use crate::reconcile::settings::Tracker;
 use crate::reconcile::subject_config::state::ConfigState;
@@ -27,17 +25,6 @@ use crate::telemetry::Metrics;
 pub struct SpecRevision {
     pub uid: Option<String>,
     pub generation: Option<i64>,
-}
-
-/// Operator settings in addition to the public `Settings`, which cannot gain fields.
-#[derive(Clone, Debug, Default)]
-pub struct Options {
-    /// Whether registries and token endpoints may have link-local addresses.
-    pub allow_link_local: bool,
-    /// The name of the Lease, with leader election.
-    pub lease: Option<String>,
-    pub installation: Installation,
-    pub tokens: ServiceAccountTokens,
 }
 
 /// The state that all controllers share.

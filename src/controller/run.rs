@@ -16,14 +16,16 @@ use super::cache::consumer_watch::{HiddenConsumers, consumer_events};
 use super::cache::forbidden::Forbidden;
 use super::cache::stores::{self, Scope, Stores};
 use super::cache::{config_map_watch, namespaces};
-use super::context::{Context, Options, Queues, States};
+use super::context::{Context, Queues, States};
 use super::lease::Elector;
 use super::monitor;
 use super::queue::dispatch::{KindSetup, ScopeWatch, controllers, synced, watch_scopes};
 use super::report::events::Events;
 use super::schema::recount;
+use super::service_account_tokens::ServiceAccountTokens;
 use crate::api::{SchemaRegistry, SubjectConfig};
 use crate::reconcile::connection::pool::Connections;
+use crate::reconcile::installation::Installation;
 use crate::reconcile::{CachedConsumer, CachedSchema, Env, RunSettings};
 use crate::registry::gate::WriteGate;
 use crate::sync::lock;
@@ -37,6 +39,12 @@ const HANDOVER: Duration = Duration::from_secs(1);
 pub struct Settings {
     /// The scopes to watch.
     pub scopes: Vec<Scope>,
+    /// Whether registries and token endpoints may have link-local addresses.
+    pub allow_link_local: bool,
+    /// The name of the Lease, with leader election.
+    pub lease: Option<String>,
+    pub installation: Installation,
+    pub tokens: ServiceAccountTokens,
 }
 
 /// Whether the watch caches are synced and the API server accepts our credentials. Independent of any registry.
@@ -63,32 +71,20 @@ pub async fn run(
     readiness: Readiness,
     stop: watch::Receiver<bool>,
 ) {
-    run_with(client, settings, Options::default(), metrics, readiness, stop).await;
-}
-
-/// [`run`] with further options.
-pub(crate) async fn run_with(
-    client: Client,
-    settings: &Settings,
-    options: Options,
-    metrics: Arc<Metrics>,
-    readiness: Readiness,
-    stop: watch::Receiver<bool>,
-) {
     register_collectors(&metrics, &readiness);
-    let mut elector = options.lease.as_ref().map(|name| Elector::new(&client, name));
+    let mut elector = settings.lease.as_ref().map(|name| Elector::new(&client, name));
 
     // After losing the lease everything starts again, because caches and state may have missed another leader's work.
     loop {
-        let (context, controllers) = start(client.clone(), &settings.scopes, &options, metrics.clone(), &stop);
+        let (context, controllers) = start(client.clone(), settings, metrics.clone(), &stop);
         let is_stopped = tokio::select! {
             biased;
             () = lead(&context, &readiness, elector.as_mut()) => false,
             _ = join_all(controllers) => true,
-            () = hand_over(stop.clone(), &context), if options.lease.is_some() => true,
+            () = hand_over(stop.clone(), &context), if settings.lease.is_some() => true,
             () = config_map_watch::watch(&context, &settings.scopes) => true,
             () = recount::run(&context) => true,
-            () = namespaces::watch(&context), if !options.installation.is_namespaced => true,
+            () = namespaces::watch(&context), if !settings.installation.is_namespaced => true,
         };
 
         if let Some(gate) = &context.gate {
@@ -147,17 +143,17 @@ async fn hand_over(mut stop: watch::Receiver<bool>, context: &Context) {
 /// Builds a context with empty caches, and its controllers. They run when their futures are polled.
 fn start(
     client: Client,
-    scopes: &[Scope],
-    options: &Options,
+    settings: &Settings,
     metrics: Arc<Metrics>,
     stop: &watch::Receiver<bool>,
 ) -> (Arc<Context>, Vec<BoxFuture<'static, ()>>) {
+    let scopes = &settings.scopes;
     let forbidden = Arc::new(Forbidden::among(scopes.len()));
     let hidden_consumers = Arc::new(HiddenConsumers::default());
 
     // The ClusterSchemaRegistries come first, so theirs is the first cache.
     let hides_cluster_registries = Arc::new(AtomicBool::new(false));
-    let mut registry_watches = vec![watch_cluster_registries(&client, options, hides_cluster_registries.clone())];
+    let mut registry_watches = vec![watch_cluster_registries(&client, settings, hides_cluster_registries.clone())];
     registry_watches.extend(watch_scopes(&client, scopes, &forbidden));
     let registries = KindSetup::new(registry_watches);
     let cluster_registries = Stores::new(vec![registries.inputs[0].store.clone()], Vec::new());
@@ -182,7 +178,7 @@ fn start(
         hides_cluster_registries,
         namespaces: Default::default(),
         // A namespaced installation does not watch Namespaces, so there is no list to wait for.
-        namespaces_synced: watch::Sender::new(options.installation.is_namespaced),
+        namespaces_synced: watch::Sender::new(settings.installation.is_namespaced),
         configs: configs.stores,
         schemas: schemas.stores,
         consumers: consumers.stores,
@@ -190,10 +186,10 @@ fn start(
         config_maps: ConfigMaps::default(),
     });
     let context = Arc::new_cyclic(|context: &Weak<Context>| {
-        let connections = monitored_connections(context.clone(), options);
+        let connections = monitored_connections(context.clone(), settings);
         let env = Env::new(cluster.clone(), connections, RunSettings::OPERATOR);
-        let env = Arc::new(Env { installation: options.installation, ..env });
-        let gate = if options.lease.is_some() { Some(WriteGate::default()) } else { None };
+        let env = Arc::new(Env { installation: settings.installation, ..env });
+        let gate = if settings.lease.is_some() { Some(WriteGate::default()) } else { None };
         Context {
             cluster,
             env,
@@ -215,10 +211,10 @@ fn start(
 
 fn watch_cluster_registries(
     client: &Client,
-    options: &Options,
+    settings: &Settings,
     is_hidden: Arc<AtomicBool>,
 ) -> ScopeWatch<SchemaRegistry> {
-    let events = if options.installation.is_namespaced {
+    let events = if settings.installation.is_namespaced {
         stores::no_events()
     } else {
         cluster_registry_events(client, is_hidden)
@@ -239,9 +235,9 @@ fn watch_consumers(
 }
 
 /// Creates the connection pool. Each new connection gets a monitor task, and writes only while this replica leads.
-fn monitored_connections(context: Weak<Context>, options: &Options) -> Connections {
-    let tokens = options.tokens.clone();
-    Connections::new(options.allow_link_local, move |connection, spec| {
+fn monitored_connections(context: Weak<Context>, settings: &Settings) -> Connections {
+    let tokens = settings.tokens.clone();
+    Connections::new(settings.allow_link_local, move |connection, spec| {
         let Some(context) = context.upgrade() else { return std::future::ready(()).boxed() };
         if let Some(gate) = &context.gate {
             connection.require(gate.clone());

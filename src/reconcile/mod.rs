@@ -1,7 +1,5 @@
 //! Reconcile decisions over plain data. May use `api`, `schema` and `registry`, but no Kubernetes client.
 
-#![allow(missing_docs, reason = "only `one_shot` is public outside the hidden, released aliases")]
-
 pub mod apply;
 pub(crate) mod bindings;
 pub mod cached;

@@ -11,7 +11,6 @@ use serde::{Deserialize, Serialize};
 /// that it decides when a wait ends, and the machine's speed does not.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct Timings {
     /// How long the rest of an apply may take to arrive after an edit: a level, a consumer, or a consumer's replacement.
     pub grace: Duration,

@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use super::base_url::segment;
-use super::calls::Endpoint;
+use super::calls::Route;
 use super::client::Client;
 use super::config::SetLevel;
 use super::error::RegistryError;
@@ -89,12 +89,11 @@ impl Client {
             Section::Mode => ["/mode", "/mode/{subject}"],
         };
         let name = match scope {
-            SettingsScope::Global => return self.request(Endpoint(method, root), root, query, body).await,
+            SettingsScope::Global => return self.request(Route(method, root), root, query, body).await,
             SettingsScope::Context(context) => Subject::context_prefix(context),
             SettingsScope::Subject(subject) => subject.to_string(),
         };
-        let reply =
-            self.request(Endpoint(method, template), &format!("{root}/{}", segment(&name)), query, body).await?;
+        let reply = self.request(Route(method, template), &format!("{root}/{}", segment(&name)), query, body).await?;
         if let SettingsScope::Subject(subject) = scope { reply.about(subject) } else { Ok(reply) }
     }
 
@@ -173,13 +172,13 @@ impl Client {
     ) -> Result<WriteResult, RegistryError> {
         let (path, query) =
             (format!("/subjects/{}", segment(subject.as_str())), if permanent { "permanent=true" } else { "" });
-        let result = written(&self.request(Endpoint("DELETE", "/subjects/{subject}"), &path, query, None).await?)?;
+        let result = written(&self.request(Route("DELETE", "/subjects/{subject}"), &path, query, None).await?)?;
         if result != WriteResult::Referenced || permanent || !self.dialect().quirks.deleted_referrer_blocks_subject {
             return Ok(result);
         }
         for version in self.versions(subject).await? {
-            let endpoint = Endpoint("DELETE", "/subjects/{subject}/versions/{version}");
-            let result = written(&self.request(endpoint, &format!("{path}/versions/{version}"), "", None).await?)?;
+            let result =
+                written(&self.request(Route::DELETE_VERSION, &format!("{path}/versions/{version}"), "", None).await?)?;
             if result != WriteResult::Done {
                 return Ok(result);
             }
@@ -204,7 +203,7 @@ impl Client {
         path: &str,
         query: &str,
     ) -> Result<Vec<T>, RegistryError> {
-        let reply = self.request(Endpoint("GET", template), path, query, None).await?;
+        let reply = self.get(Route("GET", template), path, query).await?;
         match reply.status {
             200 => reply.list(),
             _ if reply.is_not_found() => Ok(Vec::new()),

@@ -157,7 +157,7 @@ mod tests {
     #[test]
     fn suspension_of_rejected_credentials_doubles_up_to_ten_minutes() {
         let (mut suspension, mut now) = (Suspension::default(), Instant::now());
-        let error = RegistryError::Unauthorized { host: "registry:8081".into() };
+        let error = RegistryError::Unauthorized { host: "registry:8081".into(), explanation: None };
         for seconds in [30, 60, 120, 240, 480, 600, 600] {
             suspension.on_rejected(error.clone(), now);
             suspension.on_rejected(error.clone(), now);

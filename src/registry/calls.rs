@@ -1,99 +1,63 @@
 //! Request routes and their counters. They are metric labels, so they never contain a subject.
 
+use std::collections::BTreeMap;
 use std::fmt;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::Mutex;
 
-/// A call to a registry: a method and the template of a path.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[allow(missing_docs)] // `template` documents each variant.
-pub enum Route {
-    Latest,
-    Version,
-    Versions,
-    Lookup,
-    Register,
-    CheckAll,
-    CheckOne,
-    GetLevel,
-    SetLevel,
-    GetMode,
-    GetGlobalLevel,
-    GetGlobalMode,
-    Types,
-    MetadataVersion,
-    MetadataId,
-    KarapaceHealth,
-    ApicurioInfo,
-    RedpandaReady,
-}
+use crate::sync::lock;
+
+/// A call to a registry: its HTTP method, and the template of its path, such as `/config/{subject}`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Route(pub &'static str, pub &'static str);
 
 impl Route {
-    const ALL: [Route; 18] = [
-        Route::Latest,
-        Route::Version,
-        Route::Versions,
-        Route::Lookup,
-        Route::Register,
-        Route::CheckAll,
-        Route::CheckOne,
-        Route::GetLevel,
-        Route::SetLevel,
-        Route::GetMode,
-        Route::GetGlobalLevel,
-        Route::GetGlobalMode,
-        Route::Types,
-        Route::MetadataVersion,
-        Route::MetadataId,
-        Route::KarapaceHealth,
-        Route::ApicurioInfo,
-        Route::RedpandaReady,
-    ];
+    pub const LATEST: Route = Route("GET", "/subjects/{subject}/versions/latest");
+    pub const VERSION: Route = Route("GET", "/subjects/{subject}/versions/{version}");
+    pub const VERSIONS: Route = Route("GET", "/subjects/{subject}/versions");
+    pub const LOOKUP: Route = Route("POST", "/subjects/{subject}");
+    pub const REGISTER: Route = Route("POST", "/subjects/{subject}/versions");
+    pub const DELETE_VERSION: Route = Route("DELETE", "/subjects/{subject}/versions/{version}");
+    pub const CHECK_ALL: Route = Route("POST", "/compatibility/subjects/{subject}/versions");
+    pub const CHECK_ONE: Route = Route("POST", "/compatibility/subjects/{subject}/versions/{version}");
+    pub const GET_LEVEL: Route = Route("GET", "/config/{subject}");
+    pub const SET_LEVEL: Route = Route("PUT", "/config/{subject}");
+    pub const GET_MODE: Route = Route("GET", "/mode/{subject}");
+    pub const GET_GLOBAL_LEVEL: Route = Route("GET", "/config");
+    pub const GET_GLOBAL_MODE: Route = Route("GET", "/mode");
+    pub const SUBJECTS: Route = Route("GET", "/subjects");
+    pub const SCHEMAS: Route = Route("GET", "/schemas");
+    pub const TYPES: Route = Route("GET", "/schemas/types");
+    pub const METADATA_VERSION: Route = Route("GET", "/v1/metadata/version");
+    pub const METADATA_ID: Route = Route("GET", "/v1/metadata/id");
+    pub const KARAPACE_HEALTH: Route = Route("GET", "/_health");
+    pub const APICURIO_INFO: Route = Route("GET", "/apis/registry/v3/system/info");
+    pub const REDPANDA_READY: Route = Route("GET", "/status/ready");
 
-    /// The HTTP method.
     pub fn method(self) -> &'static str {
-        match self {
-            Route::Lookup | Route::Register | Route::CheckAll | Route::CheckOne => "POST",
-            Route::SetLevel => "PUT",
-            _ => "GET",
-        }
+        self.0
     }
 
+    pub fn template(self) -> &'static str {
+        self.1
+    }
+
+    /// A route that is not listed here counts as a write unless it is a GET.
     pub(super) fn is_write(self) -> bool {
-        matches!(self, Route::Register | Route::SetLevel)
+        self.method() != "GET" && !matches!(self, Route::LOOKUP | Route::CHECK_ALL | Route::CHECK_ONE)
     }
 
     /// Whether the route only detects the implementation. A gateway may answer 401 there for valid credentials.
     pub(super) fn is_detection(self) -> bool {
-        use Route::{ApicurioInfo, KarapaceHealth, MetadataId, MetadataVersion, RedpandaReady};
-        matches!(self, MetadataVersion | MetadataId | KarapaceHealth | ApicurioInfo | RedpandaReady)
-    }
-
-    /// The path template, such as `/config/{subject}`.
-    pub fn template(self) -> &'static str {
-        match self {
-            Route::Latest => "/subjects/{subject}/versions/latest",
-            Route::Version => "/subjects/{subject}/versions/{version}",
-            Route::Versions | Route::Register => "/subjects/{subject}/versions",
-            Route::Lookup => "/subjects/{subject}",
-            Route::CheckAll => "/compatibility/subjects/{subject}/versions",
-            Route::CheckOne => "/compatibility/subjects/{subject}/versions/{version}",
-            Route::GetLevel | Route::SetLevel => "/config/{subject}",
-            Route::GetMode => "/mode/{subject}",
-            Route::GetGlobalLevel => "/config",
-            Route::GetGlobalMode => "/mode",
-            Route::Types => "/schemas/types",
-            Route::MetadataVersion => "/v1/metadata/version",
-            Route::MetadataId => "/v1/metadata/id",
-            Route::KarapaceHealth => "/_health",
-            Route::ApicurioInfo => "/apis/registry/v3/system/info",
-            Route::RedpandaReady => "/status/ready",
-        }
+        matches!(
+            self,
+            Route::METADATA_VERSION
+                | Route::METADATA_ID
+                | Route::KARAPACE_HEALTH
+                | Route::APICURIO_INFO
+                | Route::REDPANDA_READY
+        )
     }
 }
-
-/// The method and path template of a request that the released [`Route`] has no variant for.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(crate) struct Endpoint(pub &'static str, pub &'static str);
 
 impl fmt::Display for Route {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -102,7 +66,7 @@ impl fmt::Display for Route {
 }
 
 /// The outcome of a request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Outcome {
     /// 2xx.
     Success,
@@ -115,8 +79,6 @@ pub enum Outcome {
 }
 
 impl Outcome {
-    const ALL: [Outcome; 4] = [Outcome::Success, Outcome::Refused, Outcome::Failed, Outcome::NoAnswer];
-
     pub(super) fn of(status: u16) -> Outcome {
         match status {
             0..300 => Outcome::Success,
@@ -138,7 +100,7 @@ impl Outcome {
 
 /// Request counts by route and outcome, including retries.
 #[derive(Debug, Default)]
-pub struct CallCounts([[AtomicU64; Outcome::ALL.len()]; Route::ALL.len()]);
+pub(super) struct CallCounts(Mutex<BTreeMap<(Route, Outcome), u64>>);
 
 /// One counter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -152,20 +114,12 @@ pub struct CallCount {
 }
 
 impl CallCounts {
-    pub(super) fn add(&self, route: Route, outcome: Outcome) {
-        self.0[route as usize][outcome as usize].fetch_add(1, Ordering::Relaxed);
+    pub fn add(&self, route: Route, outcome: Outcome) {
+        *lock(&self.0).entry((route, outcome)).or_default() += 1;
     }
 
-    /// The counters that are not 0.
     pub fn snapshot(&self) -> Vec<CallCount> {
-        let all = Route::ALL.into_iter().flat_map(|route| Outcome::ALL.map(|outcome| (route, outcome)));
-        all.map(|(route, outcome)| CallCount { route, outcome, count: self.count(route, outcome) })
-            .filter(|line| line.count > 0)
-            .collect()
-    }
-
-    fn count(&self, route: Route, outcome: Outcome) -> u64 {
-        self.0[route as usize][outcome as usize].load(Ordering::Relaxed)
+        lock(&self.0).iter().map(|(&(route, outcome), &count)| CallCount { route, outcome, count }).collect()
     }
 }
 
@@ -174,29 +128,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn route_and_outcome_discriminants_match_their_counter_indexes() {
-        for (at, route) in Route::ALL.into_iter().enumerate() {
-            assert_eq!(route as usize, at, "{route}");
-        }
-        for (at, outcome) in Outcome::ALL.into_iter().enumerate() {
-            assert_eq!(outcome as usize, at, "{}", outcome.as_str());
-        }
-    }
-
-    #[test]
     fn snapshot_counts_requests_by_route_and_outcome() {
         let counts = CallCounts::default();
-        counts.add(Route::Register, Outcome::of(200));
-        counts.add(Route::Register, Outcome::of(200));
-        counts.add(Route::Lookup, Outcome::of(404));
-        counts.add(Route::Lookup, Outcome::of(503));
+        counts.add(Route::REGISTER, Outcome::of(200));
+        counts.add(Route::REGISTER, Outcome::of(200));
+        counts.add(Route::LOOKUP, Outcome::of(404));
+        counts.add(Route::LOOKUP, Outcome::of(503));
         let line = |route, outcome, count| CallCount { route, outcome, count };
         assert_eq!(
             counts.snapshot(),
             [
-                line(Route::Lookup, Outcome::Refused, 1),
-                line(Route::Lookup, Outcome::Failed, 1),
-                line(Route::Register, Outcome::Success, 2),
+                line(Route::LOOKUP, Outcome::Refused, 1),
+                line(Route::LOOKUP, Outcome::Failed, 1),
+                line(Route::REGISTER, Outcome::Success, 2),
             ]
         );
     }

@@ -3,7 +3,7 @@
 use super::calls::Route;
 use super::client::{Client, Placement, Submission};
 use super::error::RegistryError;
-use super::features::Contexts;
+use super::products::Contexts;
 use super::reply::Reply;
 use super::wire::CandidateBody;
 use crate::api::{ReferenceStatus, SchemaType};
@@ -52,6 +52,6 @@ impl Client {
 
     /// Whether the registry has no contexts, and treats `:.context:` as part of the subject's name.
     pub(super) fn lacks_contexts(&self) -> bool {
-        self.features().contexts == Contexts::Absent
+        self.capabilities().contexts == Contexts::Absent
     }
 }

@@ -2,7 +2,7 @@
 
 use super::base_url::segment;
 use super::calls::Route;
-use super::client::{Candidate, Client, Placement, Submission};
+use super::client::{Client, Placement, Submission};
 use super::error::RegistryError;
 use super::products::Quirks;
 use super::rejection::Rejection;
@@ -41,12 +41,8 @@ pub enum Check {
 impl Client {
     /// Checks a candidate without registering it. `level` selects the versions if the registry checks only one per
     /// request.
-    pub async fn check(&self, subject: &Subject, candidate: &Candidate, level: Level) -> Result<Check, RegistryError> {
-        self.check_submission(subject, candidate.into(), level).await
-    }
-
     /// [`Client::check`] with references.
-    pub(crate) async fn check_submission(
+    pub async fn check_submission(
         &self,
         subject: &Subject,
         submission: Submission<'_>,
@@ -59,7 +55,7 @@ impl Client {
             }
         }
         if self.capabilities().check_all_versions {
-            let reply = self.ask(Route::CheckAll, subject, "", submission).await?;
+            let reply = self.ask(Route::CHECK_ALL, subject, "", submission).await?;
             // Apicurio lets a reader check only one version at a time.
             let needs_write_access = reply.status == 403 && self.dialect().has_native_api();
             if reply.is_missing_route() {
@@ -90,7 +86,7 @@ impl Client {
             (vec!["/latest".to_owned()], true)
         };
         for version in versions {
-            let reply = self.ask(Route::CheckOne, subject, &version, submission).await?;
+            let reply = self.ask(Route::CHECK_ONE, subject, &version, submission).await?;
             if reply.is_missing_route() {
                 return Ok(Check::Unavailable);
             }

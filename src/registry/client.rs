@@ -1,7 +1,6 @@
 //! The client of one registry: its settings and detected capabilities. The requests are in sibling modules.
 
-use std::collections::HashMap;
-use std::sync::atomic::AtomicUsize;
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, PoisonError, RwLock};
 use std::time::Duration;
 
@@ -10,9 +9,8 @@ use prometheus_client::metrics::histogram::Histogram;
 use super::answers::Answers;
 use super::auth::{Channel, Credentials};
 use super::base_url::BaseUrl;
-use super::calls::{CallCounts, Endpoint, Outcome};
+use super::calls::{CallCount, CallCounts};
 use super::error::RegistryError;
-use super::features::Features;
 use super::gate::WriteGate;
 use super::limits::Bucket;
 use super::products::{Capabilities, Dialect, Implementation};
@@ -34,11 +32,6 @@ pub struct ClientConfig {
     pub requests_per_second: u32,
     /// The response size limit.
     pub max_reply_bytes: usize,
-}
-
-/// Settings in addition to [`ClientConfig`], which is public and cannot gain fields.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct ClientOptions {
     /// Further URLs of the same registry, in failover order.
     pub fallbacks: Vec<BaseUrl>,
     /// Whether host names may resolve to link-local addresses.
@@ -60,7 +53,7 @@ pub struct Candidate {
 
 /// A candidate with its references.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Submission<'a> {
+pub struct Submission<'a> {
     pub candidate: &'a Candidate,
     pub references: &'a [ReferenceStatus],
     /// `metadata` and `ruleSet`, for a register or check request.
@@ -92,55 +85,40 @@ pub struct Client {
 #[derive(Debug)]
 pub(super) struct Inner {
     pub config: ClientConfig,
-    pub options: ClientOptions,
     /// The index of the URL in use. It changes only on failure, so reads go to the node that accepted the last write.
     pub active_url: AtomicUsize,
     /// None while there are no usable credentials.
     channel: RwLock<Option<Arc<Channel>>>,
-    /// The last connection or authentication error of each host, with a more specific message.
-    explanations: RwLock<HashMap<String, (RegistryError, String)>>,
     pub bucket: Bucket,
-    pub is_for_a_command: std::sync::atomic::AtomicBool,
+    pub is_for_a_command: AtomicBool,
     /// Whether the listing of a registry that has no pages has exceeded the size limit.
-    pub is_listing_too_large: std::sync::atomic::AtomicBool,
+    pub is_listing_too_large: AtomicBool,
     pub gate: std::sync::OnceLock<WriteGate>,
     /// Set only for a command that never writes.
     pub answers: std::sync::OnceLock<Arc<Answers>>,
     latency: Histogram,
-    pub counts: Arc<CallCounts>,
-    pub endpoint_counts: std::sync::Mutex<HashMap<(Endpoint, Outcome), u64>>,
-    capabilities: RwLock<Capabilities>,
+    pub counts: CallCounts,
     dialect: RwLock<Dialect>,
-    /// None until they have been detected.
-    features: RwLock<Option<Features>>,
+    capabilities: RwLock<Capabilities>,
+    is_probed: AtomicBool,
 }
 
 impl Client {
-    /// An anonymous client for one URL. Makes no request.
-    pub fn new(config: ClientConfig) -> Result<Client, RegistryError> {
-        let client = Client::with_options(config, ClientOptions { allow_link_local: true, ..ClientOptions::default() });
-        client.set_credentials(Credentials::default())?;
-        Ok(client)
-    }
-
     /// A client that sends nothing until [`Client::set_credentials`] is called.
-    pub(crate) fn with_options(config: ClientConfig, options: ClientOptions) -> Client {
+    pub fn new(config: ClientConfig) -> Client {
         let inner = Inner {
             bucket: Bucket::new(config.requests_per_second),
             is_for_a_command: false.into(),
             is_listing_too_large: false.into(),
             config,
-            options,
             active_url: AtomicUsize::new(0),
             gate: Default::default(),
             answers: Default::default(),
             latency: Histogram::new([0.005, 0.025, 0.1, 0.25, 1.0, 2.5, 10.0]),
             channel: RwLock::default(),
-            explanations: RwLock::default(),
-            counts: Arc::default(),
-            endpoint_counts: Default::default(),
+            counts: CallCounts::default(),
             dialect: RwLock::new(Dialect::of(Implementation::Unknown, None)),
-            features: RwLock::default(),
+            is_probed: false.into(),
             capabilities: RwLock::new(Capabilities::of(Implementation::Unknown, None)),
         };
         Client { inner: Arc::new(inner), write_requests: None }
@@ -152,8 +130,8 @@ impl Client {
     }
 
     /// Uses these credentials, on new connections, for all further requests.
-    pub(crate) fn set_credentials(&self, credentials: Credentials) -> Result<(), RegistryError> {
-        let channel = Channel::new(credentials, self.inner.config.timeout, self.inner.options.allow_link_local)
+    pub fn set_credentials(&self, credentials: Credentials) -> Result<(), RegistryError> {
+        let channel = Channel::new(credentials, self.inner.config.timeout, self.inner.config.allow_link_local)
             .map_err(|error| self.unusable(&error.to_string()))?;
         *self.inner.channel.write().unwrap_or_else(PoisonError::into_inner) = Some(Arc::new(channel));
         Ok(())
@@ -178,11 +156,9 @@ impl Client {
         RegistryError::NoClient { host: self.base().host_and_port(), why: crate::registry::text::one_line(why) }
     }
 
-    /// The message for an error of this client, with the specific cause and fix where they are known.
+    /// The message for an error of this client, with advice if its URL looks wrong.
     pub(crate) fn describe(&self, error: &RegistryError) -> String {
-        let explanations = self.inner.explanations.read().unwrap_or_else(PoisonError::into_inner);
-        let explained = explanations.values().find(|(known, _)| known == error);
-        explained.map_or_else(|| format!("{error}{}", self.url_advice(error)), |(_, message)| message.clone())
+        format!("{error}{}", self.url_advice(error))
     }
 
     /// Apicurio serves Confluent's API below a prefix, and answers "not found" or with its console elsewhere.
@@ -199,32 +175,16 @@ impl Client {
         }
     }
 
-    /// Records the message that [`Client::describe`] returns for `error`. The public error type has no field for it.
-    pub(super) fn explained(&self, host: &str, error: RegistryError, message: String) -> RegistryError {
-        let mut explanations = self.inner.explanations.write().unwrap_or_else(PoisonError::into_inner);
-        explanations.insert(host.to_owned(), (error.clone(), message));
-        error
-    }
-
     /// Adapts later requests to the probed product and release.
     pub fn learn(&self, facts: &ServerInfo) {
         self.update(|known| *known = facts.capabilities);
         *self.inner.dialect.write().unwrap_or_else(PoisonError::into_inner) = facts.dialect();
-    }
-
-    /// Records the result of [`Client::detect_features`].
-    pub(crate) fn learn_features(&self, features: Features) {
-        *self.inner.features.write().unwrap_or_else(PoisonError::into_inner) = Some(features);
+        self.inner.is_probed.store(true, Ordering::Relaxed);
     }
 
     /// Whether a probe has succeeded, which shows that the URL is right.
     pub(super) fn is_probed(&self) -> bool {
-        self.inner.features.read().unwrap_or_else(PoisonError::into_inner).is_some()
-    }
-
-    pub(crate) fn features(&self) -> Features {
-        let detected = *self.inner.features.read().unwrap_or_else(PoisonError::into_inner);
-        detected.unwrap_or_else(|| self.dialect().features)
+        self.inner.is_probed.load(Ordering::Relaxed)
     }
 
     pub(crate) fn dialect(&self) -> Dialect {
@@ -252,19 +212,8 @@ impl Client {
     }
 
     /// The request counters.
-    pub fn counts(&self) -> Arc<CallCounts> {
-        self.inner.counts.clone()
-    }
-
-    /// All request counters, by method, path template and outcome.
-    pub(crate) fn labelled_counts(&self) -> Vec<(&'static str, &'static str, &'static str, u64)> {
-        let mut all = crate::sync::lock(&self.inner.endpoint_counts).clone();
-        for it in self.inner.counts.snapshot() {
-            *all.entry((Endpoint(it.route.method(), it.route.template()), it.outcome)).or_default() += it.count;
-        }
-        all.into_iter()
-            .map(|((Endpoint(method, path), outcome), count)| (method, path, outcome.as_str(), count))
-            .collect()
+    pub fn counts(&self) -> Vec<CallCount> {
+        self.inner.counts.snapshot()
     }
 
     /// The first URL of the registry.

@@ -82,12 +82,8 @@ pub enum SetLevel {
 
 impl Client {
     /// Sets a subject's level. After [`RegistryError::OutcomeUnknown`], read it back before retrying.
-    pub async fn set_level(&self, subject: &Subject, level: Level) -> Result<SetLevel, RegistryError> {
-        self.set_config(subject, level, &Settings::new()).await
-    }
-
     /// [`Client::set_level`], with other settings in the same request.
-    pub(crate) async fn set_config(
+    pub async fn set_config(
         &self,
         subject: &Subject,
         level: Level,
@@ -101,14 +97,14 @@ impl Client {
         let message = || reply.short_message();
         match (reply.status, reply.code()) {
             (200..300, _) => Ok(SetLevel::Stored),
-            (404, Some(40401)) if self.capabilities().not_found_may_be_forbidden => Err(reply.denied()),
+            (404, Some(40401)) if self.dialect().quirks.not_found_may_be_forbidden => Err(reply.denied()),
             (404, _) if reply.is_not_found() => Ok(SetLevel::SubjectMissing),
             (422, Some(42205)) => Ok(SetLevel::ReadOnly { message: message() }),
             // Apicurio's read-only storage has no error code.
             (409, _) if reply.message().contains("read-only") => Ok(SetLevel::ReadOnly { message: message() }),
             _ if reply.rejects_content() => Ok(SetLevel::Refused { message: reply.summary() }),
             // Apicurio before 3.3 fails on a level that it does not know.
-            (500, _) if reply.is_candidate_failure() && self.capabilities().unknown_level_is_500 => {
+            (500, _) if reply.is_candidate_failure() && self.dialect().quirks.unknown_level_is_500 => {
                 Ok(SetLevel::Refused { message: reply.summary() })
             }
             _ => Err(reply.write_error()),
@@ -117,7 +113,7 @@ impl Client {
 
     async fn put_level(&self, subject: &Subject, level: Level, settings: &Settings) -> Result<Reply, RegistryError> {
         let body = SetLevelBody { compatibility: level.to_string(), settings: settings.clone() };
-        self.send_json(Route::SetLevel, &format!("/config/{}", segment(subject.as_str())), "", &body)
+        self.send_json(Route::SET_LEVEL, &format!("/config/{}", segment(subject.as_str())), "", &body)
             .await?
             .about(subject)
     }
@@ -128,7 +124,7 @@ impl Client {
             return Ok(Mode::Readwrite);
         }
         let reply =
-            self.get_of(subject, Route::GetMode, &format!("/mode/{}", segment(subject.as_str())), EFFECTIVE).await?;
+            self.get_of(subject, Route::GET_MODE, &format!("/mode/{}", segment(subject.as_str())), EFFECTIVE).await?;
         if reply.status == 204 || self.confirms_missing_route(&reply).await? {
             // A gateway's page says nothing about later requests.
             if reply.is_from_registry() || reply.has_registry_body() {
@@ -150,7 +146,7 @@ impl Client {
 
     pub(super) async fn global_of(&self, capabilities: &Capabilities) -> Result<GlobalSettings, RegistryError> {
         // Only `defaultToGlobal` reveals a level set on Confluent's `:.__GLOBAL:` context.
-        let reply = self.get(Route::GetGlobalLevel, "/config", EFFECTIVE).await?;
+        let reply = self.get(Route::GET_GLOBAL_LEVEL, "/config", EFFECTIVE).await?;
         // An account may write subjects without access to the global config.
         let level = if reply.status == 403 { None } else { Some(level_in(&reply)?) };
         let mode = if capabilities.enforces_mode { self.global_mode().await? } else { Mode::Readwrite };
@@ -158,7 +154,7 @@ impl Client {
     }
 
     async fn global_mode(&self) -> Result<Mode, RegistryError> {
-        let reply = self.get(Route::GetGlobalMode, "/mode", EFFECTIVE).await?;
+        let reply = self.get(Route::GET_GLOBAL_MODE, "/mode", EFFECTIVE).await?;
         if has_no_modes(&reply) || reply.is_not_found() || reply.status == 403 {
             return Ok(Mode::Readwrite);
         }

@@ -3,7 +3,7 @@
 use serde_json::{Map, Value};
 
 use super::base_url::segment;
-use super::calls::{Endpoint, Route};
+use super::calls::Route;
 use super::client::Client;
 use super::error::RegistryError;
 use super::subjects::successful;
@@ -20,7 +20,7 @@ impl Client {
     /// The contract of a version, without the registry's version stamp.
     pub(crate) async fn contract(&self, subject: &Subject, version: Version) -> Result<Contract, RegistryError> {
         let reply =
-            self.get_of(subject, Route::Version, &versions_path(subject, Some(&version.to_string())), "").await?;
+            self.get_of(subject, Route::VERSION, &versions_path(subject, Some(&version.to_string())), "").await?;
         let mut contract: Contract = if reply.is_not_found() { Contract::new() } else { successful(&reply)? };
         contract.retain(|key, value| value.is_object() && (key == "metadata" || key == "ruleSet"));
         if let Some(Value::Object(properties)) =
@@ -37,7 +37,7 @@ impl Client {
             return Ok(true);
         }
         let query = format!("ruleType={}&limit=1", segment(rule_type));
-        let reply = self.request(Endpoint("GET", "/schemas"), "/schemas", &query, None).await?;
+        let reply = self.get(Route::SCHEMAS, "/schemas", &query).await?;
         if reply.status != 200 && reply.error().is_unknown_answer() && !self.confirms_missing_route(&reply).await? {
             return Err(reply.error());
         }

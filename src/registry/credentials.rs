@@ -71,6 +71,8 @@ pub enum CredentialsError {
     HeaderConflict(String),
     #[error("serviceAccountToken {0:?} is available only to the operator")]
     NoToken(String),
+    #[error("spec.auth.{0} is missing; set it, or serviceAccountToken")]
+    NoSource(&'static str),
     #[error("spec.auth.oauth2.tokenUrl is not a valid URL")]
     TokenUrl,
     #[error(
@@ -115,12 +117,11 @@ pub fn required_objects(spec: &SchemaRegistrySpec) -> BTreeSet<(DataKind, String
         spec.headers.iter().flat_map(|source| &source.secret_key_ref).map(|source| &source.name).collect();
     if let Some(auth) = &spec.auth {
         secrets.extend(auth.basic.iter().map(|basic| &basic.secret_ref.name));
-        secrets.extend(auth.bearer.iter().map(|bearer| &bearer.secret_ref.name));
-        secrets.extend(auth.oauth2.iter().flat_map(|oauth| [&oauth.client_id_ref.name, &oauth.client_secret_ref.name]));
+        secrets.extend(auth.bearer.iter().flat_map(|bearer| &bearer.secret_ref).map(|secret| &secret.name));
+        let keys = auth.oauth2.iter().flat_map(|oauth| [&oauth.client_id_ref, &oauth.client_secret_ref]);
+        secrets.extend(keys.flatten().map(|key| &key.name));
     }
     secrets.extend(spec.tls.iter().flat_map(|tls| &tls.client_certificate_ref).map(|secret| &secret.name));
-    // A reference that is left out has no name.
-    secrets.retain(|name| !name.is_empty());
     let ca = spec.tls.iter().flat_map(|tls| &tls.ca_ref).map(|ca| (ca.kind, ca.name.clone()));
     secrets.into_iter().map(|name| (DataKind::Secret, name.clone())).chain(ca).collect()
 }
@@ -178,7 +179,8 @@ impl<'a> Builder<'a> {
             self.credentials.bearer = Some(self.token(name)?);
             return Ok(());
         }
-        let token = self.secret_line(&spec.secret_ref.name, &spec.token_key)?;
+        let secret = spec.secret_ref.as_ref().ok_or(CredentialsError::NoSource("bearer.secretRef"))?;
+        let token = self.secret_line(&secret.name, &spec.token_key)?;
         self.header(AUTHORIZATION.as_str(), &format!("Bearer {token}"))
     }
 
@@ -201,18 +203,18 @@ impl<'a> Builder<'a> {
     }
 
     fn client_login(&mut self, spec: &OAuth2) -> Result<ClientLogin, CredentialsError> {
-        let id = if spec.client_id_ref.is_unset() {
-            spec.client_id.clone()
-        } else {
-            Some(self.secret_line(&spec.client_id_ref.name, &spec.client_id_ref.key)?)
+        let id = match &spec.client_id_ref {
+            Some(source) => Some(self.secret_line(&source.name, &source.key)?),
+            None => spec.client_id.clone(),
         };
-        Ok(match &spec.service_account_token {
-            Some(name) => ClientLogin::Assertion { id, token: self.token(name)? },
-            None => ClientLogin::Secret {
-                id: id.unwrap_or_default(),
-                secret: self.secret_line(&spec.client_secret_ref.name, &spec.client_secret_ref.key)?,
-                authentication: spec.client_authentication.unwrap_or_default(),
-            },
+        if let Some(name) = &spec.service_account_token {
+            return Ok(ClientLogin::Assertion { id, token: self.token(name)? });
+        }
+        let source = spec.client_secret_ref.as_ref().ok_or(CredentialsError::NoSource("oauth2.clientSecretRef"))?;
+        Ok(ClientLogin::Secret {
+            id: id.unwrap_or_default(),
+            secret: self.secret_line(&source.name, &source.key)?,
+            authentication: spec.client_authentication.unwrap_or_default(),
         })
     }
 

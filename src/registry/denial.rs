@@ -1,10 +1,10 @@
 //! Names the right that a denied request needs. Registries rarely do. Pure.
 
-use super::calls::Endpoint;
+use super::calls::Route;
 use super::text::one_line;
 
 /// `subject` is empty if the path has none.
-pub(super) fn missing_right(Endpoint(method, template): Endpoint, subject: &str) -> String {
+pub(super) fn missing_right(Route(method, template): Route, subject: &str) -> String {
     let subject = if subject.is_empty() { String::new() } else { format!("subject {:?}", one_line(subject)) };
     let action = if method == "GET" { "read" } else { "change" };
     let route = template.split('/').nth(1).unwrap_or_default();
@@ -40,6 +40,6 @@ mod tests {
         #[case] right: &str,
     ) {
         let expected = format!("{method} {template} needs the right to {right}");
-        assert_eq!(missing_right(Endpoint(method, template), subject), expected);
+        assert_eq!(missing_right(Route(method, template), subject), expected);
     }
 }

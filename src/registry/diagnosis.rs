@@ -13,7 +13,7 @@ use super::network::{LinkLocalError, PROXY, host_and_port, is_in_pod};
 /// The handshake only improves a message, so it must not delay that for long.
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// A more specific explanation than [`Cause`], which is public and cannot gain variants.
+/// What a user can do about a connection failure. Retries and failover depend only on its [`Cause`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub(super) enum Diagnosis {
     #[error("its certificate is not signed by a trusted CA; set spec.tls.caRef to the CA that issued it")]

@@ -13,18 +13,22 @@ pub(super) const KAFKA_BAD_REQUEST: i64 = 40002;
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RegistryError {
     /// No response. A write was not sent.
-    #[error("{cause} at {host}")]
+    #[error("{}", explanation.clone().unwrap_or_else(|| format!("{cause} at {host}")))]
     Unreachable {
         /// The host and port, such as `registry.kafka:8081`.
         host: String,
         /// The kind of connection failure.
         cause: Cause,
+        /// The whole message, if the fix is known.
+        explanation: Option<String>,
     },
     /// 401: credentials are missing or wrong.
-    #[error("{host} requires authentication (401); set spec.auth on the registry resource")]
+    #[error("{}", explanation.clone().unwrap_or_else(|| missing_credentials(host)))]
     Unauthorized {
         /// The host and port.
         host: String,
+        /// The whole message, if credentials were sent.
+        explanation: Option<String>,
     },
     /// 403, or a registry's equivalent.
     #[error("{host} denied access ({status}){}; check the account and its rights", with_colon(message))]
@@ -117,7 +121,7 @@ pub enum RegistryError {
         why: String,
     },
     /// The response exceeds the size limit.
-    #[error("{host} returned more than {limit} bytes for {}", request(*route))]
+    #[error("{host} returned more than {limit} bytes for {route}")]
     ReplyTooLarge {
         /// The host and port.
         host: String,
@@ -288,7 +292,7 @@ impl RegistryError {
     pub fn about_registry(&self) -> RegistryError {
         match self {
             RegistryError::OutcomeUnknown { host, why: Unknown::NoAnswer(cause) } => {
-                RegistryError::Unreachable { host: host.clone(), cause: *cause }
+                RegistryError::Unreachable { host: host.clone(), cause: *cause, explanation: None }
             }
             RegistryError::OutcomeUnknown { host, why: Unknown::Failed { status, code, message } } => {
                 let (host, message) = (host.clone(), message.clone());
@@ -330,18 +334,13 @@ fn unexpected(problem: &Problem, route: Route) -> String {
             format!("has reached its quota of schemas ({problem}); raise the quota, and the change is retried")
         }
         _ => {
-            format!("returned {problem} for {}; check the registry's URL and any proxy in front of it", request(route))
+            format!("returned {problem} for {route}; check the registry's URL and any proxy in front of it")
         }
     }
 }
 
-/// Names a request in messages. `SetLevel` and `Versions` also stand for requests without a route, such as a DELETE.
-fn request(route: Route) -> String {
-    match route {
-        Route::SetLevel => "a write".to_owned(),
-        Route::Versions => "a read".to_owned(),
-        route => route.to_string(),
-    }
+fn missing_credentials(host: &str) -> String {
+    format!("{host} requires authentication (401); set spec.auth on the registry resource")
 }
 
 fn slash(code: &Option<i64>) -> String {
@@ -399,7 +398,7 @@ mod tests {
     }
 
     fn unreachable(cause: Cause) -> RegistryError {
-        RegistryError::Unreachable { host: host(), cause }
+        RegistryError::Unreachable { host: host(), cause, explanation: None }
     }
 
     fn unknown(why: Unknown) -> RegistryError {
@@ -415,7 +414,7 @@ mod tests {
     }
 
     fn unexpected(problem: Problem) -> RegistryError {
-        RegistryError::UnexpectedReply { host: host(), route: Route::Latest, problem }
+        RegistryError::UnexpectedReply { host: host(), route: Route::LATEST, problem }
     }
 
     fn failing(code: i64) -> RegistryError {
@@ -437,7 +436,7 @@ mod tests {
     #[rstest]
     #[case::refused(unreachable(Cause::Refused), Reason::RegistryUnavailable, true, true)]
     #[case::untrusted_certificate(unreachable(Cause::Tls), Reason::RegistryUnavailable, false, true)]
-    #[case::unauthorized(RegistryError::Unauthorized { host: host() }, Reason::RegistryUnauthorized, false, false)]
+    #[case::unauthorized(RegistryError::Unauthorized { host: host(), explanation: None }, Reason::RegistryUnauthorized, false, false)]
     #[case::too_many_requests(overloaded(429), Reason::RegistryUnavailable, true, false)]
     #[case::unavailable(overloaded(503), Reason::RegistryUnavailable, true, true)]
     #[case::no_leader(failing(50004), Reason::RegistryUnavailable, true, true)]

@@ -38,8 +38,9 @@ mod tests {
         let (host, retry_after, redirect_to, server, content_type, body) = Default::default();
         Ok(Reply {
             missing_right: String::new(),
+            rejected_login: None,
             host,
-            route: Route::Latest,
+            route: Route::LATEST,
             status,
             retry_after,
             redirect_to,
@@ -50,7 +51,7 @@ mod tests {
     }
 
     fn refused() -> Result<Reply, RegistryError> {
-        Err(RegistryError::Unreachable { host: String::new(), cause: Cause::Refused })
+        Err(RegistryError::Unreachable { host: String::new(), cause: Cause::Refused, explanation: None })
     }
 
     fn timeout() -> Result<Reply, RegistryError> {
@@ -58,16 +59,16 @@ mod tests {
     }
 
     #[rstest]
-    #[case(Route::Latest, reply(404), Failover::Stay)]
-    #[case(Route::Latest, reply(401), Failover::Stay)]
-    #[case(Route::Latest, reply(429), Failover::Stay)]
-    #[case(Route::Latest, reply(500), Failover::Resend)]
-    #[case(Route::Lookup, reply(500), Failover::Stay)]
-    #[case(Route::Lookup, reply(503), Failover::Resend)]
-    #[case(Route::Register, refused(), Failover::Resend)]
-    #[case(Route::Register, timeout(), Failover::SwitchOnly)]
-    #[case(Route::Register, reply(502), Failover::SwitchOnly)]
-    #[case(Route::SetLevel, reply(504), Failover::SwitchOnly)]
+    #[case(Route::LATEST, reply(404), Failover::Stay)]
+    #[case(Route::LATEST, reply(401), Failover::Stay)]
+    #[case(Route::LATEST, reply(429), Failover::Stay)]
+    #[case(Route::LATEST, reply(500), Failover::Resend)]
+    #[case(Route::LOOKUP, reply(500), Failover::Stay)]
+    #[case(Route::LOOKUP, reply(503), Failover::Resend)]
+    #[case(Route::REGISTER, refused(), Failover::Resend)]
+    #[case(Route::REGISTER, timeout(), Failover::SwitchOnly)]
+    #[case(Route::REGISTER, reply(502), Failover::SwitchOnly)]
+    #[case(Route::SET_LEVEL, reply(504), Failover::SwitchOnly)]
     fn a_write_is_resent_only_if_it_was_never_sent(
         #[case] route: Route,
         #[case] result: Result<Reply, RegistryError>,

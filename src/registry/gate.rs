@@ -37,14 +37,17 @@ mod tests {
             timeout: Duration::from_millis(50),
             requests_per_second: 100,
             max_reply_bytes: 100,
-        })
-        .unwrap();
+            fallbacks: Vec::new(),
+            allow_link_local: false,
+            rate_limit_retries: 0,
+        });
+        client.set_credentials(Default::default()).unwrap();
         let (gate, subject) = (WriteGate::default(), crate::schema::Subject::parse("a").unwrap());
         client.require(gate.clone());
         for (seconds, sent) in [(0, 0), (600, 1)] {
             gate.open_until(Some(Instant::now() + Duration::from_secs(seconds)));
             assert!(client.delete_subject(&subject, false).await.is_err());
-            assert_eq!(client.labelled_counts().iter().map(|it| it.3).sum::<u64>(), sent);
+            assert_eq!(client.counts().iter().map(|it| it.count).sum::<u64>(), sent);
         }
     }
 }

@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use super::archive::apicurio::{DEFAULT_GROUP, NATIVE};
 use super::base_url::segment;
-use super::calls::Endpoint;
+use super::calls::Route;
 use super::client::Client;
 use super::error::RegistryError;
 use super::subjects::successful;
@@ -38,7 +38,7 @@ impl Client {
     }
 
     async fn subject_page(&self, query: &str) -> Result<Vec<String>, RegistryError> {
-        let reply = self.request(Endpoint("GET", "/subjects"), "/subjects", query, None).await?;
+        let reply = self.get(Route::SUBJECTS, "/subjects", query).await?;
         if reply.status == 200 { reply.list() } else { Err(reply.error()) }
     }
 
@@ -49,7 +49,7 @@ impl Client {
         while offset < MAX_SUBJECTS {
             let reply = self
                 .request(
-                    Endpoint("GET", "/groups/{group}/artifacts"),
+                    Route("GET", "/groups/{group}/artifacts"),
                     &path,
                     &format!("orderby=artifactId&offset={offset}&limit=500"),
                     None,

@@ -5,11 +5,10 @@ use serde::de::DeserializeOwned;
 
 use super::archive::model::ALL_CONTEXTS;
 use super::base_url::segment;
-use super::calls::{Endpoint, Route};
+use super::calls::Route;
 use super::client::Client;
 use super::error::RegistryError;
-use super::features::{Contexts, Contracts, Features};
-use super::products::{Capabilities, Dialect, FeatureProbe, Implementation};
+use super::products::{Capabilities, Contexts, Contracts, Dialect, FeatureProbe, Implementation};
 use super::reply::Reply;
 use super::server_info::{GlobalSettings, ServerInfo};
 use super::settings::GROUP_HEADER;
@@ -69,7 +68,7 @@ struct Identity {
 
 /// How to treat a server error from a product detection endpoint.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Detection {
+pub enum Detection {
     /// The probe fails. A wrong product or a missing cluster id would change verdicts and ownership.
     Required,
     /// The endpoint is assumed not to exist.
@@ -80,14 +79,10 @@ impl Client {
     /// Detects the product and reads the global settings. Does not call [`learn`](Client::learn).
     ///
     /// Fails if the settings cannot be read, or if a detection request gets a transient error.
-    pub async fn probe(&self) -> Result<ServerInfo, RegistryError> {
-        self.probe_with(Detection::Required).await
-    }
-
-    pub(crate) async fn probe_with(&self, detection: Detection) -> Result<ServerInfo, RegistryError> {
+    pub async fn probe(&self, detection: Detection) -> Result<ServerInfo, RegistryError> {
         // Test the credentials first, so that a wrong password costs one failed login instead of five.
         if self.channel()?.sends_secrets() {
-            let reply = self.get(Route::GetGlobalLevel, "/config", "").await?;
+            let reply = self.get(Route::GET_GLOBAL_LEVEL, "/config", "").await?;
             if reply.status == 401 {
                 return Err(reply.error());
             }
@@ -102,21 +97,23 @@ impl Client {
         Ok(ServerInfo { implementation, version, cluster_id, capabilities, global })
     }
 
-    /// Detects the product and its features, as far as the account may, and adapts later requests to them.
+    /// Detects the product and its capabilities, as far as the account may, and adapts later requests to them.
     pub(crate) async fn learn_product(&self, declared: Option<Implementation>) -> Result<(), RegistryError> {
         let Identity { implementation, version, cluster_id } = self.identify(Detection::BestEffort).await?;
         let implementation = declared.unwrap_or(implementation);
         let capabilities = Capabilities::of(implementation, version.as_deref());
         let global = GlobalSettings { level: None, mode: Mode::Readwrite };
         let server = ServerInfo { implementation, version, cluster_id, capabilities, global };
-        self.learn(&server);
-        self.learn_features(self.detect_features(server.dialect(), Detection::BestEffort).await?);
+        self.learn(&ServerInfo {
+            capabilities: self.detect_capabilities(server.dialect(), Detection::BestEffort).await?,
+            ..server
+        });
         Ok(())
     }
 
     /// A cheap health check. Fails for rejected credentials, or if two different routes return errors.
     pub async fn ping(&self) -> Result<(), RegistryError> {
-        let reply = self.get(Route::Types, "/schemas/types", "").await?;
+        let reply = self.get(Route::TYPES, "/schemas/types", "").await?;
         match reply.status {
             200..300 => Ok(()),
             // Confluent gives this code only to an account that has logged in.
@@ -138,35 +135,36 @@ impl Client {
 
     /// Fails with the error of `first` unless the route that every registry has is answered.
     async fn expect_registry(&self, first: &Reply) -> Result<(), RegistryError> {
-        match self.get(Route::GetGlobalLevel, "/config", "").await?.status {
+        match self.get(Route::GET_GLOBAL_LEVEL, "/config", "").await?.status {
             200..300 | 403 => Ok(()),
             _ => Err(first.error()),
         }
     }
 
-    /// Finds the features of this registry. Makes requests only if its dialect does not settle them.
-    pub(crate) async fn detect_features(
+    /// Finds the capabilities of this registry. Makes requests only if its dialect does not settle them.
+    pub(crate) async fn detect_capabilities(
         &self,
         dialect: Dialect,
         detection: Detection,
-    ) -> Result<Features, RegistryError> {
-        let Some(probe) = dialect.quirks.feature_probe else { return Ok(dialect.features) };
-        let listing = answered(self.request(Endpoint("GET", "/contexts"), "/contexts", "", None).await, detection)?;
+    ) -> Result<Capabilities, RegistryError> {
+        let Some(probe) = dialect.quirks.feature_probe else { return Ok(dialect.capabilities) };
+        let listing = answered(self.get(Route("GET", "/contexts"), "/contexts", "").await, detection)?;
         let has_route = listing.as_ref().is_some_and(|reply| reply.status == 200);
         if probe == FeatureProbe::ContextsRoute {
-            return Ok(Features {
+            return Ok(Capabilities {
                 contexts: contexts_by_status(listing.map(|reply| reply.status)),
-                ..dialect.features
+                ..dialect.capabilities
             });
         }
         // This scope always has a level, unless it is just the name of an unknown subject.
         let path = format!("/config/{}", segment(ALL_CONTEXTS));
-        let contexts = match answered(self.get(Route::GetLevel, &path, "").await, detection)? {
+        let contexts = match answered(self.get(Route::GET_LEVEL, &path, "").await, detection)? {
             Some(reply) if reply.status == 200 => Contexts::Present,
             Some(reply) if reply.is_not_found() => Contexts::Absent,
             _ => Contexts::Unknown,
         };
-        Ok(Features { contexts, contracts: if has_route { Contracts::Properties } else { Contracts::None } })
+        let contracts = if has_route { Contracts::Properties } else { Contracts::None };
+        Ok(Capabilities { contexts, contracts, ..dialect.capabilities })
     }
 
     async fn identify(&self, detection: Detection) -> Result<Identity, RegistryError> {
@@ -197,7 +195,7 @@ impl Client {
         if !dialect.has_native_api() || !self.channel()?.headers.contains_key(GROUP_HEADER) {
             return Ok(false);
         }
-        let reply = self.get(Route::Versions, "/subjects/probe/versions", "").await;
+        let reply = self.get(Route::VERSIONS, "/subjects/probe/versions", "").await;
         match answered(reply, Detection::Required)? {
             Some(reply) if reply.status == 400 && !reply.has_registry_body() => Err(reply.error()),
             reply => Ok(reply.is_some_and(|reply| reply.status == 400)),
@@ -207,7 +205,7 @@ impl Client {
     /// Reads from Apicurio's native API.
     pub(super) async fn get_native(&self, path: &str) -> Result<Reply, RegistryError> {
         let prefix = self.base().path().split(APICURIO_PREFIX).next().unwrap_or_default();
-        self.get_at_root(Route::ApicurioInfo, &format!("{prefix}/apis/registry/{path}")).await
+        self.get_at_root(Route::APICURIO_INFO, &format!("{prefix}/apis/registry/{path}")).await
     }
 
     /// Whether Karapace is replaying its topic. It then serves old versions, or none, without any error.
@@ -215,13 +213,13 @@ impl Client {
         if !self.dialect().quirks.serves_while_loading {
             return Ok(false);
         }
-        let reply = self.get_detection(Route::KarapaceHealth).await?;
+        let reply = self.get_detection(Route::KARAPACE_HEALTH).await?;
         Ok(reply.object::<KarapaceHealth>().unwrap_or_default().is_ready().map_or(reply.status == 503, |ready| !ready))
     }
 
     async fn confluent(&self, detection: Detection) -> Result<Option<Identity>, RegistryError> {
-        let version: Option<VersionBody> = hint(self.get_detection(Route::MetadataVersion).await, detection)?;
-        let id: Option<IdBody> = hint(self.get_detection(Route::MetadataId).await, detection)?;
+        let version: Option<VersionBody> = hint(self.get_detection(Route::METADATA_VERSION).await, detection)?;
+        let id: Option<IdBody> = hint(self.get_detection(Route::METADATA_ID).await, detection)?;
         if version.is_none() && id.is_none() && !self.base().is_confluent_cloud() {
             return Ok(None);
         }
@@ -232,7 +230,7 @@ impl Client {
 
     async fn karapace(&self, detection: Detection) -> Result<Option<Identity>, RegistryError> {
         let is_karapace = |health: &KarapaceHealth| health.karapace_version.is_some() || health.is_ready().is_some();
-        let health = match self.get_detection(Route::KarapaceHealth).await {
+        let health = match self.get_detection(Route::KARAPACE_HEALTH).await {
             // While it starts, it sends the same body with status 503.
             Ok(reply) if reply.object().is_ok_and(|health| is_karapace(&health)) => reply.object().ok(),
             other => answered(other, detection).map(|_| None::<KarapaceHealth>)?,
@@ -246,12 +244,12 @@ impl Client {
 
     /// Redpanda has no route that names it. Its `Server` header does, unless a proxy replaces that.
     async fn redpanda(&self, detection: Detection) -> Result<Identity, RegistryError> {
-        let ready = answered(self.get_detection(Route::RedpandaReady).await, detection)?;
+        let ready = answered(self.get_detection(Route::REDPANDA_READY).await, detection)?;
         let is_redpanda = match ready.filter(|reply| reply.status == 200) {
             Some(reply) if reply.server.as_ref().is_some_and(|server| server.starts_with("Seastar")) => true,
             // The proxy itself could have answered. Of the known products, only Redpanda cannot list schemas.
             Some(reply) if reply.body.is_empty() => {
-                let listing = self.request(Endpoint("GET", "/schemas"), "/schemas", "limit=1", None).await;
+                let listing = self.get(Route::SCHEMAS, "/schemas", "limit=1").await;
                 answered(listing, detection)?.is_some_and(|reply| reply.is_missing_route())
             }
             _ => false,

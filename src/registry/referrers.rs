@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::Deserialize;
 
 use super::base_url::segment;
-use super::calls::Endpoint;
+use super::calls::Route;
 use super::client::Client;
 use super::error::RegistryError;
 use super::transport::versions_path;
@@ -55,9 +55,8 @@ impl Client {
         let is_checked_by_registry = !self.dialect().quirks.deletes_referenced_subjects;
         for version in versions {
             let path = versions_path(subject, Some(&format!("{version}/referencedby")));
-            let reply = self
-                .request(Endpoint("GET", "/subjects/{subject}/versions/{version}/referencedby"), &path, "", None)
-                .await?;
+            let reply =
+                self.get(Route("GET", "/subjects/{subject}/versions/{version}/referencedby"), &path, "").await?;
             let ids: Vec<i64> = match reply.status {
                 200 => reply.list()?,
                 _ if reply.is_not_found() => return Ok(None),

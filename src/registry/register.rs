@@ -1,7 +1,7 @@
 //! Registering a schema: the one call that makes a version. Never retried here; see [`RegistryError::OutcomeUnknown`].
 
 use super::calls::Route;
-use super::client::{Candidate, Client, Placement, Submission};
+use super::client::{Client, Placement, Submission};
 use super::error::RegistryError;
 use super::rejection::Rejection;
 use super::reply::Reply;
@@ -44,17 +44,8 @@ pub enum Register {
 impl Client {
     /// Registers a schema. After [`RegistryError::OutcomeUnknown`] or the error code 50003, read back before
     /// retrying. Any other error means that nothing was stored.
-    pub async fn register(
-        &self,
-        subject: &Subject,
-        candidate: &Candidate,
-        placement: Placement,
-    ) -> Result<Register, RegistryError> {
-        self.register_submission(subject, candidate.into(), placement).await
-    }
-
     /// [`Client::register`] with references.
-    pub(crate) async fn register_submission(
+    pub async fn register_submission(
         &self,
         subject: &Subject,
         submission: Submission<'_>,
@@ -62,7 +53,7 @@ impl Client {
     ) -> Result<Register, RegistryError> {
         let (path, query) = (versions_path(subject, None), normalize_query(submission.candidate.normalize));
         let reply =
-            self.send_candidate(Route::Register, subject, &path, query, submission, placement).await?.about(subject)?;
+            self.send_candidate(Route::REGISTER, subject, &path, query, submission, placement).await?.about(subject)?;
         self.decision(&reply)
     }
 

@@ -32,6 +32,8 @@ pub(super) struct Reply {
     pub body: Vec<u8>,
     /// The request and its right, if the status may be a denial.
     pub missing_right: String,
+    /// The credentials that a 401 has rejected, and how to correct them. None if the request had none.
+    pub rejected_login: Option<String>,
 }
 
 /// A registry's error body.
@@ -196,7 +198,7 @@ impl Reply {
     pub fn error(&self) -> RegistryError {
         let (host, status, code) = (self.host.clone(), self.status, self.code());
         match status {
-            401 => RegistryError::Unauthorized { host },
+            401 => RegistryError::Unauthorized { host, explanation: self.rejected_login.clone() },
             // Karapace's 403 has no error code.
             403 => self.denied(),
             400 if self.lacks_leader() => RegistryError::Failing { host, status, code, message: self.short_message() },
@@ -305,7 +307,7 @@ mod tests {
     fn reply(status: u16, body: &str) -> Reply {
         Reply {
             host: "r:1".into(),
-            route: Route::Lookup,
+            route: Route::LOOKUP,
             status,
             retry_after: None,
             redirect_to: None,
@@ -313,6 +315,7 @@ mod tests {
             content_type: Some("text/plain; charset=utf-8".into()),
             body: body.as_bytes().to_vec(),
             missing_right: String::new(),
+            rejected_login: None,
         }
     }
 
@@ -386,14 +389,14 @@ mod tests {
     }
 
     #[rstest]
-    #[case::apicurio(Route::Latest, 400, r#"{"error_code":0,"message":"Artifact ID 'a' is invalid."}"#, true)]
-    #[case::reverse_proxy(Route::GetLevel, 400, "<h1>Ambiguous URI path separator</h1>", false)]
-    #[case::too_long(Route::Register, 414, "", false)]
-    #[case::bare_bad_request(Route::Latest, 400, r#"{"error_code":400,"message":"m"}"#, false)]
-    #[case::confluent(Route::Register, 422, r#"{"error_code":42208,"message":"Invalid subject"}"#, true)]
-    #[case::bad_request_with_a_body(Route::Register, 400, r#"{"error_code":400,"message":"m"}"#, false)]
-    #[case::invalid_version(Route::Version, 422, r#"{"error_code":42202,"message":"m"}"#, false)]
-    #[case::not_found(Route::Latest, 404, r#"{"error_code":40401,"message":"m"}"#, false)]
+    #[case::apicurio(Route::LATEST, 400, r#"{"error_code":0,"message":"Artifact ID 'a' is invalid."}"#, true)]
+    #[case::reverse_proxy(Route::GET_LEVEL, 400, "<h1>Ambiguous URI path separator</h1>", false)]
+    #[case::too_long(Route::REGISTER, 414, "", false)]
+    #[case::bare_bad_request(Route::LATEST, 400, r#"{"error_code":400,"message":"m"}"#, false)]
+    #[case::confluent(Route::REGISTER, 422, r#"{"error_code":42208,"message":"Invalid subject"}"#, true)]
+    #[case::bad_request_with_a_body(Route::REGISTER, 400, r#"{"error_code":400,"message":"m"}"#, false)]
+    #[case::invalid_version(Route::VERSION, 422, r#"{"error_code":42202,"message":"m"}"#, false)]
+    #[case::not_found(Route::LATEST, 404, r#"{"error_code":40401,"message":"m"}"#, false)]
     fn rejected_subject_name_is_distinguished_from_other_errors(
         #[case] route: Route,
         #[case] status: u16,

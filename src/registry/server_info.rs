@@ -32,13 +32,6 @@ impl ServerInfo {
         Dialect::of(self.implementation, self.version.as_deref())
     }
 
-    /// Replaces the detected product with a declared one.
-    pub fn overridden(self, implementation: Implementation, version: Option<String>) -> ServerInfo {
-        let version = version.or(self.version);
-        let capabilities = Capabilities::of(implementation, version.as_deref());
-        ServerInfo { implementation, version, capabilities, ..self }
-    }
-
     /// Fills gaps from an earlier probe, so that a partly failed probe changes neither ownership nor capabilities.
     pub fn or_known(self, known: &ServerInfo) -> ServerInfo {
         if self.implementation == Implementation::Unknown {
@@ -50,7 +43,11 @@ impl ServerInfo {
         let cluster_id = self.cluster_id.or_else(|| known.cluster_id.clone());
         let (version, capabilities) = match self.version {
             Some(version) => (Some(version), self.capabilities),
-            None => (known.version.clone(), known.capabilities),
+            None => {
+                // These two do not only follow from the release, and were probed again.
+                let Capabilities { contexts, contracts, .. } = self.capabilities;
+                (known.version.clone(), Capabilities { contexts, contracts, ..known.capabilities })
+            }
         };
         ServerInfo { cluster_id, version, capabilities, ..self }
     }

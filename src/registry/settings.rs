@@ -35,12 +35,8 @@ impl Client {
     /// The level that applies to a subject. `global` is a recent result of [`Client::global`].
     ///
     /// Fails with [`RegistryError::AnotherSubject`] for an alias, whose own level protects nothing.
-    pub async fn level(&self, subject: &Subject, global: &GlobalSettings) -> Result<LevelInForce, RegistryError> {
-        Ok(self.level_and_config(subject, global).await?.0)
-    }
-
     /// Like [`level`](Self::level). Also returns the subject's own config, which is empty if it has none.
-    pub(crate) async fn level_and_config(
+    pub async fn level_and_config(
         &self,
         subject: &Subject,
         global: &GlobalSettings,
@@ -53,7 +49,7 @@ impl Client {
         if let Some(target) = config.get("alias").and_then(Value::as_str).filter(|alias| !alias.is_empty()) {
             return Err(another(&reply, subject, target));
         }
-        if self.dialect().has_native_api() || (own == Level::None && self.capabilities().unset_level_reads_none) {
+        if self.dialect().has_native_api() || (own == Level::None && self.dialect().quirks.unset_level_reads_none) {
             return Ok((self.own_or_default(subject, own, global).await?, config));
         }
         Ok((own_level(own), config))
@@ -113,17 +109,13 @@ impl Client {
     /// subjects elsewhere.
     async fn config_of(&self, subject: &Subject, query: &str) -> Result<Option<Reply>, RegistryError> {
         let reply =
-            self.get_of(subject, Route::GetLevel, &format!("/config/{}", segment(subject.as_str())), query).await?;
+            self.get_of(subject, Route::GET_LEVEL, &format!("/config/{}", segment(subject.as_str())), query).await?;
         Ok(Some(reply).filter(|reply| !reply.is_not_found()))
     }
 
     /// How the versions of a subject are compared, apart from the level.
-    pub async fn comparison(&self, subject: &Subject) -> Result<Comparison, RegistryError> {
-        Ok(Comparison::of(&self.effective_settings(subject).await?))
-    }
-
     /// The settings that apply to a subject. Empty if the account may not read them.
-    pub(crate) async fn effective_settings(&self, subject: &Subject) -> Result<Settings, RegistryError> {
+    pub async fn effective_settings(&self, subject: &Subject) -> Result<Settings, RegistryError> {
         let reply = if self.has_settings() { self.config_of(subject, EFFECTIVE).await? } else { None };
         reply.filter(|reply| reply.status != 403).as_ref().map_or(Ok(Settings::new()), settings_in)
     }
@@ -135,7 +127,7 @@ impl Client {
 }
 
 impl Comparison {
-    pub(crate) fn of(settings: &Settings) -> Comparison {
+    pub fn of(settings: &Settings) -> Comparison {
         let text = |name| settings.get(name).and_then(Value::as_str).filter(|text| !text.is_empty());
         Comparison {
             is_lenient: text("compatibilityPolicy").is_some_and(|policy| policy.eq_ignore_ascii_case("LENIENT")),

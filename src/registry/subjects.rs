@@ -5,8 +5,8 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use super::base_url::segment;
-use super::calls::{Endpoint, Route};
-use super::client::{Candidate, Client, Placement, Submission};
+use super::calls::Route;
+use super::client::{Client, Placement, Submission};
 use super::error::{Problem, RegistryError};
 use super::products::dialect::ListMethod;
 use super::reply::Reply;
@@ -64,7 +64,7 @@ pub enum Lookup {
 impl Client {
     /// The latest live version of a subject. None if the subject does not exist or has no live version.
     pub async fn latest(&self, subject: &Subject) -> Result<Option<Stored>, RegistryError> {
-        self.stored(Route::Latest, subject, "latest").await
+        self.stored(Route::LATEST, subject, "latest").await
     }
 
     /// One page of the latest versions of a context's subjects. Only Confluent and Karapace support this.
@@ -100,7 +100,7 @@ impl Client {
     }
 
     async fn listed(&self, query: &str) -> Result<Vec<Stored>, RegistryError> {
-        let reply = self.request(Endpoint("GET", "/schemas"), "/schemas", query, None).await?;
+        let reply = self.get(Route::SCHEMAS, "/schemas", query).await?;
         if reply.status != 200 {
             return Err(reply.error());
         }
@@ -109,12 +109,12 @@ impl Client {
 
     /// One version of a subject. None if it does not exist.
     pub async fn version(&self, subject: &Subject, version: Version) -> Result<Option<Stored>, RegistryError> {
-        self.stored(Route::Version, subject, &version.to_string()).await
+        self.stored(Route::VERSION, subject, &version.to_string()).await
     }
 
     /// Fails if the account may not read a subject. Only for a registry on which an invalid version shows that.
     pub(crate) async fn expect_read_access(&self, subject: &Subject) -> Result<(), RegistryError> {
-        let reply = self.get_of(subject, Route::Version, &versions_path(subject, Some("0")), "").await?;
+        let reply = self.get_of(subject, Route::VERSION, &versions_path(subject, Some("0")), "").await?;
         match reply.status {
             422 if reply.rejects_content() => Ok(()),
             404 if reply.is_not_found() => Err(reply.denied()),
@@ -161,7 +161,7 @@ impl Client {
         let mut seen = BTreeSet::new();
         let mut query = String::new();
         while seen.len() < MAX_VERSIONS {
-            let reply = self.get_of(subject, Route::Versions, &path, &query).await?;
+            let reply = self.get_of(subject, Route::VERSIONS, &path, &query).await?;
             if reply.is_not_found() {
                 break;
             }
@@ -187,17 +187,8 @@ impl Client {
 
     /// Looks a schema up. `normalize` overrides the candidate's setting, because a lookup may find only the form that
     /// was stored.
-    pub async fn lookup(
-        &self,
-        subject: &Subject,
-        candidate: &Candidate,
-        normalize: bool,
-    ) -> Result<Lookup, RegistryError> {
-        self.lookup_submission(subject, candidate.into(), normalize).await
-    }
-
     /// [`Client::lookup`] with references.
-    pub(crate) async fn lookup_submission(
+    pub async fn lookup_submission(
         &self,
         subject: &Subject,
         submission: Submission<'_>,
@@ -206,7 +197,7 @@ impl Client {
         let path = format!("/subjects/{}", segment(subject.as_str()));
         let query = if normalize { "normalize=true" } else { "" };
         let reply = self
-            .send_candidate(Route::Lookup, subject, &path, query, submission, Placement::Append)
+            .send_candidate(Route::LOOKUP, subject, &path, query, submission, Placement::Append)
             .await?
             .about(subject)?;
         let may_be_a_miss = self.dialect().quirks.lookup_miss_may_be_invalid && !submission.references.is_empty();
@@ -223,7 +214,7 @@ impl Client {
             (422, Some(42201)) if may_be_a_miss => Ok(Lookup::Absent),
             // 44302: Karapace does not support references in JSON Schema.
             (422, Some(42201 | 44302 | 422)) => Ok(Lookup::Invalid(reply.about_schema())),
-            (500, _) if reply.is_candidate_failure() && self.capabilities().invalid_schema_is_500 => {
+            (500, _) if reply.is_candidate_failure() && self.dialect().quirks.invalid_schema_is_500 => {
                 Ok(Lookup::Invalid(reply.about_schema()))
             }
             _ => Err(reply.candidate_error()),

@@ -13,7 +13,7 @@ use url::Url;
 use super::answers::Question;
 use super::auth::Channel;
 use super::base_url::{BaseUrl, segment};
-use super::calls::{Endpoint, Outcome, Route};
+use super::calls::{Outcome, Route};
 use super::client::Client;
 use super::denial::missing_right;
 use super::diagnosis::{Diagnosis, demands_tls, diagnose, speaks_tls};
@@ -54,8 +54,6 @@ const UPLOAD_TIMEOUT: Duration = Duration::from_secs(300);
 /// One request.
 pub(super) struct Call {
     route: Route,
-    /// If set, `route` only classifies the request as a read or a write.
-    endpoint: Option<Endpoint>,
     /// The same request at each of the registry's URLs.
     urls: Vec<Url>,
     body: Option<Body>,
@@ -71,54 +69,42 @@ enum Body {
 }
 
 impl Call {
-    fn endpoint(&self) -> Endpoint {
-        self.endpoint.unwrap_or(Endpoint(self.route.method(), self.route.template()))
-    }
-
     fn as_question(&self, channel: &Channel) -> Question {
         let headers = channel.headers.iter().map(|(name, value)| (name.to_string(), value.as_bytes().to_vec()));
         let body = self.body.as_ref().map(|(Body::Json(bytes) | Body::Zip { bytes, .. })| bytes.clone());
-        Question { method: self.endpoint().0, url: self.urls[0].clone(), headers: headers.collect(), body }
+        Question { method: self.route.method(), url: self.urls[0].clone(), headers: headers.collect(), body }
     }
 }
 
 impl Client {
-    /// Sends a request to an endpoint that has no [`Route`].
+    /// Makes a call, with a JSON body if there is one.
     pub(super) async fn request(
         &self,
-        endpoint: Endpoint,
+        route: Route,
         path: &str,
         query: &str,
         body: Option<serde_json::Value>,
     ) -> Result<Reply, RegistryError> {
-        let route = if endpoint.0 == "GET" { Route::Versions } else { Route::SetLevel };
         let body = body.map(|body| Body::Json(body.to_string().into_bytes()));
-        self.send(Call { route, endpoint: Some(endpoint), urls: self.urls(|base| base.call(path, query)), body }).await
+        self.send(Call { route, urls: self.urls(|base| base.call(path, query)), body }).await
     }
 
     /// Sends a ZIP file to Apicurio's import. It numbers the versions itself, unless the file has their global ids.
     pub(super) async fn upload(
         &self,
-        endpoint: Endpoint,
+        route: Route,
         path: &str,
         query: &str,
         bytes: Vec<u8>,
         has_global_ids: bool,
     ) -> Result<Reply, RegistryError> {
         let urls = self.urls(|base| base.call(path, query));
-        self.send(Call {
-            // As in `request`, this route stands for any write.
-            route: Route::SetLevel,
-            endpoint: Some(endpoint),
-            urls,
-            body: Some(Body::Zip { bytes, has_global_ids }),
-        })
-        .await
+        self.send(Call { route, urls, body: Some(Body::Zip { bytes, has_global_ids }) }).await
     }
 
     /// Makes a call without a body.
     pub(super) async fn get(&self, route: Route, path: &str, query: &str) -> Result<Reply, RegistryError> {
-        self.send(Call { route, endpoint: None, urls: self.urls(|base| base.call(path, query)), body: None }).await
+        self.send(Call { route, urls: self.urls(|base| base.call(path, query)), body: None }).await
     }
 
     /// Makes a call without a body about a subject, which is in the path.
@@ -134,7 +120,7 @@ impl Client {
 
     /// Requests a path outside the base URL's prefix.
     pub(super) async fn get_at_root(&self, route: Route, path: &str) -> Result<Reply, RegistryError> {
-        self.send(Call { route, endpoint: None, urls: self.urls(|base| base.at_root(path, "")), body: None }).await
+        self.send(Call { route, urls: self.urls(|base| base.at_root(path, "")), body: None }).await
     }
 
     /// Makes a call with a JSON body.
@@ -147,12 +133,11 @@ impl Client {
     ) -> Result<Reply, RegistryError> {
         // The bodies are structs of strings and numbers: they always serialize.
         let body = Body::Json(serde_json::to_vec(body).unwrap_or_default());
-        self.send(Call { route, endpoint: None, urls: self.urls(|base| base.call(path, query)), body: Some(body) })
-            .await
+        self.send(Call { route, urls: self.urls(|base| base.call(path, query)), body: Some(body) }).await
     }
 
     fn urls(&self, at: impl Fn(&BaseUrl) -> Url) -> Vec<Url> {
-        std::iter::once(self.base()).chain(&self.inner.options.fallbacks).map(at).collect()
+        std::iter::once(self.base()).chain(&self.inner.config.fallbacks).map(at).collect()
     }
 
     /// Returns a response for any HTTP status; the caller interprets it.
@@ -171,7 +156,7 @@ impl Client {
     async fn send_with_retries(&self, call: &Call) -> Result<Reply, RegistryError> {
         let mut retries = if call.route.method() == "GET" { RETRIES } else { 0 };
 
-        let mut rate_limit_retries = self.inner.options.rate_limit_retries;
+        let mut rate_limit_retries = self.inner.config.rate_limit_retries;
         loop {
             let result = self.send_authenticated(call).await;
             if rate_limit_retries > 0 && self.waits_for_rate_limit(&result) {
@@ -218,7 +203,8 @@ impl Client {
                 None => format!("correct {}", channel.named_secrets().as_deref().unwrap_or("them")),
             };
             let message = format!("{} rejected the credentials (401); {fix}", reply.host);
-            channel.suspension().on_rejected(self.explained(&reply.host, reply.error(), message), Instant::now());
+            reply.rejected_login = Some(message);
+            channel.suspension().on_rejected(reply.error(), Instant::now());
         } else if reply.status < 300 {
             channel.suspension().on_accepted();
         }
@@ -234,17 +220,16 @@ impl Client {
             let host = tokens.host();
             let secrets = channel.named_secrets().filter(|_| matches!(failure, TokenError::Rejected(_)));
             let source = secrets.map(|secrets| format!("; the credentials come from {secrets}")).unwrap_or_default();
-            let message = format!("token endpoint {host} {failure}{source}");
-            let error = match failure {
-                TokenError::Unreachable(cause, _) => RegistryError::Unreachable { host, cause },
-                TokenError::Unavailable(_) => RegistryError::Unreachable { host, cause: Cause::Other },
+            let explanation = Some(format!("token endpoint {host} {failure}{source}"));
+            match failure {
+                TokenError::Unreachable(cause, _) => RegistryError::Unreachable { host, cause, explanation },
+                TokenError::Unavailable(_) => RegistryError::Unreachable { host, cause: Cause::Other, explanation },
                 TokenError::Rejected(_) | TokenError::NoToken => {
-                    let error = RegistryError::Unauthorized { host };
+                    let error = RegistryError::Unauthorized { host, explanation };
                     channel.suspension().on_rejected(error.clone(), Instant::now());
                     error
                 }
-            };
-            self.explained(&tokens.host(), error, message)
+            }
         })
     }
 
@@ -281,22 +266,19 @@ impl Client {
     ) -> Result<Reply, RegistryError> {
         // Checked last, after any wait for the rate limit or a token.
         if call.route.is_write() && self.inner.gate.get().is_some_and(|gate| !gate.is_open()) {
-            let host = host_and_port(url);
-            let error = RegistryError::Unreachable { host: host.clone(), cause: Cause::Other };
-            return Err(self.explained(&host, error, "this replica's leader lease has expired".into()));
+            let explanation = Some("this replica's leader lease has expired".to_owned());
+            return Err(RegistryError::Unreachable { host: host_and_port(url), cause: Cause::Other, explanation });
         }
-        let Endpoint(method, template) = call.endpoint();
         let subject = || {
-            let position = template.rsplit('/').position(|segment| segment == "{subject}");
+            let position = call.route.template().rsplit('/').position(|segment| segment == "{subject}");
             let encoded = position.and_then(|position| url.path_segments()?.nth_back(position));
             percent_encoding::percent_decode_str(encoded.unwrap_or_default()).decode_utf8_lossy()
         };
         let write_requests = self.write_requests.as_ref().filter(|_| call.route.is_write());
         if let Some(write_requests) = write_requests {
-            let route = format!("{method} {template}");
             write_requests.begin(WriteRequest {
                 host: host_and_port(url),
-                route,
+                route: call.route.to_string(),
                 subject: subject().into(),
                 status: None,
             });
@@ -312,18 +294,13 @@ impl Client {
             self.inner.bucket.slow_down(Instant::now());
         }
         let outcome = result.as_ref().map_or(Outcome::NoAnswer, |reply| Outcome::of(reply.status));
-        match call.endpoint {
-            Some(endpoint) => {
-                *crate::sync::lock(&self.inner.endpoint_counts).entry((endpoint, outcome)).or_default() += 1
-            }
-            None => self.inner.counts.add(call.route, outcome),
-        }
+        self.inner.counts.add(call.route, outcome);
         if let Ok(reply @ Reply { status: 403 | 404, .. }) = &mut result {
-            reply.missing_right = missing_right(call.endpoint(), &subject());
+            reply.missing_right = missing_right(call.route, &subject());
         }
         debug!(
             host = host_and_port(url),
-            route = %format_args!("{method} {template}"),
+            route = %call.route,
             subject = &*subject(),
             status = result.as_ref().map_or(0, |reply| reply.status),
             elapsed_ms = started.elapsed().as_millis(),
@@ -340,7 +317,7 @@ impl Client {
         channel: &Channel,
         token: Option<&str>,
     ) -> Result<Reply, RegistryError> {
-        let method = match call.endpoint().0 {
+        let method = match call.route.method() {
             "DELETE" => Method::DELETE,
             "POST" => Method::POST,
             "PUT" => Method::PUT,
@@ -364,17 +341,17 @@ impl Client {
                 .timeout(UPLOAD_TIMEOUT)
                 .body(bytes.clone()),
         };
-        let response = match request.send().await.map_err(|error| self.no_answer(call.route, url, &error)) {
+        let response = match request.send().await.map_err(|error| no_answer(call.route, url, &error)) {
             Err(RegistryError::Unreachable { cause: cause @ Cause::Reset, .. })
                 if !self.is_probed() && Box::pin(speaks_tls(&channel.http, url)).await =>
             {
-                return Err(self.unreachable(url, cause, Some(Diagnosis::NotHttp)));
+                return Err(unreachable(url, cause, Some(Diagnosis::NotHttp)));
             }
             response => response?,
         };
         let mut reply = self.read(call.route, url, response).await?;
         if url.scheme() == "http" && demands_tls(reply.status, &reply.body) {
-            return Err(self.unreachable(url, Cause::Tls, Some(Diagnosis::NotHttp)));
+            return Err(unreachable(url, Cause::Tls, Some(Diagnosis::NotHttp)));
         }
         if reply.status >= 300 {
             channel.redact(&mut reply.body, token);
@@ -396,6 +373,7 @@ impl Client {
             content_type: header(headers, CONTENT_TYPE).map(str::to_owned),
             body: Vec::new(),
             missing_right: String::new(),
+            rejected_login: None,
         };
         loop {
             match response.chunk().await {
@@ -408,26 +386,25 @@ impl Client {
                         RegistryError::ReplyTooLarge { host: reply.host, route, limit }
                     });
                 }
-                Err(error) => return Err(self.no_answer(route, url, &error)),
+                Err(error) => return Err(no_answer(route, url, &error)),
             }
         }
     }
+}
 
-    /// Classifies a connection error. A write may have been applied once it was connected.
-    fn no_answer(&self, route: Route, url: &Url, error: &reqwest::Error) -> RegistryError {
-        let (cause, diagnosis) = diagnose(error, url);
-        if route.is_write() && !error.is_connect() {
-            return RegistryError::OutcomeUnknown { host: host_and_port(url), why: Unknown::NoAnswer(cause) };
-        }
-        self.unreachable(url, cause, diagnosis)
+/// Classifies a connection error. A write may have been applied once it was connected.
+fn no_answer(route: Route, url: &Url, error: &reqwest::Error) -> RegistryError {
+    let (cause, diagnosis) = diagnose(error, url);
+    if route.is_write() && !error.is_connect() {
+        return RegistryError::OutcomeUnknown { host: host_and_port(url), why: Unknown::NoAnswer(cause) };
     }
+    unreachable(url, cause, diagnosis)
+}
 
-    fn unreachable(&self, url: &Url, cause: Cause, diagnosis: Option<Diagnosis>) -> RegistryError {
-        let host = host_and_port(url);
-        let error = RegistryError::Unreachable { host: host.clone(), cause };
-        let message = diagnosis.map_or_else(|| error.to_string(), |diagnosis| format!("{error}: {diagnosis}"));
-        self.explained(&host, error, message)
-    }
+fn unreachable(url: &Url, cause: Cause, diagnosis: Option<Diagnosis>) -> RegistryError {
+    let host = host_and_port(url);
+    let explanation = diagnosis.map(|diagnosis| format!("{cause} at {host}: {diagnosis}"));
+    RegistryError::Unreachable { host, cause, explanation }
 }
 
 /// The path of a subject's versions, or of one of them.

@@ -1,15 +1,15 @@
 //! Schema parsers, the canonical form, subjects and versions. No IO.
 
-pub mod avro;
+pub(crate) mod avro;
 mod canonical;
 mod detect;
 pub(crate) mod encoding;
 pub(crate) mod java_hash_order;
-pub mod json;
+pub(crate) mod json;
 pub(crate) mod json_text;
 pub(crate) mod order;
 pub(crate) mod parses;
-pub mod protobuf;
+pub(crate) mod protobuf;
 mod reference;
 pub(crate) mod sanitize;
 pub(crate) mod spelling;
@@ -18,12 +18,12 @@ mod subject;
 mod text;
 mod version;
 
-#[doc(hidden)]
-pub use crate::released::schema::*;
 pub(crate) use canonical::protobuf::{DeclaredNames, comment_hides_definitions, needs_normalize};
 pub use canonical::{CanonicalForm, Fingerprint};
 pub use detect::is_plainly_another_type;
 pub use reference::{Reading, Reference};
-pub use subject::{MAX_SUBJECT_BYTES, Subject, SubjectError};
+#[cfg(test)]
+pub(crate) use subject::MAX_SUBJECT_BYTES;
+pub use subject::{Subject, SubjectError};
 pub use text::{MAX_DEPTH, TextError};
 pub use version::{SchemaId, Version};

@@ -14,6 +14,7 @@ use prometheus_client::metrics::histogram::{Histogram, exponential_buckets};
 use prometheus_client::registry::Registry;
 
 use super::state::{OperatorFigures, StateCollector};
+use crate::registry::CallCount;
 use crate::sync::lock;
 
 const HELD: &str = "held";
@@ -86,7 +87,7 @@ pub struct RegistryFigures {
     /// Whether the registry is available.
     pub is_up: bool,
     /// Request counts by method, path template and outcome.
-    pub calls: Vec<(&'static str, &'static str, &'static str, u64)>,
+    pub calls: Vec<CallCount>,
 }
 
 impl Default for Metrics {
@@ -208,13 +209,13 @@ impl Collector for Registries {
             MetricType::Counter,
         )?;
         for registry in &all {
-            for (method, route, outcome, count) in &registry.calls {
+            for CallCount { route, outcome, count } in &registry.calls {
                 let labels = [
                     ("namespace", registry.namespace.as_str()),
                     ("name", registry.name.as_str()),
-                    ("method", method),
-                    ("route", route),
-                    ("outcome", outcome),
+                    ("method", route.method()),
+                    ("route", route.template()),
+                    ("outcome", outcome.as_str()),
                 ];
                 ConstCounter::new(*count).encode(calls.encode_family(&labels)?)?;
             }
@@ -226,6 +227,7 @@ impl Collector for Registries {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::registry::{Outcome, Route};
 
     #[test]
     fn ten_thousand_resources_with_the_longest_names_take_less_than_half_a_mib() {
@@ -252,7 +254,7 @@ mod tests {
         metrics.status_written("Schema");
         metrics.disagreed("shop", "default", RefusedBy::Operator);
         metrics.collect_registries(|| {
-            let calls = vec![("GET", "/subjects/{subject}/versions", "success", 7)];
+            let calls = vec![CallCount { route: Route::VERSIONS, outcome: Outcome::Success, count: 7 }];
             vec![RegistryFigures { namespace: "shop".into(), name: "default".into(), is_up: true, calls }]
         });
         let text = metrics.render().unwrap();

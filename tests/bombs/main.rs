@@ -11,13 +11,13 @@ use std::time::{Duration, Instant};
 use core_time::core_time;
 use peak_alloc::PeakAlloc;
 use schema_registrar::api::{Level, SchemaType};
-use schema_registrar::compat::advice::{Change, frozen, of_change};
-use schema_registrar::compat::engine::{self, Parsed, Unreadable};
-use schema_registrar::compat::hint::{Candidate, Older, Terms, hints};
-use schema_registrar::compat::history::{Past, judge_candidate};
-use schema_registrar::compat::levels::Verdict;
-use schema_registrar::compat::{CONFLUENT_8_3, CONFLUENT_NEXT, Policy, Profile};
-use schema_registrar::schema::{Form, Reading, Reference, Version};
+use schema_registrar::compat::steps::{
+    Candidate, Change, Older, Past, Terms, Verdict, evaluate_candidate, frozen, of_change, render, suggest,
+};
+use schema_registrar::compat::{
+    CONFLUENT_8_3, CONFLUENT_NEXT, Engine, Parsed, Policy, Profile, SchemaText, Unreadable,
+};
+use schema_registrar::schema::{CanonicalForm, Reading, Reference, Version};
 
 #[global_allocator]
 static MEMORY: PeakAlloc = PeakAlloc;
@@ -103,7 +103,7 @@ impl Bomb {
     ) -> Result<Parsed, Unreadable> {
         let references: Vec<Reference<'_>> =
             self.references.iter().map(|(name, text)| Reference { name, text }).collect();
-        engine::read(schema_type, text, &references, reading, profile)
+        Engine::new(profile).parse(SchemaText::new(schema_type, text).with_references(&references), reading)
     }
 
     /// Checks whether the history blocks all future versions.
@@ -122,7 +122,7 @@ impl Bomb {
         let new = self.read(&self.new, Reading::New, schema_type, profile);
         let schema = self.read(&self.old, Reading::Stored, schema_type, profile);
         let history = [Past { version: Version::FIRST, schema }];
-        let judgement = judge_candidate(&new, &history, Level::FullTransitive, profile, Policy::Strict);
+        let judgement = evaluate_candidate(&new, &history, Level::FullTransitive, profile, Policy::Strict);
         let (Verdict::Incompatible(violations), Ok(old)) = (&judgement.verdict, &history[0].schema) else {
             return "no violations".to_owned();
         };
@@ -131,8 +131,8 @@ impl Bomb {
         let candidate = Candidate { schema_type, text: &self.new, references: &references };
         let older = Older { version: Version::FIRST, schema: old, text: &self.old, name: "version 1" };
         let terms = Terms { level: Level::FullTransitive, profile, policy: Policy::Strict };
-        let mut budget = judgement.effort;
-        let found = hints(&candidate, &[older], violations, MAX_HINTS, &terms, &mut budget);
+        let mut budget = judgement.budget;
+        let found = suggest(&candidate, &[older], violations, MAX_HINTS, &terms, &mut budget);
         format!("{} hints", found.iter().flatten().count())
     }
 
@@ -140,13 +140,14 @@ impl Bomb {
     fn judge(&self, schema_type: SchemaType, profile: &Profile) -> String {
         let mut clock = Clock(Instant::now(), String::new());
         // The operator compares canonical forms first.
-        let _same = Form::read(schema_type, &self.old).ok() == Form::read(schema_type, &self.new).ok();
+        let _same =
+            CanonicalForm::read(schema_type, &self.old).ok() == CanonicalForm::read(schema_type, &self.new).ok();
         clock.tick("form");
         let new = self.read(&self.new, Reading::New, schema_type, profile);
         let old = self.read(&self.old, Reading::Stored, schema_type, profile);
         let history = [Past { version: Version::FIRST, schema: old }];
         clock.tick("read");
-        let verdict = judge_candidate(&new, &history, Level::FullTransitive, profile, Policy::Strict).verdict;
+        let verdict = evaluate_candidate(&new, &history, Level::FullTransitive, profile, Policy::Strict).verdict;
         clock.tick("judge");
         let advice = match (&new, &history[0].schema) {
             (Ok(new), Ok(old)) => format!(", {} advice", advice(old, new, profile)),
@@ -159,7 +160,7 @@ impl Bomb {
             Verdict::Compatible => format!("compatible{advice}"),
             Verdict::Incompatible(violations) => {
                 let first = &violations[0];
-                let reported = engine::sentence(&first.difference, first.direction, first.version);
+                let reported = render(&first.difference, first.direction, first.version);
                 format!("incompatible, {} violations{advice}: {}", violations.len(), short(&reported))
             }
             Verdict::RegistryError(why) => format!("registry error: {}", short(&why)),

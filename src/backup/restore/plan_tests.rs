@@ -14,8 +14,8 @@ use super::target::{Method, Target};
 use crate::backup::contents::{Contents, Scopes, Summary};
 use crate::registry::Implementation;
 use crate::registry::archive::model::{ArchivedReference, ArchivedVersion, VersionKey};
-use crate::registry::features::Contracts;
 use crate::registry::import::write::Write;
+use crate::registry::products::Contracts;
 use crate::registry::products::Dialect;
 
 const RESERVED: &str = "schema-registrar.reserved-ids";
@@ -91,7 +91,7 @@ fn target(product: Implementation, words: &str) -> Target {
         dialect,
         method: if product == Implementation::Apicurio { Method::Native } else { Method::ImportMode },
         has_contexts: product == Implementation::Confluent,
-        contracts: dialect.features.contracts,
+        contracts: dialect.capabilities.contracts,
         is_known_to_store_rules: false,
         versions,
         unlisted: Vec::new(),

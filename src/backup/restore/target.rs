@@ -9,8 +9,8 @@ use crate::backup::compare::Index;
 use crate::backup::contents::Scopes;
 use crate::backup::placeholder::is_placeholder;
 use crate::registry::archive::model::{ALL_CONTEXTS, ArchivedVersion, GLOBAL, VersionKey, id_space};
-use crate::registry::features::Contracts;
 use crate::registry::import::write::Write;
+use crate::registry::products::Contracts;
 use crate::registry::products::Dialect;
 
 /// How versions get into the registry with their ids.

@@ -248,7 +248,7 @@ impl<'a> Rules<'a> {
         if has_json_references && !dialect.import.has_json_references {
             return Some(SkipReason::Lost(Loss::JsonReferences));
         }
-        (has_other_type && dialect.capabilities.one_type_a_subject).then_some(SkipReason::Lost(Loss::OtherType))
+        (has_other_type && dialect.quirks.one_type_a_subject).then_some(SkipReason::Lost(Loss::OtherType))
     }
 
     /// A reference with the number that the referenced id has in the target. With another schema in that place, the

@@ -14,7 +14,7 @@ use tokio::sync::watch;
 use crate::cli::values;
 use crate::controller::service_account_tokens::ServiceAccountTokens;
 use crate::controller::webhook::server::{RunningWebhook, Webhook, tls_config};
-use crate::controller::{self, Options, Readiness, Scope, Settings};
+use crate::controller::{self, Readiness, Scope, Settings};
 use crate::reconcile::installation::Installation;
 use crate::repository::cluster::proxy::api_server_proxy;
 use crate::signals;
@@ -119,10 +119,6 @@ async fn run_operator(arguments: &RunArguments) -> Result<(), RunError> {
         } else {
             namespaces.into_iter().map(Scope::Namespace).collect()
         },
-    };
-    let scopes = settings.scopes.iter().map(Scope::to_string).collect::<Vec<_>>().join(", ");
-    tracing::info!(version = env!("CARGO_PKG_VERSION"), %address, scopes, "starting");
-    let options = Options {
         allow_link_local: arguments.allow_link_local,
         lease: arguments.leader_elect.then(|| arguments.lease_name.clone()),
         installation: Installation {
@@ -131,7 +127,9 @@ async fn run_operator(arguments: &RunArguments) -> Result<(), RunError> {
         },
         tokens,
     };
-    let controllers = controller::run_with(client, &settings, options, metrics, readiness, stopped);
+    let scopes = settings.scopes.iter().map(Scope::to_string).collect::<Vec<_>>().join(", ");
+    tracing::info!(version = env!("CARGO_PKG_VERSION"), %address, scopes, "starting");
+    let controllers = controller::run(client, &settings, metrics, readiness, stopped);
     let stop_requested = signals::stop_requested()?;
     let mut work = pin!(async { tokio::join!(server, controllers).0 });
     tokio::select! {

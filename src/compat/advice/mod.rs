@@ -29,7 +29,7 @@ mod references;
 use super::formats::Parsed;
 use comparison::Compared;
 
-pub use code::{Code, UnknownCode};
+pub use code::Code;
 pub(crate) use collector::may_be_truncated;
 pub use divergence::{Reply, divergence};
 pub use frozen::frozen;

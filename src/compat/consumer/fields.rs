@@ -16,7 +16,6 @@ const MAX_WORK: usize = 2_000_000;
 
 /// The fields of a schema.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Fields {
     /// In schema order, with parents before children. A recursive type is not entered again.
     pub all: Vec<Field>,
@@ -26,7 +25,6 @@ pub struct Fields {
 
 /// A field at any depth.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Field {
     /// The dotted path. Collections and union branches add no segment.
     pub path: String,

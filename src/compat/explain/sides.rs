@@ -22,12 +22,6 @@ impl<'a> Sides<'a> {
         Sides { reader, writer, direction }
     }
 
-    /// Infers the direction from the names, for released functions that do not take one. The reader is the new schema
-    /// unless the writer is named [`NEW`].
-    pub fn named(reader: &'a str, writer: &'a str) -> Sides<'a> {
-        Sides { reader, writer, direction: if writer == NEW { Direction::Forward } else { Direction::Backward } }
-    }
-
     /// Returns the argument for this comparison's direction.
     pub fn pick<T>(self, backward: T, forward: T) -> T {
         if self.direction == Direction::Backward { backward } else { forward }

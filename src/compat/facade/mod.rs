@@ -156,7 +156,7 @@ pub enum ConsumerError {
 /// Returns the problems that a consumer's `reader` schema has with data of `candidate` but not with data of `latest`,
 /// worst first. At most 100.
 ///
-/// `latest` is `None` for a subject's first version. A problem with [`Effect::Unknown`](consumer::Effect::Unknown) is a
+/// `latest` is `None` for a subject's first version. A problem with [`Effect::Unknown`](crate::compat::Effect::Unknown) is a
 /// warning, not a break. The answer is about data and is the same on every registry, so it needs no [`Engine`].
 ///
 /// # Errors

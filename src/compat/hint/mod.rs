@@ -25,7 +25,7 @@ const MAX_VIOLATIONS: usize = 5_000;
 ///
 /// `older` must have every version that the level checks, and `violations` must be complete. A fix is suggested only if
 /// it resolves the violation and adds none against any version, in the level's directions or the violation's own.
-pub(crate) fn suggest(
+pub fn suggest(
     candidate: &Candidate<'_>,
     older: &[Older<'_>],
     violations: &[Violation],
@@ -70,5 +70,3 @@ fn best_hint(
 
 #[cfg(test)]
 mod tests;
-#[doc(hidden)]
-pub use crate::released::hint::*;

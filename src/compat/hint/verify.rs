@@ -18,7 +18,7 @@ use crate::schema::{Reading, Version};
 
 /// A fix that introduces no new violation of the level.
 #[derive(Clone)]
-pub(crate) struct VerifiedFix {
+pub struct VerifiedFix {
     /// The description of the fix.
     pub(crate) hint: String,
     /// The edited schema.

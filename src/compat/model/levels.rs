@@ -20,6 +20,7 @@ pub struct Violation {
 /// The registry's verdict on a candidate under a level.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Verdict {
+    /// The registry accepts it.
     Compatible,
     /// The violations against all versions, newest first.
     Incompatible(Vec<Violation>),

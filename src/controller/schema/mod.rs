@@ -22,9 +22,6 @@ use crate::reconcile::schema::drive::drive;
 use crate::reconcile::schema::{ConfigView, Plan, SchemaState, Wait, bulk, deletion, overrides};
 use crate::reconcile::{ObjectState, key_of, newest};
 
-#[doc(hidden)]
-pub use crate::released::schema_controller::*;
-
 /// Reconciles one Schema and reports the outcome.
 pub async fn reconcile(schema: &Schema, context: &Arc<Context>) -> Action {
     let key = key_of(schema);

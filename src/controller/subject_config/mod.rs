@@ -20,9 +20,6 @@ use crate::reconcile::subject_config::reset;
 use crate::reconcile::subject_config::state::ConfigState;
 use crate::reconcile::{ObjectState, key_of, newest};
 
-#[doc(hidden)]
-pub use crate::released::config_controller::*;
-
 /// Reconciles one SubjectConfig and reports the outcome.
 pub async fn reconcile(config: &SubjectConfig, context: &Arc<Context>) -> Action {
     let key = key_of(config);

@@ -16,7 +16,7 @@ use crate::reconcile::schema::references::pinned_version;
 use crate::reconcile::schema::references_of;
 use crate::reconcile::{Connection, RegistryFailure, Result};
 use crate::registry::contract::Contract;
-use crate::registry::features::Contracts;
+use crate::registry::products::Contracts;
 use crate::registry::settings::Settings;
 use crate::registry::{Candidate, Lookup, RegistryError, Stored, Submission};
 use crate::repository::resources::parsed;

@@ -208,7 +208,7 @@ pub async fn plan_unsettled(
     input.answers = remote.answers.clone();
     let total = input.schemas.len() + input.configs.len() + input.consumers.len();
     let bar = progress_bar("planning", total - settled.schemas.len() - settled.configs.len());
-    one_shot::plan_with(input, settled, remote.secrets.clone(), assumes_ownership, &|| bar.inc(1))
+    one_shot::plan(input, settled, remote.secrets.clone(), assumes_ownership, &|| bar.inc(1))
         .await
         .map_err(|error| CommandError::Usage(error.to_string()))
 }

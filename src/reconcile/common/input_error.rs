@@ -5,7 +5,6 @@ use crate::api::{Reason, SchemaType};
 
 /// A ConfigMap or reference that cannot be used.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum InputError {
     #[error(
         "ConfigMap {0:?} does not exist in this namespace; create it, or correct spec.schemaFrom (with kustomize, check the hash suffix)"

@@ -35,7 +35,7 @@ pub fn stopped(resource: &SchemaRegistry) -> String {
 
 fn may_hide_subjects(resource: &SchemaRegistry) -> bool {
     let detected = resource.status.as_ref().and_then(|status| status.implementation.as_ref()?.name.parse().ok());
-    let hides = |product| Dialect::of(product, None).capabilities.not_found_may_be_forbidden;
+    let hides = |product| Dialect::of(product, None).quirks.not_found_may_be_forbidden;
     resource.spec.has_account() && detected.is_some_and(hides)
 }
 

@@ -54,8 +54,8 @@ use crate::api::{ImplementationChoice, Limits, Management, Reason, Role, SchemaR
 use crate::registry::auth::Credentials;
 use crate::registry::network::reject_link_local;
 use crate::registry::{
-    BaseUrl, Breaker, Cause, Client, ClientConfig, ClientOptions, DEFAULT_MAX_REPLY_BYTES, GlobalSettings, Permits,
-    RegistryError, ServerInfo, Unknown,
+    BaseUrl, Breaker, Cause, Client, ClientConfig, DEFAULT_MAX_REPLY_BYTES, GlobalSettings, Permits, RegistryError,
+    ServerInfo, Unknown,
 };
 use crate::schema::Fingerprint;
 use crate::sync::lock;
@@ -492,9 +492,11 @@ fn build_client(resource: &SchemaRegistry, allow_link_local: bool) -> Result<Cli
         timeout: Duration::from_secs(u64::from(spec.limits.timeout_seconds.unsigned_abs().max(1))),
         requests_per_second,
         max_reply_bytes: DEFAULT_MAX_REPLY_BYTES,
+        fallbacks,
+        allow_link_local,
+        rate_limit_retries: RATE_LIMIT_RETRIES,
     };
-    let options = ClientOptions { fallbacks, allow_link_local, rate_limit_retries: RATE_LIMIT_RETRIES };
-    Ok(Client::with_options(config, options))
+    Ok(Client::new(config))
 }
 
 /// The API server fills in the default, which was 100 in earlier releases, so a resource cannot show that it has none.
@@ -539,7 +541,8 @@ mod tests {
         connection.store_server(server());
         assert_eq!(connection.reported_failure(), None);
 
-        let refused = connection.track::<()>(Err(RegistryError::Unauthorized { host: "registry:8081".into() }));
+        let refused = connection
+            .track::<()>(Err(RegistryError::Unauthorized { host: "registry:8081".into(), explanation: None }));
         assert!(connection.set_global_failed(refused.clone().unwrap_err()), "it is new");
         assert!(!connection.set_global_failed(refused.clone().unwrap_err()), "it is not told again");
         assert_eq!((connection.failure(), connection.reported_failure()), (None, refused.err()));
@@ -555,7 +558,11 @@ mod tests {
     #[test]
     fn successful_probe_closes_the_breaker() {
         let connection = connection();
-        let down = RegistryError::Unreachable { host: "registry:8081".into(), cause: crate::registry::Cause::Refused };
+        let down = RegistryError::Unreachable {
+            host: "registry:8081".into(),
+            cause: crate::registry::Cause::Refused,
+            explanation: None,
+        };
         for _ in 0..3 {
             connection.record::<()>(&Err(down.clone()));
         }
@@ -569,7 +576,8 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn silence_starts_again_after_any_answer() {
         let connection = connection();
-        let down = Err(RegistryError::Unreachable { host: "registry:8081".into(), cause: Cause::Refused });
+        let down =
+            Err(RegistryError::Unreachable { host: "registry:8081".into(), cause: Cause::Refused, explanation: None });
         let mut seconds_of_silence = Vec::new();
         for result in [&down, &down, &Ok(()), &down] {
             connection.record(result);

@@ -5,7 +5,6 @@ use std::sync::Arc;
 use super::Connection;
 use crate::api::ImplementationChoice;
 use crate::reconcile::Result;
-use crate::registry::products::Dialect;
 use crate::registry::{Breaker, Detection, Implementation, RegistryError, ServerInfo};
 
 /// A gateway may fail on the routes that identify the product. After this many failed probes, those errors are ignored
@@ -90,25 +89,22 @@ impl Connection {
     }
 
     async fn detect(&self, detection: Detection) -> Result<ServerInfo, RegistryError> {
-        let mut server = self.client.probe_with(detection).await?;
-        let product = Implementation::declared(self.implementation).unwrap_or(server.implementation);
-        // A probe that finds no product keeps the known one, and so its features.
-        let features = match product {
-            Implementation::Unknown => self.client.features(),
-            product => self.client.detect_features(Dialect::of(product, server.version.as_deref()), detection).await?,
+        let mut server = self.client.probe(detection).await?;
+        let detected = server.dialect();
+        server.implementation = Implementation::declared(self.implementation).unwrap_or(server.implementation);
+        server.capabilities = match server.implementation {
+            // A probe that finds no product keeps the known one, and so its capabilities.
+            Implementation::Unknown => self.cached_server().map_or(server.capabilities, |known| known.capabilities),
+            _ => self.client.detect_capabilities(server.dialect(), detection).await?,
         };
-        server.global = self.settings_of_context(server.global, features.contexts).await?;
-        let ignores_group = self.client.ignores_group(server.dialect()).await?;
-        self.client.learn_features(features);
+        server.global = self.settings_of_context(server.global, server.capabilities.contexts).await?;
+        let ignores_group = self.client.ignores_group(detected).await?;
         self.state().ignores_group = ignores_group;
         Ok(server)
     }
 
-    /// Caches the server info of a successful probe, combined with the declared product and with earlier probes.
+    /// Caches the server info of a successful probe, combined with earlier probes.
     pub(super) fn store_server(&self, mut server: ServerInfo) -> Arc<ServerInfo> {
-        if let Some(declared) = Implementation::declared(self.implementation) {
-            server = server.overridden(declared, None);
-        }
         let mut state = self.state();
         if let Some(known) = &state.server {
             server = server.or_known(known);

@@ -15,12 +15,13 @@ use crate::registry::answers::Answers;
 use crate::registry::archive::model::{ArchivedVersion, VersionKey};
 use crate::registry::archive::reader::Reader;
 use crate::registry::contract::Contract;
-use crate::registry::features::{Contexts, Contracts};
 use crate::registry::gate::WriteGate;
+use crate::registry::products::{Contexts, Contracts, Quirks};
 use crate::registry::referrers::Referrers;
 use crate::registry::settings::Settings;
 use crate::registry::{
-    Capabilities, Check, GlobalSettings, LevelInForce, LevelSource, Lookup, RegistryError, Stored, Submission,
+    CallCount, Capabilities, Check, GlobalSettings, LevelInForce, LevelSource, Lookup, RegistryError, Stored,
+    Submission,
 };
 use crate::schema::{Subject, Version};
 
@@ -247,7 +248,7 @@ impl Connection {
 
     /// The level and mode that this connection's subjects inherit.
     pub async fn global(&self) -> Result<GlobalSettings> {
-        let contexts = self.client.features().contexts;
+        let contexts = self.client.capabilities().contexts;
         let result = match self.client.global().await {
             Ok(global) => self.settings_of_context(global, contexts).await,
             Err(error) => Err(error),
@@ -294,18 +295,22 @@ impl Connection {
         self.client.capabilities()
     }
 
+    pub fn quirks(&self) -> Quirks {
+        self.client.dialect().quirks
+    }
+
     pub fn has_settings(&self) -> bool {
         self.client.has_settings()
     }
 
     /// Whether a context has its own level and mode.
     pub fn has_contexts(&self) -> bool {
-        self.client.features().contexts == Contexts::Present
+        self.client.capabilities().contexts == Contexts::Present
     }
 
     /// The registry's support for data contracts: the metadata and rules of a version.
     pub(crate) fn contracts(&self) -> Contracts {
-        self.client.features().contracts
+        self.client.capabilities().contracts
     }
 
     /// Allows further writes only while `gate` is open, that is, while this replica is the leader.
@@ -330,7 +335,7 @@ impl Connection {
 
     /// Whether "not found" may mean that this account has no access.
     pub fn may_hide_subjects(&self) -> bool {
-        self.resource.spec.has_account() && self.capabilities().not_found_may_be_forbidden
+        self.resource.spec.has_account() && self.quirks().not_found_may_be_forbidden
     }
 
     /// Whether that remains possible for a subject that was read by its name.
@@ -339,8 +344,8 @@ impl Connection {
     }
 
     /// The request counters by method, path and outcome.
-    pub fn counts(&self) -> Vec<(&'static str, &'static str, &'static str, u64)> {
-        self.client.labelled_counts()
+    pub fn counts(&self) -> Vec<CallCount> {
+        self.client.counts()
     }
 
     pub fn latency(&self) -> prometheus_client::metrics::histogram::Histogram {

@@ -20,7 +20,6 @@ use crate::sync::lock;
 
 /// The input of a one-shot run.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct Manifests {
     /// The registries to read. They are never written to, whatever their `management`.
     pub registries: Vec<SchemaRegistry>,

@@ -31,7 +31,6 @@ const MAX_IDLE_PASSES: u32 = 2;
 
 /// The resources in their input order, each with the status that `management: Observe` would give it.
 #[derive(Default)]
-#[non_exhaustive]
 pub struct Planned {
     /// The SubjectConfigs.
     pub configs: Vec<SubjectConfig>,
@@ -41,16 +40,11 @@ pub struct Planned {
     pub(crate) predictions: Predictions,
 }
 
-/// Plans every resource. A Schema without `lastApplied` and conditions is assumed to have registered its subject's latest version.
-pub async fn plan(manifests: Manifests) -> Result<Planned, Duplicate> {
-    let assumes_ownership = true;
-    plan_with(manifests, Planned::default(), Secrets::default(), assumes_ownership, &|| {}).await
-}
-
-/// [`plan`] with credentials. Calls `progress` after each resource.
+/// Plans every resource, and calls `progress` after each. With `assumes_ownership`, a Schema without `lastApplied` and
+/// conditions is assumed to have registered its subject's latest version.
 ///
 /// The Schemas and SubjectConfigs in `settled` keep their result from that earlier plan, and are not read again.
-pub(crate) async fn plan_with(
+pub async fn plan(
     manifests: Manifests,
     settled: Planned,
     secrets: Secrets,

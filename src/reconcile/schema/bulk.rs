@@ -319,7 +319,7 @@ mod tests {
         let page = |offset: usize, limit: usize| {
             requests += 1;
             std::future::ready(match limit > largest {
-                true => Err(RegistryError::ReplyTooLarge { host: String::new(), route: Route::Versions, limit }),
+                true => Err(RegistryError::ReplyTooLarge { host: String::new(), route: Route::VERSIONS, limit }),
                 false => Ok((offset..subjects).take(limit).map(stored).collect()),
             })
         };

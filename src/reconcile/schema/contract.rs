@@ -11,7 +11,7 @@ use sha2::{Digest, Sha256};
 use crate::api::SchemaSpec;
 use crate::compat::diff::Changes;
 use crate::registry::contract::{Contract, normalized};
-use crate::registry::features::Contracts;
+use crate::registry::products::Contracts;
 use crate::registry::settings::Settings;
 
 /// Confluent derives these rule parameters from `encrypt.kms.key.id`, unless they are given.

@@ -73,11 +73,10 @@ impl FoundSettings {
 /// Reads a scope's config. `known` is a subject's own config, if the caller has just read it.
 pub async fn read(session: &Session, scope: SettingsScope<'_>, known: Option<Settings>) -> Result<FoundSettings> {
     let connection = &session.connection;
-    let capabilities = connection.capabilities();
     let found = FoundSettings {
         has_settings: connection.has_settings(),
-        has_modes: capabilities.enforces_mode,
-        hides_unset: capabilities.unset_level_reads_none,
+        has_modes: connection.capabilities().enforces_mode,
+        hides_unset: connection.quirks().unset_level_reads_none,
         ..FoundSettings::default()
     };
     if let SettingsScope::Subject(subject) = scope {

@@ -7,7 +7,7 @@ use super::model::{ArchivedReference, ArchivedVersion, OwnSettings};
 use super::reader::{PAGE, Reader};
 use crate::registry::admin::LEVEL;
 use crate::registry::base_url::segment;
-use crate::registry::calls::Endpoint;
+use crate::registry::calls::Route;
 use crate::registry::client::Client;
 use crate::registry::error::RegistryError;
 use crate::registry::reply::Reply;
@@ -134,7 +134,7 @@ impl Reader {
     }
 
     async fn native(&self, template: &'static str, path: &str, query: &str) -> Result<Reply, RegistryError> {
-        let reply = self.0.request(Endpoint("GET", template), &format!("{NATIVE}{path}"), query, None).await?;
+        let reply = self.0.get(Route("GET", template), &format!("{NATIVE}{path}"), query).await?;
         // Callers take a 404 for an absence, so it must not come from a gateway that rejects every route.
         self.0.confirms_missing_route(&reply).await?;
         Ok(reply)

@@ -11,7 +11,7 @@ use super::model::{
 use crate::api::SchemaType;
 use crate::registry::admin::{MODE, Section, SettingsScope, VERSIONS};
 use crate::registry::base_url::segment;
-use crate::registry::calls::Endpoint;
+use crate::registry::calls::Route;
 use crate::registry::client::Client;
 use crate::registry::error::RegistryError;
 use crate::registry::products::Dialect;
@@ -82,7 +82,7 @@ impl Reader {
         deleted: bool,
     ) -> Result<Option<Vec<ListedVersion>>, RegistryError> {
         let query = format!("deleted={deleted}&subjectPrefix={}&offset={offset}&limit={limit}", segment(":*:"));
-        let reply = self.0.request(Endpoint("GET", "/schemas"), "/schemas", &query, None).await?;
+        let reply = self.0.get(Route::SCHEMAS, "/schemas", &query).await?;
         if self.0.confirms_missing_route(&reply).await? {
             return Ok(None);
         }
@@ -102,7 +102,7 @@ impl Reader {
         while all.len() <= MAX_VERSIONS {
             let known = all.len();
             let query = format!("deleted=true&offset={known}&limit={PAGE}");
-            let reply = self.0.request(Endpoint("GET", "/subjects"), "/subjects", &query, None).await?;
+            let reply = self.0.get(Route::SUBJECTS, "/subjects", &query).await?;
             if reply.status != 200 {
                 return Err(reply.error());
             }
@@ -129,9 +129,8 @@ impl Reader {
 
     /// One version, live or soft-deleted. Only Confluent since 8.0 says which of the two it is.
     pub async fn version(&self, subject: &Subject, number: i64) -> Result<Option<ArchivedVersion>, RegistryError> {
-        let endpoint = Endpoint("GET", "/subjects/{subject}/versions/{version}");
         let path = versions_path(subject, Some(&number.to_string()));
-        let reply = self.0.request(endpoint, &path, "deleted=true", None).await?;
+        let reply = self.0.get(Route::VERSION, &path, "deleted=true").await?;
         if reply.is_not_found() {
             return Ok(None);
         }
@@ -160,7 +159,7 @@ impl Reader {
             query += &format!("&subject={}", segment(context));
         }
         let path = format!("/schemas/ids/{id}");
-        let reply = self.0.request(Endpoint("GET", "/schemas/ids/{id}"), &path, &query, None).await?;
+        let reply = self.0.get(Route("GET", "/schemas/ids/{id}"), &path, &query).await?;
         let is_unknown =
             reply.is_not_found() || (reply.status == 403 && self.dialect().listing.unknown_id_may_be_forbidden);
         Ok((!is_unknown).then_some(reply))

@@ -9,7 +9,7 @@ use super::apicurio::{self, Bundle};
 use crate::registry::admin::{MODE, Section, WriteResult, written};
 use crate::registry::archive::apicurio::NATIVE;
 use crate::registry::archive::model::{Addressed, ArchivedVersion, VersionKey, describe_scope};
-use crate::registry::calls::Endpoint;
+use crate::registry::calls::Route;
 use crate::registry::client::Client;
 use crate::registry::error::RegistryError;
 use crate::registry::settings::Settings;
@@ -101,9 +101,8 @@ impl Client {
             }
             Write::SoftDelete(key) => {
                 let Ok(subject) = Subject::parse(&key.subject) else { return unaddressable() };
-                let endpoint = Endpoint("DELETE", "/subjects/{subject}/versions/{version}");
                 let path = versions_path(&subject, Some(&key.version.to_string()));
-                let reply = self.request(endpoint, &path, "", None).await?;
+                let reply = self.request(Route::DELETE_VERSION, &path, "", None).await?;
                 // A request of an interrupted run may have arrived late.
                 if reply.code() == Some(ALREADY_SOFT_DELETED) { WriteResult::Done } else { written(&reply)? }
             }
@@ -139,9 +138,8 @@ impl Client {
                 body[key] = value.clone();
             }
         }
-        let endpoint = Endpoint("POST", "/subjects/{subject}/versions");
         let query = if version.normalize { "normalize=true" } else { "" };
-        let reply = self.request(endpoint, &versions_path(subject, None), query, Some(body)).await?;
+        let reply = self.request(Route::REGISTER, &versions_path(subject, None), query, Some(body)).await?;
         match reply.status {
             200..300 => {
                 let id = reply.object::<RegisteredBody>().map_err(|_| reply.unreadable_write())?.id;
@@ -159,8 +157,8 @@ impl Client {
             Ok(zip) => zip,
             Err(error) => return Ok(Answer::Rejected(format!("cannot build the ZIP file: {error}"))),
         };
-        let (endpoint, path) = (Endpoint("POST", "/admin/import"), format!("{NATIVE}/admin/import"));
-        let reply = self.upload(endpoint, &path, "requireEmptyRegistry=false", zip, bundle.has_global_ids()).await?;
+        let (route, path) = (Route("POST", "/admin/import"), format!("{NATIVE}/admin/import"));
+        let reply = self.upload(route, &path, "requireEmptyRegistry=false", zip, bundle.has_global_ids()).await?;
         match reply.status {
             200..300 => Ok(Answer::Accepted),
             400 | 409 | 500 => apicurio::refusal(&reply.body).map(Answer::Rejected).ok_or_else(|| reply.write_error()),

@@ -15,15 +15,12 @@ pub(super) fn dialect(release: Option<Release>) -> Dialect {
     Dialect {
         // Measured on 3.3.3. Release 3.0 parses more leniently, but compares alike.
         profile: ChosenProfile { profile: &APICURIO_3, is_known: matches!(release, Some(Release(3, ..))) },
-        capabilities: Capabilities {
-            check_gives_reasons: false,
-            enforces_mode: false,
+        capabilities: Capabilities { enforces_mode: false, ..assumed.capabilities },
+        quirks: Quirks {
             unset_level_reads_none: true,
             unknown_level_is_500: is_before(Release(3, 3, 0)),
+            check_gives_no_reasons: true,
             one_type_a_subject: true,
-            ..assumed.capabilities
-        },
-        quirks: Quirks {
             ignores_default_to_global: is_before(Release(3, 0, 4)),
             check_of_all_ignores_level: true,
             check_fails_on_references: true,

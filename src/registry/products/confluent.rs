@@ -1,8 +1,9 @@
 //! Confluent Schema Registry: Platform, and Cloud, which hides its release and is current.
 
-use super::dialect::{Capabilities, Dialect, IdWithoutVersion, Import, ImportMethod, ListingRules, Quirks};
+use super::dialect::{
+    Capabilities, Contexts, Contracts, Dialect, IdWithoutVersion, Import, ImportMethod, ListingRules, Quirks,
+};
 use crate::compat::model::profile::{CONFLUENT_7_9, CONFLUENT_8_3, CONFLUENT_NEXT};
-use crate::registry::features::{Contexts, Contracts, Features};
 use crate::registry::profile::ChosenProfile;
 use crate::registry::release::Release;
 
@@ -20,10 +21,11 @@ pub(super) fn dialect(release: Option<Release>) -> Dialect {
     let may_have_older_lookup = release.is_none_or(has_older_lookup);
     Dialect {
         profile: profile(release),
-        capabilities: Capabilities { make_latest: release.is_none_or(can_make_latest), ..assumed.capabilities },
-        features: Features {
+        capabilities: Capabilities {
+            make_latest: release.is_none_or(can_make_latest),
             contexts: Contexts::Present,
             contracts: if has_contracts { Contracts::All } else { Contracts::None },
+            ..assumed.capabilities
         },
         quirks: Quirks {
             may_be_cloud: release.is_none(),

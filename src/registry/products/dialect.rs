@@ -2,7 +2,6 @@
 
 use crate::api::Level;
 use crate::compat::model::profile::CONFLUENT_8_3;
-use crate::registry::features::{Contexts, Contracts, Features};
 use crate::registry::profile::ChosenProfile;
 
 /// The description of one release of a product.
@@ -12,7 +11,6 @@ pub(crate) struct Dialect {
     pub name: &'static str,
     pub profile: ChosenProfile,
     pub capabilities: Capabilities,
-    pub features: Features,
     pub quirks: Quirks,
     pub listing: ListingRules,
     pub import: Import,
@@ -26,17 +24,12 @@ impl Dialect {
             profile: ChosenProfile { profile: &CONFLUENT_8_3, is_known: false },
             capabilities: Capabilities {
                 check_all_versions: true,
-                check_gives_reasons: true,
                 make_latest: false,
                 enforces_mode: true,
-                unset_level_reads_none: false,
-                unknown_level_is_500: false,
-                invalid_schema_is_500: false,
-                one_type_a_subject: false,
                 knows_types: true,
-                not_found_may_be_forbidden: false,
+                contexts: Contexts::Absent,
+                contracts: Contracts::None,
             },
-            features: Features { contexts: Contexts::Absent, contracts: Contracts::None },
             quirks: Quirks::default(),
             listing: ListingRules::default(),
             import: Import::default(),
@@ -49,36 +42,46 @@ impl Dialect {
     }
 }
 
-/// The features and quirks of a registry.
+/// What a registry can do. A release only suggests it: probes and answers correct it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Capabilities {
     /// Whether `POST /compatibility/…/versions` exists, which checks against all versions that the level requires.
     pub check_all_versions: bool,
-    /// The compatibility endpoint returns reasons. Apicurio's does not.
-    pub check_gives_reasons: bool,
     /// Registering with `version: -1` makes an older schema the latest.
     pub make_latest: bool,
     /// A mode other than READWRITE is enforced.
     pub enforces_mode: bool,
-    /// `GET /config/{subject}` answers NONE for a subject without a level of its own.
-    pub unset_level_reads_none: bool,
-    /// Whether an unknown level gets a plain HTTP 500.
-    pub unknown_level_is_500: bool,
-    /// Whether a lookup or register request with an unparsable schema gets a plain HTTP 500.
-    pub invalid_schema_is_500: bool,
-    /// A subject keeps the format of its first version at every level. Another format is rejected, or is served as
-    /// the first.
-    pub one_type_a_subject: bool,
     /// It accepts `schemaType`. Confluent before 5.5 does not.
     pub knows_types: bool,
-    /// It returns "subject not found" for a missing permission.
-    pub not_found_may_be_forbidden: bool,
+    pub contexts: Contexts,
+    pub contracts: Contracts,
 }
 
-/// How a registry checks, stores and deletes schemas, beyond the public [`Capabilities`], which cannot gain fields.
+/// The meaning of the prefix `:.name:` in a subject.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Contexts {
+    /// It selects a context, which has its own ids, level and mode.
+    Present,
+    /// It is just the start of the name.
+    Absent,
+    /// The account may not find out. References are written for contexts, and no context's settings are used.
+    Unknown,
+}
+
+/// The parts of a data contract that a registry accepts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Contracts {
+    /// Metadata and rule sets. Some editions silently drop the rules.
+    All,
+    /// Only `metadata.properties`. Any other part fails the request.
+    Properties,
+    None,
+}
+
+/// How a release checks, stores and deletes schemas.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Quirks {
-    /// How its features are found, if the release does not settle them.
+    /// How to find out whether it has contexts and contracts, if the release does not settle that.
     pub feature_probe: Option<FeatureProbe>,
     /// What to say if `spec.global` needs contexts, and a setting of the server would enable them.
     pub advice_without_contexts: Option<&'static str>,
@@ -89,11 +92,17 @@ pub(crate) struct Quirks {
     /// It checks the account, then the version number, and only then whether the subject exists. So version 0 is "not
     /// found" only if the subject is hidden.
     pub invalid_version_shows_access: bool,
+    /// It returns "subject not found" for a missing permission.
+    pub not_found_may_be_forbidden: bool,
 
     /// A config holds more than a level.
     pub has_settings: bool,
     /// It ignores null in a config. Only a setting that is text can be removed, with an empty text.
     pub ignores_null_settings: bool,
+    /// `GET /config/{subject}` answers NONE for a subject without a level of its own.
+    pub unset_level_reads_none: bool,
+    /// An unknown level gets a plain HTTP 500.
+    pub unknown_level_is_500: bool,
     /// `GET /config/{subject}` ignores `defaultToGlobal`, and NONE cannot override the global level.
     pub ignores_default_to_global: bool,
     /// It returns no level for a soft-deleted subject, although it accepts one.
@@ -101,6 +110,13 @@ pub(crate) struct Quirks {
     /// It rejects a first version in a read-only mode with a clear error, so the mode need not be read before.
     pub reports_read_only_mode: bool,
 
+    /// Its compatibility endpoint returns a verdict without reasons.
+    pub check_gives_no_reasons: bool,
+    /// A lookup or register request with an unparsable schema gets a plain HTTP 500.
+    pub invalid_schema_is_500: bool,
+    /// A subject keeps the format of its first version at every level. Another format is rejected, or is served as
+    /// the first.
+    pub one_type_a_subject: bool,
     /// Its route for all versions checks all of them, whatever the level.
     pub check_of_all_ignores_level: bool,
     /// At a transitive level it checks all versions, whichever one the request names.

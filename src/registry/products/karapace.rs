@@ -22,19 +22,15 @@ pub(super) fn dialect(release: Option<Release>) -> Dialect {
     Dialect {
         // Measured on 6.2.0.
         profile: ChosenProfile { profile: &KARAPACE_6, is_known: matches!(release, Some(Release(6, ..))) },
-        capabilities: Capabilities {
-            check_all_versions: false,
-            enforces_mode: has_modes,
-            // Since 6.2.0. Earlier releases return 403.
-            not_found_may_be_forbidden: true,
-            ..assumed.capabilities
-        },
+        capabilities: Capabilities { check_all_versions: false, enforces_mode: has_modes, ..assumed.capabilities },
         quirks: Quirks {
             // A newer release may have contexts, each with its own ids.
             feature_probe: (release > Some(WITH_MODES)).then_some(FeatureProbe::ContextsRoute),
             serves_while_loading: true,
             // If a later release changed that order, every new subject would look hidden.
             invalid_version_shows_access: matches!(release, Some(Release(6, 2, _))),
+            // Since 6.2.0. Earlier releases return 403.
+            not_found_may_be_forbidden: true,
             one_type_per_text: true,
             may_freeze_on_protobuf: true,
             needs_ascii_in_protobuf: true,

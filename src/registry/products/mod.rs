@@ -13,10 +13,10 @@ use std::fmt;
 use std::str::FromStr;
 
 pub(super) use confluent::is_cloud;
-pub use dialect::Capabilities;
 pub(crate) use dialect::{
     BlockingReferrers, Dialect, FeatureProbe, IdWithoutVersion, ImportMethod, ListMethod, Quirks,
 };
+pub use dialect::{Capabilities, Contexts, Contracts};
 
 use super::release::Release;
 use crate::api::{ImplementationChoice, UnknownWord};

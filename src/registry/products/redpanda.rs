@@ -1,8 +1,9 @@
 //! The registry inside Redpanda. It reports no release.
 
-use super::dialect::{Capabilities, Dialect, FeatureProbe, Import, ImportMethod, ListMethod, ListingRules, Quirks};
+use super::dialect::{
+    Capabilities, Contexts, Contracts, Dialect, FeatureProbe, Import, ImportMethod, ListMethod, ListingRules, Quirks,
+};
 use crate::compat::model::profile::REDPANDA_25;
-use crate::registry::features::{Contexts, Contracts, Features};
 use crate::registry::profile::ChosenProfile;
 
 const WITHOUT_CONTEXTS: &str = "this Redpanda has no contexts, or the account may not read its global level; \
@@ -14,16 +15,17 @@ pub(super) fn dialect() -> Dialect {
         profile: ChosenProfile { profile: &REDPANDA_25, is_known: true },
         capabilities: Capabilities {
             check_all_versions: false,
-            invalid_schema_is_500: true,
-            one_type_a_subject: true,
+            contexts: Contexts::Unknown,
+            contracts: Contracts::None,
             ..assumed.capabilities
         },
-        features: Features { contexts: Contexts::Unknown, contracts: Contracts::None },
         quirks: Quirks {
             // Metadata and contexts came with 26.1, and a cluster property enables the latter.
             feature_probe: Some(FeatureProbe::MetadataAndContexts),
             advice_without_contexts: Some(WITHOUT_CONTEXTS),
             hides_level_of_deleted_subject: true,
+            invalid_schema_is_500: true,
+            one_type_a_subject: true,
             check_of_one_follows_level: true,
             single_message_is_parse_error: true,
             unfollowed_reference_error: Some("schema pointer not found"),

@@ -1,15 +1,18 @@
 //! Another server with Confluent's API, or one that a gateway hides. The client corrects its capabilities from responses.
 
-use super::dialect::{Capabilities, Dialect, ListingRules, Quirks};
-use crate::registry::features::{Contexts, Contracts, Features};
+use super::dialect::{Capabilities, Contexts, Contracts, Dialect, ListingRules, Quirks};
 use crate::registry::release::Release;
 
 pub(super) fn dialect(release: Option<Release>) -> Dialect {
     let assumed = Dialect::assumed("Unknown");
     Dialect {
-        capabilities: Capabilities { unset_level_reads_none: true, ..assumed.capabilities },
-        features: Features { contexts: Contexts::Present, contracts: Contracts::All },
-        quirks: Quirks { may_be_cloud: release.is_none(), has_settings: true, ..assumed.quirks },
+        capabilities: Capabilities { contexts: Contexts::Present, contracts: Contracts::All, ..assumed.capabilities },
+        quirks: Quirks {
+            unset_level_reads_none: true,
+            may_be_cloud: release.is_none(),
+            has_settings: true,
+            ..assumed.quirks
+        },
         // It may be an Apicurio whose URL does not show that.
         listing: ListingRules {
             has_modes: true,

@@ -27,7 +27,7 @@ use super::text::MAX_DEPTH;
 use error::wrong;
 use source::Source;
 
-pub use dangling::{Dangling, dangling};
+pub use dangling::dangling;
 pub use error::ParseError;
 pub(crate) use keys::{by_value, key as canonical, shown};
 pub use model::Schema;

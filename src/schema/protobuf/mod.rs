@@ -26,11 +26,10 @@ use resolve::{Names, TooMuch, Unknown};
 use scanner::Scanner;
 
 pub use elements::{
-    Body, Constant, Definition, Enum, Extension, Field, FieldOptions, FieldType, File, Group, Label, Message, Named,
-    Oneof, Reserved, Scalar, Target, TypeId,
+    Body, Constant, Definition, Enum, Field, FieldType, File, Group, Label, Message, Named, Oneof, Reserved, Scalar,
+    Target, TypeId,
 };
 pub use error::ParseError;
-pub use imports::Import;
 pub(crate) use resolve::Linkage;
 pub(crate) use well_known::is_built_in_file;
 

@@ -5,7 +5,7 @@ use std::time::Duration;
 use rstest::rstest;
 use schema_registrar::api::{Level, Mode, SchemaType};
 use schema_registrar::registry::{
-    Check, Client, GlobalSettings, Implementation, LevelInForce, LevelSource, Lookup, Placement, Register,
+    Check, Client, Detection, GlobalSettings, Implementation, LevelInForce, LevelSource, Lookup, Placement, Register,
     RegistryError, SetLevel, Unknown,
 };
 use test_support::harness::{Registry, Release, Storage};
@@ -18,8 +18,8 @@ const DRAFT_2020: &str = r#"{"$schema":"https://json-schema.org/draft/2020-12/sc
 
 /// A client that has probed the registry.
 async fn connect(registry: &Registry) -> Client {
-    let client = Client::new(config(&registry.url(), TIMEOUT)).expect("a client");
-    client.learn(&client.probe().await.expect("facts"));
+    let client = anonymous(config(&registry.url(), TIMEOUT));
+    client.learn(&client.probe(Detection::Required).await.expect("facts"));
     client
 }
 
@@ -43,7 +43,7 @@ async fn client_calls_work_against_real_apicurio(#[case] release: Release) {
 }
 
 async fn assert_product_is_detected(client: &Client, release: Release) {
-    let facts = client.probe().await.expect("facts");
+    let facts = client.probe(Detection::Required).await.expect("facts");
     assert_eq!(facts.implementation, Implementation::Apicurio);
     assert_eq!(facts.version, Some(release.to_string()));
     assert_eq!(facts.global, NONE);
@@ -251,7 +251,7 @@ async fn assert_old_version_is_not_made_latest(client: &Client) {
 }
 
 async fn assert_outages_are_classified(registry: &Registry) {
-    let client = Client::new(config(&registry.url(), Duration::from_secs(1))).expect("a client");
+    let client = anonymous(config(&registry.url(), Duration::from_secs(1)));
     let orders = subject("orders-value");
     registry.pause();
     let error = client.latest(&orders).await.expect_err("it is stopped in its tracks");

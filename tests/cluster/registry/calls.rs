@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use schema_registrar::api::{Level, Mode, SchemaType};
 use schema_registrar::registry::{
-    Check, GlobalSettings, LevelInForce, LevelSource, Lookup, Outcome, Placement, Refusal, Register, RegistryError,
+    Check, GlobalSettings, LevelInForce, LevelSource, Lookup, Outcome, Placement, Register, RegistryError, Rejection,
     Route, SetLevel, StoredReference,
 };
 use schema_registrar::schema::SchemaId;
@@ -143,7 +143,12 @@ async fn register_classifies_incompatible_invalid_oversized_and_read_only_reject
 #[tokio::test]
 async fn register_classifies_the_error_codes_of_other_registries() {
     let cases = [
-        (409, 409, "old code", Register::Incompatible(Refusal { message: "old code".to_owned(), violations: vec![] })),
+        (
+            409,
+            409,
+            "old code",
+            Register::Incompatible(Rejection { message: "old code".to_owned(), violations: vec![] }),
+        ),
         (422, 422, "no", Register::Invalid { message: "no".to_owned() }),
         (422, 44302, "references", Register::Refused { message: "references".to_owned() }),
         (413, 413, "", Register::Refused { message: "status 413 without a message".to_owned() }),
@@ -301,13 +306,13 @@ async fn requests_are_counted_by_route_and_outcome() {
     client.register(&orders, &avro(BARGE), Placement::Append).await.expect("an answer");
     fake.fail("GET /subjects/{}/versions/latest", 3, Fault::Reset);
     client.latest(&orders).await.expect_err("a reset");
-    let lines: Vec<_> = client.counts().snapshot().iter().map(|line| (line.route, line.outcome, line.count)).collect();
+    let lines: Vec<_> = client.counts().iter().map(|line| (line.route, line.outcome, line.count)).collect();
     assert_eq!(
         lines,
         [
-            (Route::Latest, Outcome::Refused, 1),
-            (Route::Latest, Outcome::NoAnswer, 3),
-            (Route::Register, Outcome::Success, 1)
+            (Route::LATEST, Outcome::Refused, 1),
+            (Route::LATEST, Outcome::NoAnswer, 3),
+            (Route::REGISTER, Outcome::Success, 1)
         ]
     );
 }

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use schema_registrar::api::{Level, Reason};
 use schema_registrar::registry::{
-    Cause, Client, Placement, Problem, Register, RegistryError, Route, SetLevel, Unknown,
+    Cause, Detection, Placement, Problem, Register, RegistryError, Route, SetLevel, Unknown,
 };
 use serde_json::json;
 use test_support::fake::{Answer, Fake, Fault, Flavour};
@@ -27,10 +27,10 @@ async fn refused_connection_is_unreachable_for_reads_and_writes() {
     let fake = Fake::start(Flavour::Confluent).await;
     let (client, orders) = (client(&fake), subject("orders"));
     fake.stop();
-    let rejected = RegistryError::Unreachable { host: host(&fake), cause: Cause::Refused };
+    let rejected = RegistryError::Unreachable { host: host(&fake), cause: Cause::Refused, explanation: None };
     assert_eq!(client.latest(&orders).await, Err(rejected.clone()));
     assert_eq!(client.ping().await, Err(rejected.clone()));
-    assert_eq!(client.probe().await, Err(rejected.clone()));
+    assert_eq!(client.probe(Detection::Required).await, Err(rejected.clone()));
     assert_eq!(rejected.to_string(), format!("connection refused at {}", host(&fake)));
     // An unsent request is known not to have been applied.
     assert_eq!(client.register(&orders, &avro(BARGE), Placement::Append).await, Err(rejected.clone()));
@@ -43,9 +43,9 @@ async fn refused_connection_is_unreachable_for_reads_and_writes() {
 async fn https_to_a_plain_http_server_is_a_permanent_tls_error() {
     let fake = Fake::start(Flavour::Confluent).await;
     let url = fake.url().replace("http://", "https://");
-    let client = Client::new(config(&url, TIMEOUT)).expect("a client");
+    let client = anonymous(config(&url, TIMEOUT));
     let error = client.latest(&subject("orders")).await.expect_err("no TLS there");
-    assert_eq!(error, RegistryError::Unreachable { host: host(&fake), cause: Cause::Tls });
+    assert_eq!(error, RegistryError::Unreachable { host: host(&fake), cause: Cause::Tls, explanation: None });
     assert!(!error.is_transient());
 }
 
@@ -55,7 +55,7 @@ async fn read_that_times_out_is_transient_and_not_retried() {
     let client = client(&fake);
     fake.fail(LATEST, 1, Fault::NeverAnswer);
     let error = timing_out(&fake, LATEST, client.latest(&subject("orders"))).await.expect_err("no answer");
-    assert_eq!(error, RegistryError::Unreachable { host: host(&fake), cause: Cause::Timeout });
+    assert_eq!(error, RegistryError::Unreachable { host: host(&fake), cause: Cause::Timeout, explanation: None });
     assert_eq!(fake.count(LATEST), 1, "it has waited long enough");
     assert!(error.hits_breaker() && error.is_transient());
 }
@@ -163,7 +163,7 @@ async fn write_that_was_certainly_not_applied_returns_a_specific_error() {
         (rejected(429, 42901, "").header("Retry-After", "1"), overloaded(429, Some(1))),
         (rejected(503, 50301, "write collision"), overloaded(503, None)),
         (Answer::empty(503).header("Retry-After", "3"), overloaded(503, Some(3))),
-        (Answer::empty(401), RegistryError::Unauthorized { host: host(&fake) }),
+        (Answer::empty(401), RegistryError::Unauthorized { host: host(&fake), explanation: None }),
         (Answer::json(403, json!({"message": "Forbidden"})), forbidden(403)),
         // Karapace's response to a read-only user.
         (rejected(404, 40401, "Subject 'orders' not found."), forbidden(404)),
@@ -261,10 +261,10 @@ async fn endless_response_fails_at_the_size_limit() {
     let fake = Fake::start(Flavour::Confluent).await;
     let mut config = config(&fake.url(), TIMEOUT);
     config.max_reply_bytes = 100_000;
-    let client = Client::new(config).expect("a client");
+    let client = anonymous(config);
     fake.fail(LATEST, 1, Fault::Endless);
     let error = client.latest(&subject("orders")).await.expect_err("endless");
-    let (host, route) = (host(&fake), Route::Latest);
+    let (host, route) = (host(&fake), Route::LATEST);
     assert_eq!(error, RegistryError::ReplyTooLarge { host, route, limit: 100_000 });
     assert_eq!(fake.count(LATEST), 1);
 }
@@ -278,7 +278,7 @@ async fn a_redirect_is_not_followed() {
         fake.fail("*", 1, Fault::Reply(Answer::empty(status).header("Location", &target)));
         let error = client.latest(&orders).await.expect_err("a redirect");
         let problem = Problem::Redirect(status, "127.0.0.1".to_owned());
-        assert_eq!(error, RegistryError::UnexpectedReply { host: host(&fake), route: Route::Latest, problem });
+        assert_eq!(error, RegistryError::UnexpectedReply { host: host(&fake), route: Route::LATEST, problem });
         assert!(!error.to_string().contains("s3cret"));
         fake.fail("*", 1, Fault::Reply(Answer::empty(status).header("Location", &target)));
         client.register(&orders, &avro(BARGE), Placement::Append).await.expect_err("a redirect");

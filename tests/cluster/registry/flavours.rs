@@ -2,7 +2,7 @@
 
 use schema_registrar::api::{Level, Mode};
 use schema_registrar::registry::{
-    Capabilities, Check, Client, GlobalSettings, Implementation, LevelInForce, LevelSource, Lookup, Placement,
+    Capabilities, Check, Detection, GlobalSettings, Implementation, LevelInForce, LevelSource, Lookup, Placement,
     Register, RegistryError, SetLevel,
 };
 use schema_registrar::schema::SchemaId;
@@ -18,7 +18,7 @@ const CHECK_LATEST: &str = "POST /compatibility/subjects/{}/versions/latest";
 
 #[tokio::test]
 async fn each_implementation_is_recognised() {
-    let probe = async |fake: &Fake| client(fake).probe().await.expect("facts");
+    let probe = async |fake: &Fake| client(fake).probe(Detection::Required).await.expect("facts");
 
     let facts = probe(&Fake::start(Flavour::Confluent).await).await;
     assert_eq!((facts.implementation, facts.version.as_deref()), (Implementation::Confluent, Some("8.3.1")));
@@ -42,12 +42,12 @@ async fn a_registry_behind_a_gateway_that_hides_it_is_unknown_and_works() {
     for route in ["GET /v1/metadata/version", "GET /v1/metadata/id", "GET /_health", "GET /status/ready"] {
         fake.fail(route, 1, Fault::Reply(Answer::empty(403)));
     }
-    let facts = client(&fake).probe().await.expect("facts");
+    let facts = client(&fake).probe(Detection::Required).await.expect("facts");
     assert_eq!(facts.implementation, Implementation::Unknown);
     assert_eq!((facts.version.clone(), facts.cluster_id.clone()), (None, None));
     assert_eq!(facts.global.level, Some(Level::Backward));
     // Explicit configuration overrides detection.
-    let reported = facts.overridden(Implementation::Confluent, Some("7.6.4".to_owned()));
+    let reported = declared(facts, Implementation::Confluent, Some("7.6.4"));
     assert!(reported.capabilities.make_latest);
 }
 
@@ -58,7 +58,7 @@ async fn malformed_probe_responses_leave_the_product_unknown() {
     fake.fail("GET /v1/metadata/id", 1, Fault::Endless);
     fake.fail("GET /_health", 1, Fault::Reply(Answer::ok(json!({"karapace_version": 6}))));
     fake.fail("GET /status/ready", 1, Fault::Reply(Answer::ok(json!({}))));
-    assert_eq!(client(&fake).probe().await.expect("facts").implementation, Implementation::Unknown);
+    assert_eq!(client(&fake).probe(Detection::Required).await.expect("facts").implementation, Implementation::Unknown);
 }
 
 #[tokio::test]
@@ -66,11 +66,11 @@ async fn probe_succeeds_without_permission_to_read_the_global_config() {
     let fake = Fake::start(Flavour::Karapace).await;
     let forbidden = || Fault::Reply(Answer::json(403, json!({"message": "Forbidden"})));
     fake.fail("GET /config", 1, forbidden());
-    let facts = client(&fake).probe().await.expect("facts");
+    let facts = client(&fake).probe(Detection::Required).await.expect("facts");
     assert_eq!(facts.global, GlobalSettings { level: None, mode: Mode::Readwrite });
 
     fake.fail("*", 20, forbidden());
-    let error = client(&fake).probe().await.expect_err("nothing is allowed");
+    let error = client(&fake).probe(Detection::Required).await.expect_err("nothing is allowed");
     assert!(matches!(error, RegistryError::Forbidden { .. }), "{error:?}");
 }
 
@@ -78,8 +78,8 @@ async fn probe_succeeds_without_permission_to_read_the_global_config() {
 async fn probe_fails_for_a_server_with_another_api() {
     let fake = Fake::start(Flavour::Apicurio).await;
     let url = fake.url().replace("/apis/ccompat/v7", "/apis/registry/v3");
-    let client = Client::new(config(&url, TIMEOUT)).expect("a client");
-    let error = client.probe().await.expect_err("another API");
+    let client = anonymous(config(&url, TIMEOUT));
+    let error = client.probe(Detection::Required).await.expect_err("another API");
     assert!(matches!(error, RegistryError::UnexpectedReply { .. }), "{error:?}");
     assert_eq!(client.ping().await, Ok(()), "but it is up");
 }
@@ -194,7 +194,7 @@ async fn http_500_on_lookup_means_invalid_schema_only_on_redpanda() {
     let error = client.lookup(&orders, &avro(BARGE), false).await.expect_err("a crash");
     assert!(matches!(error, RegistryError::CandidateFailed { .. }) && !error.hits_breaker(), "{error:?}");
 
-    let facts = client.probe().await.expect("facts").overridden(Implementation::Redpanda, None);
+    let facts = declared(client.probe(Detection::Required).await.expect("facts"), Implementation::Redpanda, None);
     assert_eq!(facts.capabilities, Capabilities::of(Implementation::Redpanda, Some("8.3.1")));
     client.learn(&facts);
     fake.fail("*", 1, crash());
@@ -294,7 +294,7 @@ async fn paging_stops_when_the_registry_repeats_a_page() {
 async fn karapace_5_is_detected_without_a_version() {
     let fake = Fake::start(Flavour::Karapace).await;
     fake.fail("GET /_health", 1, Fault::Reply(Answer::ok(json!({"status": {"schema_registry_ready": true}}))));
-    let facts = client(&fake).probe().await.expect("facts");
+    let facts = client(&fake).probe(Detection::Required).await.expect("facts");
     assert_eq!((facts.implementation, facts.version), (Implementation::Karapace, None));
 }
 
@@ -306,7 +306,7 @@ async fn a_subject_on_apicurio_2_inherits_the_global_level() {
     fake.fail("GET /apis/registry/v2/system/info", 1, Fault::Reply(Answer::ok(json!({"version": "2.6.13.Final"}))));
     fake.fail("GET /config/{}", 2, Fault::Reply(Answer::ok(json!({"compatibilityLevel": "NONE"}))));
     let client = client(&fake);
-    let facts = client.probe().await.expect("facts");
+    let facts = client.probe(Detection::Required).await.expect("facts");
     client.learn(&facts);
     let level = client.level(&subject("orders"), &facts.global).await.expect("a level");
     assert_eq!((level.level, level.own), (Level::Backward, None));

@@ -4,7 +4,7 @@
 use futures::StreamExt;
 use rstest::rstest;
 use schema_registrar::api::{Level, SchemaType};
-use schema_registrar::registry::{Candidate, Check, Client, Placement, Register};
+use schema_registrar::registry::{Candidate, Check, Client, Detection, Placement, Register};
 use test_support::harness::{Registry, Release};
 
 use crate::fixture::registries::{older_registry, shared_registry};
@@ -33,8 +33,8 @@ async fn real_registry_gives_the_expected_verdict_under_each_level(#[case] relea
 }
 
 async fn assert_verdicts(registry: &Registry) {
-    let client = Client::new(config(&registry.url(), TIMEOUT)).expect("a client");
-    client.learn(&client.probe().await.expect("facts"));
+    let client = anonymous(config(&registry.url(), TIMEOUT));
+    client.learn(&client.probe(Detection::Required).await.expect("facts"));
     let changes = [avro_changes(), json_changes(), protobuf_changes()];
     let each = changes.iter().flatten().enumerate().flat_map(|(at, change)| {
         LEVELS.into_iter().zip(change.passes).map(move |(level, passes)| (at, change, level, passes))

@@ -1,7 +1,7 @@
 //! Manifests are planned against a registry without an API server, and without a write.
 
 use schema_registrar::api::find_condition;
-use schema_registrar::one_shot::{Manifests, plan};
+use schema_registrar::one_shot::{self, Duplicate, Manifests, Planned};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, from_value, json};
 use test_support::fake::{Fake, Flavour};
@@ -10,6 +10,11 @@ use crate::registry::support::{BARGE, BARGE_STRICT, BARGE_TONS};
 
 fn resource<K: DeserializeOwned>(name: &str, spec: Value) -> K {
     from_value(json!({"metadata": {"namespace": "shop", "name": name}, "spec": spec})).expect("a valid resource")
+}
+
+async fn plan(manifests: Manifests) -> Result<Planned, Duplicate> {
+    let assumes_ownership = true;
+    one_shot::plan(manifests, Planned::default(), Default::default(), assumes_ownership, &|| {}).await
 }
 
 fn manifests(fake: &Fake) -> Manifests {

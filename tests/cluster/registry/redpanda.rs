@@ -2,7 +2,7 @@
 
 use rstest::rstest;
 use schema_registrar::api::Level;
-use schema_registrar::registry::{Candidate, Check, Implementation, Lookup, Placement, Register, Rejection};
+use schema_registrar::registry::{Candidate, Check, Detection, Implementation, Lookup, Placement, Register, Rejection};
 use serde_json::json;
 use test_support::fake::{Answer, Deployment, Fake, Fault, Flavour};
 
@@ -16,7 +16,7 @@ async fn redpanda_is_detected(#[case] proxy: Option<&'static str>) {
     let fake = Fake::start(Flavour::Redpanda).await;
     fake.deploy(Deployment { proxy, ..Deployment::default() });
 
-    let server = client(&fake).probe().await.unwrap();
+    let server = client(&fake).probe(Detection::Required).await.unwrap();
 
     assert_eq!((server.implementation, server.version), (Implementation::Redpanda, None));
     assert!(!server.capabilities.make_latest && server.capabilities.enforces_mode);
@@ -28,7 +28,7 @@ async fn a_gateway_with_its_own_readiness_route_is_not_taken_for_redpanda() {
     fake.fail("GET /_health", 1, Fault::Reply(Answer::empty(404)));
     fake.fail("GET /status/ready", 1, Fault::Reply(Answer::empty(200)));
 
-    assert_eq!(client(&fake).probe().await.unwrap().implementation, Implementation::Unknown);
+    assert_eq!(client(&fake).probe(Detection::Required).await.unwrap().implementation, Implementation::Unknown);
 }
 
 /// The rejections of a candidate by the check and by the register call, after one version.

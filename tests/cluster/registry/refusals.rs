@@ -1,7 +1,7 @@
 //! Every recorded rejection parses completely into rules, paths and versions, without the old schema's text.
 
 use schema_registrar::api::Level;
-use schema_registrar::registry::{Check, Client, Placement, Refusal, Register};
+use schema_registrar::registry::{Check, Client, Placement, Register, Rejection};
 use serde_json::Value;
 use test_support::fake::{Answer, Fake, Fault, Flavour};
 
@@ -66,7 +66,7 @@ fn refusals(scenarios: &[Scenario]) -> Vec<Value> {
 }
 
 /// The rejection as parsed by the client.
-async fn parsed_rejection(fake: &Fake, client: &Client, body: &Value) -> Refusal {
+async fn parsed_rejection(fake: &Fake, client: &Client, body: &Value) -> Rejection {
     let (orders, candidate) = (subject("orders"), avro(BARGE));
     let status = if body["error_code"].is_null() { 200 } else { 409 };
     fake.heal();

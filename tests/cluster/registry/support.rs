@@ -2,8 +2,11 @@
 
 use std::time::Duration;
 
-use schema_registrar::api::SchemaType;
-use schema_registrar::registry::{BaseUrl, Candidate, Client, ClientConfig, DEFAULT_MAX_REPLY_BYTES};
+use schema_registrar::api::{Level, SchemaType};
+use schema_registrar::registry::{
+    BaseUrl, Candidate, Capabilities, Check, Client, ClientConfig, Comparison, DEFAULT_MAX_REPLY_BYTES, Detection,
+    GlobalSettings, Implementation, LevelInForce, Lookup, Placement, Register, RegistryError, ServerInfo, SetLevel,
+};
 use schema_registrar::schema::{Subject, Version};
 use serde_json::{Value, json};
 use test_support::fake::{Answer, Fake};
@@ -24,11 +27,68 @@ pub const BROKEN: &str = r#"{"type":"#;
 pub fn config(url: &str, timeout: Duration) -> ClientConfig {
     harness::install_crypto();
     let base = BaseUrl::parse(url).expect("a base URL");
-    ClientConfig { base, timeout, requests_per_second: 10_000, max_reply_bytes: DEFAULT_MAX_REPLY_BYTES }
+    ClientConfig {
+        base,
+        timeout,
+        requests_per_second: 10_000,
+        max_reply_bytes: DEFAULT_MAX_REPLY_BYTES,
+        fallbacks: Vec::new(),
+        allow_link_local: false,
+        rate_limit_retries: 0,
+    }
+}
+
+pub fn anonymous(config: ClientConfig) -> Client {
+    let client = Client::new(config);
+    client.set_credentials(Default::default()).expect("a client");
+    client
+}
+
+/// The client's calls for a schema without references, and for a config with only a level.
+pub trait PlainCalls {
+    async fn lookup(&self, subject: &Subject, schema: &Candidate, normalize: bool) -> Result<Lookup, RegistryError>;
+    async fn check(&self, subject: &Subject, schema: &Candidate, level: Level) -> Result<Check, RegistryError>;
+    async fn register(&self, subject: &Subject, schema: &Candidate, at: Placement) -> Result<Register, RegistryError>;
+    async fn level(&self, subject: &Subject, global: &GlobalSettings) -> Result<LevelInForce, RegistryError>;
+    async fn set_level(&self, subject: &Subject, level: Level) -> Result<SetLevel, RegistryError>;
+    async fn comparison(&self, subject: &Subject) -> Result<Comparison, RegistryError>;
+}
+
+impl PlainCalls for Client {
+    async fn lookup(&self, subject: &Subject, schema: &Candidate, normalize: bool) -> Result<Lookup, RegistryError> {
+        self.lookup_submission(subject, schema.into(), normalize).await
+    }
+
+    async fn check(&self, subject: &Subject, schema: &Candidate, level: Level) -> Result<Check, RegistryError> {
+        self.check_submission(subject, schema.into(), level).await
+    }
+
+    async fn register(&self, subject: &Subject, schema: &Candidate, at: Placement) -> Result<Register, RegistryError> {
+        self.register_submission(subject, schema.into(), at).await
+    }
+
+    async fn level(&self, subject: &Subject, global: &GlobalSettings) -> Result<LevelInForce, RegistryError> {
+        Ok(self.level_and_config(subject, global).await?.0)
+    }
+
+    async fn set_level(&self, subject: &Subject, level: Level) -> Result<SetLevel, RegistryError> {
+        self.set_config(subject, level, &Default::default()).await
+    }
+
+    async fn comparison(&self, subject: &Subject) -> Result<Comparison, RegistryError> {
+        Ok(Comparison::of(&self.effective_settings(subject).await?))
+    }
+}
+
+/// The result of a probe, if the product is declared.
+pub fn declared(probed: ServerInfo, implementation: Implementation, version: Option<&str>) -> ServerInfo {
+    let version = version.map(str::to_owned).or(probed.version);
+    let capabilities = Capabilities::of(implementation, version.as_deref());
+    ServerInfo { implementation, version, capabilities, ..probed }
 }
 
 pub fn client(fake: &Fake) -> Client {
-    Client::new(config(&fake.url(), TIMEOUT)).expect("a client")
+    anonymous(config(&fake.url(), TIMEOUT))
 }
 
 /// Runs a call whose request the fake never answers. The clock jumps to its timeout once the fake has the request.
@@ -45,7 +105,7 @@ pub async fn timing_out<T>(fake: &Fake, route: &str, call: impl Future<Output = 
 /// A client that has probed the registry. Clears the fake's log afterwards.
 pub async fn learned(fake: &Fake) -> Client {
     let client = client(fake);
-    client.learn(&client.probe().await.expect("a probe"));
+    client.learn(&client.probe(Detection::Required).await.expect("a probe"));
     fake.clear_log();
     client
 }

@@ -2,7 +2,7 @@
 
 use rstest::rstest;
 use schema_registrar::api::{Level, Reason};
-use schema_registrar::registry::{Check, Client, Placement, RegistryError};
+use schema_registrar::registry::{Check, Client, Detection, Placement, RegistryError};
 use test_support::fake::{Answer, Deployment, Fake, Fault, Flavour};
 
 use crate::registry::support::*;
@@ -64,7 +64,7 @@ async fn send(client: &Client, call: Call) -> Result<bool, RegistryError> {
         Call::Mode => _ = client.mode(&orders).await?,
         Call::Global => _ = client.global().await?,
         Call::Ping => client.ping().await?,
-        Call::Probe => _ = client.probe().await?,
+        Call::Probe => _ = client.probe(Detection::Required).await?,
     }
     Ok(true)
 }

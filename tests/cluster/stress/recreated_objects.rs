@@ -2,7 +2,7 @@
 
 use futures::future::join_all;
 use schema_registrar::api::SchemaType;
-use schema_registrar::schema::Form;
+use schema_registrar::schema::CanonicalForm;
 use serde_json::json;
 
 use crate::fixture::stage::Stage;
@@ -35,7 +35,7 @@ async fn recreated_object_never_shows_the_status_of_its_predecessor() {
     assert!(shown.len() >= OBJECTS * TIMES / 4, "only {} versions have a status", shown.len());
     for it in shown {
         // Every test verifies the subject. Here the texts differ, so the fingerprint can be verified too.
-        let own = Form::read(SchemaType::Avro, it.text("/spec/schema")).unwrap().fingerprint();
+        let own = CanonicalForm::read(SchemaType::Avro, it.text("/spec/schema")).unwrap().fingerprint();
         let applied = it.text("/status/lastApplied/fingerprint");
         assert!(applied.is_empty() || applied == own.as_str(), "another one's schema: {it}");
         assert_eq!(it.observed(), 1, "another one's generation: {it}");

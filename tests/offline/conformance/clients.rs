@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 
 use schema_registrar::api::SchemaType;
-use schema_registrar::compat::consumer::{self, Effect};
+use schema_registrar::compat::{Effect, steps};
 use schema_registrar::schema::{Reading, Reference};
 use serde::Deserialize;
 
@@ -59,12 +59,13 @@ impl Recorded {
     fn worst_effect(&self) -> Option<Effect> {
         let parse = |text: &str, referenced: fn(&ReferencedFile) -> &str| {
             let references = self.reference.iter().map(|file| Reference { name: &file.name, text: referenced(file) });
-            consumer::parse(self.format, text, &references.collect::<Vec<_>>(), Reading::New).expect("a valid schema")
+            steps::parse_for_consumer(self.format, text, &references.collect::<Vec<_>>(), Reading::New)
+                .expect("a valid schema")
         };
         let reader = parse(self.consumer.as_ref().unwrap_or(&self.latest), |file| &file.latest);
         let latest = parse(&self.latest, |file| &file.latest);
         let candidate = parse(&self.candidate, |file| &file.candidate);
-        consumer::breaks(&reader, Some(&latest), &candidate).first().map(|worst| worst.effect)
+        steps::breaks(&reader, Some(&latest), &candidate).first().map(|worst| worst.effect)
     }
 
     fn harmed_clients(&self) -> impl Iterator<Item = &str> {

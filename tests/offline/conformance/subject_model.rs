@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use schema_registrar::api::{Level, SchemaType};
 use schema_registrar::compat::{Direction, Engine, Profile, SchemaText, Unreadable, Verdict, Violation};
-use schema_registrar::schema::{Form, Reading, Version};
+use schema_registrar::schema::{CanonicalForm, Reading, Version};
 use serde_json::{Value, json};
 
 /// The level of an unconfigured registry.
@@ -192,8 +192,8 @@ impl Subject {
     }
 }
 
-fn form(text: Text<'_>) -> Form {
-    Form::read(text.schema_type, text.text).expect("the texts can be read")
+fn form(text: Text<'_>) -> CanonicalForm {
+    CanonicalForm::read(text.schema_type, text.text).expect("the texts can be read")
 }
 
 fn failure(status: u16, code: u32) -> Value {

@@ -3,10 +3,10 @@
 use std::cell::Cell;
 
 use schema_registrar::api::{Level, SchemaType};
-use schema_registrar::compat::engine::{self, Parsed, Unreadable};
-use schema_registrar::compat::history::{Answer, Judgement, Past, judge_candidate};
-use schema_registrar::compat::levels::Verdict;
-use schema_registrar::compat::{CONFLUENT_7_9, CONFLUENT_8_3, CONFLUENT_NEXT, Policy, Profile};
+use schema_registrar::compat::steps::{Evaluation, Past, Verdict, evaluate_candidate};
+use schema_registrar::compat::{
+    Answer, CONFLUENT_7_9, CONFLUENT_8_3, CONFLUENT_NEXT, Engine, Parsed, Policy, Profile, SchemaText, Unreadable,
+};
 use schema_registrar::schema::{Reading, Reference, Version};
 
 /// The profiles that support all formats.
@@ -28,7 +28,7 @@ impl Texts {
     fn read(&self, reading: Reading, profile: &Profile) -> Result<Parsed, Unreadable> {
         let references: Vec<Reference<'_>> =
             self.references.iter().map(|(name, text)| Reference { name, text }).collect();
-        engine::read(self.schema_type, &self.text, &references, reading, profile)
+        Engine::new(profile).parse(SchemaText::new(self.schema_type, &self.text).with_references(&references), reading)
     }
 
     fn past(&self, number: i64, profile: &Profile) -> Past {
@@ -38,12 +38,12 @@ impl Texts {
 }
 
 /// Checks a candidate against a history under a level.
-pub fn judge(new: &Texts, old: &[&Texts], level: Level, profile: &Profile) -> Judgement {
+pub fn judge(new: &Texts, old: &[&Texts], level: Level, profile: &Profile) -> Evaluation {
     let history: Vec<Past> = (1..).zip(old).map(|(number, old)| old.past(number, profile)).collect();
-    judge_candidate(&new.read(Reading::New, profile), &history, level, profile, Policy::Strict)
+    evaluate_candidate(&new.read(Reading::New, profile), &history, level, profile, Policy::Strict)
 }
 
-fn under(judgement: &Judgement, level: Level) -> Answer {
+fn under(judgement: &Evaluation, level: Level) -> Answer {
     let at = Level::ALL.iter().position(|one| *one == level).expect("every level is there");
     judgement.levels[at]
 }
@@ -64,7 +64,7 @@ pub fn is_compatible_with_itself(schema: &Texts) -> Result<(), String> {
 }
 
 /// Whether the Avro library throws, which depends on traversal order.
-fn throws(judgement: &Judgement) -> bool {
+fn throws(judgement: &Evaluation) -> bool {
     let Verdict::Incompatible(violations) = &judgement.verdict else { return false };
     violations.iter().any(|violation| violation.difference.rule.name() == "EXCEPTION")
 }
@@ -134,7 +134,7 @@ pub fn transitive_is_the_conjunction(versions: &[Texts]) -> Result<(), String> {
     let history: Vec<&Texts> = history.iter().collect();
     for profile in PROFILES {
         let whole = judge(new, &history, Level::FullTransitive, profile);
-        let alone: Vec<Judgement> = history.iter().rev().map(|old| judge(new, &[old], Level::Full, profile)).collect();
+        let alone: Vec<Evaluation> = history.iter().rev().map(|old| judge(new, &[old], Level::Full, profile)).collect();
         for (one, all) in TRANSITIVE {
             let latest = alone.first().map_or(Answer::Compatible, |judgement| under(judgement, one));
             let every = all_of(alone.iter().map(|judgement| under(judgement, one)));

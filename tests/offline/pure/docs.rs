@@ -10,6 +10,7 @@ use clap::CommandFactory;
 use schema_registrar::api::{PAUSED_ANNOTATION, RECONCILE_ANNOTATION, crds};
 use schema_registrar::cli::Arguments;
 use schema_registrar::compat::PROFILES;
+use schema_registrar::registry::{CallCount, Outcome, Route};
 use schema_registrar::telemetry::{Metrics, RefusedBy, RegistryFigures};
 use serde_json::Value;
 use test_support::harness::docs::completed;
@@ -138,7 +139,7 @@ fn the_documented_metrics_are_the_ones_that_are_served() {
     metrics.status_written("Schema");
     metrics.rejected("TYPE_MISMATCH");
     metrics.disagreed("shop", "default", RefusedBy::Operator);
-    let calls = vec![("GET", "/subjects", "success", 1)];
+    let calls = vec![CallCount { route: Route::SUBJECTS, outcome: Outcome::Success, count: 1 }];
     let figures = RegistryFigures { namespace: "shop".into(), name: "default".into(), is_up: true, calls };
     metrics.collect_registries(move || vec![figures.clone()]);
     let text = metrics.render().expect("metrics can be written");

@@ -47,9 +47,3 @@ fn the_library_names_no_item_of_those_features() {
         assert_eq!(used, None, "enable {feature} under [dependencies]");
     }
 }
-
-/// A program that uses the library may resolve another major version of mimalloc, or want another allocator.
-#[test]
-fn only_the_binary_uses_the_allocator() {
-    assert_eq!(paths_outside_tests().find(|path| path.starts_with("mimalloc")), None);
-}

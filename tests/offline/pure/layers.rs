@@ -9,7 +9,7 @@ use syn::visit::{self, Visit};
 /// A module may import only those before it.
 const LAYERS: &str = "sync signals backoff codes api schema matching compat::model compat::check compat::source compat::explain compat::formats \
     compat::verdicts compat::hint compat::diff compat::decoding compat::consumer compat::advice compat::assess \
-    compat::facade compat policy registry ids reconcile backup telemetry controller repository gate cli released fuzzing";
+    compat::facade compat policy registry ids reconcile backup telemetry controller repository gate cli fuzzing";
 
 /// The same within `repository`.
 const REPOSITORY_LAYERS: &str = "paths formats tree renderers project references resources scope inventory deployers \
@@ -135,14 +135,10 @@ impl Visit<'_> for Module {
         }
     }
 
-    /// A re-export is a dependency like any import. The exception is a hidden one from `released`, which only puts a
-    /// released path back in its place.
+    /// A re-export is a dependency like any import.
     fn visit_item_use(&mut self, item: &syn::ItemUse) {
         let paths = flatten(&item.tree);
         if !matches!(item.vis, syn::Visibility::Inherited) {
-            if item.attrs.iter().any(is_doc_hidden) && paths.iter().all(|path| path.starts_with("crate::released::")) {
-                return;
-            }
             self.exports.extend(paths.iter().cloned());
         }
         self.paths.extend(paths);
@@ -155,10 +151,6 @@ impl Visit<'_> for Module {
     }
 
     fn visit_visibility(&mut self, _: &syn::Visibility) {}
-}
-
-fn is_doc_hidden(attribute: &syn::Attribute) -> bool {
-    attribute.path().is_ident("doc") && attribute.parse_args::<syn::Ident>().is_ok_and(|word| word == "hidden")
 }
 
 fn flatten(tree: &syn::UseTree) -> Vec<String> {
@@ -241,7 +233,7 @@ fn imports_point_down_the_layers() {
     assert!(edges.len() > 1_000, "only {} imports were found", edges.len());
     let wrong: Vec<_> = edges.iter().filter(|(from, to)| layer(from) < layer(to)).collect();
     assert!(wrong.is_empty(), "{wrong:?}");
-    // The root of `compat` has only re-exports for the library's users, among them the released adapters.
+    // The root of `compat` has only re-exports for the library's users.
     for (name, module) in all {
         let is_of_root = |path: &&String| named(all, name, path).is_some_and(|(target, _)| target == "compat");
         assert_eq!(module.paths.iter().find(is_of_root), None, "{name} imports from the root of compat");

@@ -8,5 +8,4 @@ mod features;
 mod json_schemas;
 mod layers;
 mod links;
-mod public_paths;
 mod repository;

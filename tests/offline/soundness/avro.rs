@@ -7,7 +7,7 @@ use apache_avro::types::Value;
 use apache_avro::{Days, Decimal, Duration, Millis, Months, Schema, Uuid};
 use proptest::prelude::*;
 use schema_registrar::api::SchemaType;
-use schema_registrar::compat::advice::Code;
+use schema_registrar::compat::Code;
 use schema_registrar::compat::{CONFLUENT_8_3, Profile};
 use serde_json::{Map, Value as Json, json};
 

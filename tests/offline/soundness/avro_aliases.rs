@@ -9,7 +9,7 @@ use apache_avro::types::Value;
 use proptest::prelude::*;
 use schema_registrar::api::SchemaType;
 use schema_registrar::compat::CONFLUENT_8_3;
-use schema_registrar::compat::advice::Code;
+use schema_registrar::compat::Code;
 use serde_json::{Value as Json, json};
 
 use crate::generate::avro::crossed;

@@ -50,7 +50,7 @@ fn unknown_field_is_dropped_and_missing_field_gets_its_default() {
 fn a_field_renamed_without_an_alias_takes_its_default() {
     let fields = read_as(CURR, CURRENCY, ("currency", "EUR"));
     assert_eq!(fields[2], ("curr".to_owned(), Value::String("RUB".to_owned())));
-    let reported = verdict::Spot::new("renamed", &[schema_registrar::compat::advice::Code::RenameWithoutAlias]);
+    let reported = verdict::Spot::new("renamed", &[schema_registrar::compat::Code::RenameWithoutAlias]);
     let texts = |text: &str| verdict::text(text.to_owned());
     assert_eq!(reported.is_advised(SchemaType::Avro, &texts(CURR), &texts(CURRENCY), &CONFLUENT_8_3), Ok(()));
 }

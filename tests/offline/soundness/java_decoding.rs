@@ -2,7 +2,7 @@
 //! and readable data must not be reported as unreadable.
 
 use schema_registrar::api::SchemaType;
-use schema_registrar::compat::advice::Code;
+use schema_registrar::compat::Code;
 use schema_registrar::compat::{CONFLUENT_7_9, CONFLUENT_8_3, Profile};
 use serde_json::Value;
 

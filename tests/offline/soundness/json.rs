@@ -3,7 +3,8 @@
 use jsonschema::{Draft, Registry, Validator};
 use proptest::prelude::*;
 use schema_registrar::api::SchemaType;
-use schema_registrar::compat::{CONFLUENT_8_3, CONFLUENT_NEXT, Harm, Policy, Profile};
+use schema_registrar::compat::steps::Impact;
+use schema_registrar::compat::{CONFLUENT_8_3, CONFLUENT_NEXT, Policy, Profile};
 use serde_json::Value;
 
 use crate::generate::for_all;
@@ -166,7 +167,7 @@ fn rejected_change_described_as_harmless_invalidates_no_data() {
 
 fn rules_out_none(reader: &Texts, writer: &Texts, seed: u64, tally: &Tally) -> Result<(), String> {
     let breaking = verdict::breaking(SchemaType::Json, reader, writer, &CONFLUENT_8_3).unwrap_or_default();
-    if breaking.is_empty() || breaking.iter().any(|difference| difference.harm != Harm::None) {
+    if breaking.is_empty() || breaking.iter().any(|difference| difference.harm != Impact::None) {
         return tally.skip("the change is accepted, or affects data");
     }
     let value = |texts: &Texts| serde_json::from_str::<Value>(&texts.text).ok();

@@ -1,7 +1,7 @@
 //! Attributes invalid instances to known gaps in the registry's JSON Schema check.
 
 use schema_registrar::api::SchemaType;
-use schema_registrar::compat::advice::Code;
+use schema_registrar::compat::Code;
 use schema_registrar::compat::{CONFLUENT_NEXT, Policy};
 use serde_json::{Map, Value, json};
 

@@ -11,7 +11,7 @@ use prost_reflect::{
 };
 use protox::file::{ChainFileResolver, File, FileResolver, GoogleFileResolver};
 use schema_registrar::api::SchemaType;
-use schema_registrar::compat::advice::Code;
+use schema_registrar::compat::Code;
 use schema_registrar::compat::{CONFLUENT_8_3, CONFLUENT_NEXT, Policy, Profile};
 
 use crate::generate::for_all;

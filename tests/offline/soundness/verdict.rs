@@ -1,10 +1,8 @@
 //! Engine queries and recorded pairs for the soundness tests.
 
 use schema_registrar::api::{Level, SchemaType};
-use schema_registrar::compat::advice::{self, Change, Code};
-use schema_registrar::compat::engine::{self, Parsed};
-use schema_registrar::compat::levels::UpgradeOrder;
-use schema_registrar::compat::{Difference, Policy, Profile};
+use schema_registrar::compat::steps::{self, Change};
+use schema_registrar::compat::{Code, Engine, Parsed, Policy, Profile, SchemaText, Unreadable, UpgradeOrder};
 use schema_registrar::schema::{Reading, Reference};
 
 use crate::conformance::vectors::{self, Case};
@@ -24,6 +22,10 @@ impl Texts {
     pub fn referred(&self) -> Vec<Reference<'_>> {
         self.references.iter().map(|(name, text)| Reference { name, text }).collect()
     }
+
+    pub fn parse(&self, schema_type: SchemaType, reading: Reading, profile: &Profile) -> Result<Parsed, Unreadable> {
+        Engine::new(profile).parse(SchemaText::new(schema_type, &self.text).with_references(&self.referred()), reading)
+    }
 }
 
 /// Whether the verdict is compatible. None if it is unknown or a registry error.
@@ -39,15 +41,20 @@ pub fn reads_under(
     writer: &Texts,
     profile: &Profile,
 ) -> Option<bool> {
-    let read = |texts: &Texts| engine::read(schema_type, &texts.text, &texts.referred(), Reading::Stored, profile).ok();
-    let differences = engine::differences(&read(reader)?, &read(writer)?, profile, policy).ok()?;
+    let read = |texts: &Texts| texts.parse(schema_type, Reading::Stored, profile).ok();
+    let differences = steps::differences(&read(reader)?, &read(writer)?, profile, policy).ok()?;
     Some(!differences.iter().any(|difference| difference.breaks))
 }
 
 /// The breaking differences.
-pub fn breaking(schema_type: SchemaType, reader: &Texts, writer: &Texts, profile: &Profile) -> Option<Vec<Difference>> {
-    let read = |texts: &Texts| engine::read(schema_type, &texts.text, &texts.referred(), Reading::Stored, profile).ok();
-    let mut differences = engine::differences(&read(reader)?, &read(writer)?, profile, Policy::Strict).ok()?;
+pub fn breaking(
+    schema_type: SchemaType,
+    reader: &Texts,
+    writer: &Texts,
+    profile: &Profile,
+) -> Option<Vec<steps::Finding>> {
+    let read = |texts: &Texts| texts.parse(schema_type, Reading::Stored, profile).ok();
+    let mut differences = steps::differences(&read(reader)?, &read(writer)?, profile, Policy::Strict).ok()?;
     differences.retain(|difference| difference.breaks);
     Some(differences)
 }
@@ -59,9 +66,9 @@ pub fn reads_by_order(
     writer: &Texts,
     (profile, policy): (&Profile, Policy),
 ) -> bool {
-    let read = |texts: &Texts| engine::read(schema_type, &texts.text, &texts.referred(), Reading::Stored, profile).ok();
+    let read = |texts: &Texts| texts.parse(schema_type, Reading::Stored, profile).ok();
     let schemas = read(reader).zip(read(writer));
-    let order = schemas.and_then(|(new, old)| advice::of_change(&change(&new, &old, profile, policy)).order);
+    let order = schemas.and_then(|(new, old)| steps::of_change(&change(&new, &old, profile, policy)).order);
     matches!(order, Some(UpgradeOrder::ConsumersFirst | UpgradeOrder::AnyOrder))
 }
 
@@ -103,10 +110,10 @@ impl Spot {
         (profile, policy): (&Profile, Policy),
         places: &[impl Fn(&str) -> bool],
     ) -> Result<(), String> {
-        let read = |texts: &Texts| engine::read(schema_type, &texts.text, &texts.referred(), Reading::Stored, profile);
+        let read = |texts: &Texts| texts.parse(schema_type, Reading::Stored, profile);
         let (new, old) = (read(reader).map_err(|e| e.to_string())?, read(writer).map_err(|e| e.to_string())?);
         let change = change(&new, &old, profile, policy);
-        let given = [advice::of_change(&change).advice, advice::standing(&change)].concat();
+        let given = [steps::of_change(&change).advice, steps::standing(&change)].concat();
         let speaks_of_any = |code| schema_type == SchemaType::Json && code == Code::AcceptedThoughUnreadable;
         let speaks_of_it = |code| self.codes.contains(&code) || speaks_of_any(code);
         let of_it: Vec<&str> =

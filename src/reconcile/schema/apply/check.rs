@@ -176,7 +176,7 @@ pub async fn incompatible(mut rejection: Rejection, observed: &Observed, target:
     let connection = &target.session.connection;
     let level = observed.reading().map(|reading| reading.level.level);
     if rejection.violations.is_empty()
-        && connection.capabilities().check_gives_reasons
+        && !connection.quirks().check_gives_no_reasons
         && let Some(level) = level
         && let Ok(Check::Incompatible(explained)) = connection.check(&target.subject, target.submission(), level).await
         && !explained.violations.is_empty()

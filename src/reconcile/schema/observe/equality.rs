@@ -9,7 +9,7 @@ use crate::reconcile::schema::contract::{self, ContractEntry, Difference};
 use crate::reconcile::schema::{Applied, Observed, Target, form_in, references_of, with_references};
 use crate::registry::Stored;
 use crate::registry::contract::Contract;
-use crate::registry::features::Contracts;
+use crate::registry::products::Contracts;
 use crate::registry::settings::Settings;
 use crate::schema::{CanonicalForm, Version};
 

@@ -17,7 +17,7 @@ use crate::reconcile::schema::state::RecentVersions;
 use crate::reconcile::schema::{Observed, SchemaState, Target};
 use crate::registry::Stored;
 use crate::registry::contract::{Contract, normalized};
-use crate::registry::features::Contracts;
+use crate::registry::products::Contracts;
 use crate::schema::{CanonicalForm, Version};
 
 pub async fn observe(

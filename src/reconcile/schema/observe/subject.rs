@@ -117,7 +117,7 @@ pub async fn read(
         can_check: !check_would_fail && !target.has_planned_reference() && !target.follows_assumed_version(),
         mode,
         can_make_latest: connection.capabilities().make_latest,
-        one_type_a_subject: connection.capabilities().one_type_a_subject,
+        one_type_a_subject: connection.quirks().one_type_a_subject,
         engine_binds: session.profile().binds(session.verdict),
         from_latest: review.from_latest,
         lost: review.lost,

@@ -1,9 +1,9 @@
 //! Cases from public bug reports about Avro.
 
 use schema_registrar::api::{Level, SchemaType};
-use schema_registrar::compat::advice::Code;
+use schema_registrar::compat::Code;
 use schema_registrar::compat::{CONFLUENT_8_3, Engine, SchemaText};
-use schema_registrar::schema::{Form, Version};
+use schema_registrar::schema::{CanonicalForm, Version};
 
 use super::table::{self, Row, row};
 
@@ -146,6 +146,6 @@ fn namespace_attribute_and_dotted_name_are_the_same_schema() {
         r#"{"type":"record","namespace":"foo.bar","name":"baz","fields":[]}"#,
         r#"{"type":"record","name":"foo.bar.baz","fields":[]}"#,
     ];
-    let form = |text| Form::read(SchemaType::Avro, text).expect("the text is JSON");
+    let form = |text| CanonicalForm::read(SchemaType::Avro, text).expect("the text is JSON");
     assert_eq!(form(with_namespace), form(with_dots));
 }

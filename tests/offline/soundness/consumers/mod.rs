@@ -10,7 +10,7 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 
 use schema_registrar::api::SchemaType;
-use schema_registrar::compat::consumer::{self, Effect, Parsed};
+use schema_registrar::compat::{Effect, Parsed, steps};
 use schema_registrar::schema::Reading;
 
 use crate::soundness::verdict;
@@ -42,17 +42,17 @@ struct Counts(RefCell<BTreeMap<&'static str, u32>>);
 
 impl Case {
     fn parsed(&self) -> Option<[Parsed; 3]> {
-        let parse = |text: &str| consumer::parse(self.format, text, &[], Reading::Stored).ok();
+        let parse = |text: &str| steps::parse_for_consumer(self.format, text, &[], Reading::Stored).ok();
         Some([parse(&self.reader)?, parse(&self.latest)?, parse(&self.candidate)?])
     }
 
     /// Compares the engine's answer with the outcome of real data.
     fn check(&self, counts: &Counts, sample: impl FnOnce() -> Outcome) -> Result<(), String> {
         let Some([reader, latest, candidate]) = self.parsed() else { return counts.add("unparsed", 1) };
-        if consumer::problems(&reader, &latest).iter().any(|problem| problem.effect != Effect::Unfilled) {
+        if steps::problems(&reader, &latest).iter().any(|problem| problem.effect != Effect::Unfilled) {
             return counts.add("the reader already has problems", 1);
         }
-        match (consumer::breaks(&reader, Some(&latest), &candidate).first().map(|worst| worst.effect), sample()) {
+        match (steps::breaks(&reader, Some(&latest), &candidate).first().map(|worst| worst.effect), sample()) {
             (_, Outcome::Untested(why)) => counts.add(why, 1),
             (Some(Effect::Unknown), _) => counts.add("unknown", 1),
             (Some(_), Outcome::Damaged(_)) => counts.add(CONFIRMED, 1),
@@ -66,7 +66,7 @@ impl Case {
     /// Requires that the change breaks nothing, without even a warning.
     fn check_harmless(&self, counts: &Counts) -> Result<(), String> {
         let Some([reader, latest, candidate]) = self.parsed() else { return counts.add("unparsed", 1) };
-        match consumer::breaks(&reader, Some(&latest), &candidate).first() {
+        match steps::breaks(&reader, Some(&latest), &candidate).first() {
             Some(problem) => Err(format!("{problem:?}\n{self}")),
             None => counts.add(if self.latest == self.candidate { "unchanged" } else { HARMLESS }, 1),
         }
@@ -101,12 +101,13 @@ fn consumer_with_the_same_schema_as_the_producer_has_no_problems() {
     let (counts, mut failures) = (Counts::default(), Vec::new());
     for (name, format) in [("AVRO", SchemaType::Avro), ("JSON", SchemaType::Json), ("PROTOBUF", SchemaType::Protobuf)] {
         for (id, texts, _) in verdict::judged_pairs(name) {
-            let Ok(schema) = consumer::parse(format, &texts.text, &texts.referred(), Reading::Stored) else { continue };
-            let mut problems = consumer::problems(&schema, &schema);
+            let Ok(schema) = steps::parse_for_consumer(format, &texts.text, &texts.referred(), Reading::Stored) else {
+                continue;
+            };
+            let mut problems = steps::problems(&schema, &schema);
             // This keyword is a documented limit. It gives a warning, and the consumer is still Ready.
-            problems.retain(|it| {
-                it.effect != consumer::Effect::Unknown || !it.describe("", false).contains("unevaluatedProperties")
-            });
+            problems
+                .retain(|it| it.effect != Effect::Unknown || !it.describe("", false).contains("unevaluatedProperties"));
 
             failures.extend(problems.first().map(|problem| format!("{id}: {problem:?}\n{}", texts.text)));
             counts.add(name, 1).unwrap();
