@@ -31,8 +31,7 @@ denyNamespacedRegistries: false
 
 # One replica reconciles; the others take over and serve the webhook.
 replicaCount: 2
-# RollingUpdate or Recreate. Empty: RollingUpdate, unless the running pod may not take a lease.
-# The chart cannot rule that out for a single replica if it is rendered without the cluster, as by Argo CD.
+# RollingUpdate or Recreate. Empty: RollingUpdate.
 strategy: ""
 # Without a labelSelector, a constraint selects this release's pods.
 topologySpreadConstraints:

@@ -1,7 +1,7 @@
 //! The facts in a status that later decisions need.
 //!
-//! Each has a field. The CRDs of releases up to 0.4.0 drop those fields, and their operators wrote only a message. This is
-//! the one place that reads such a message.
+//! Each has a field. A status that was stored by release 0.4.0 or older has only a message. This is the one place that
+//! reads such a message.
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 use schemars::JsonSchema;

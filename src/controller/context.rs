@@ -38,7 +38,7 @@ pub struct Context {
     pub metrics: Arc<Metrics>,
     /// Lets registry writes through only while this replica holds the lease. None without leader election.
     pub gate: Option<WriteGate>,
-    /// When a watch last failed with 401 or 403.
+    /// When a watch last failed with 401.
     pub rejected_at: Mutex<Option<std::time::Instant>>,
 }
 
@@ -105,7 +105,12 @@ impl Context {
     /// Whether the API server rejected our credentials in the last 10 s. A failing watch retries more often than that.
     pub fn is_rejected(&self) -> bool {
         lock(&self.rejected_at).is_some_and(|time| time.elapsed().as_secs() < 10)
-            || self.cluster.forbidden.is_everything()
+            || self.cluster.listing.forbidden.is_everything()
+    }
+
+    /// Whether a kind cannot be listed, so that nothing may be written.
+    pub fn has_unlisted_kind(&self) -> bool {
+        !self.cluster.listing.unlisted.is_empty()
     }
 
     pub fn enqueue_everything(&self) {

@@ -34,7 +34,8 @@ fn registry_figures(connection: &Arc<Connection>) -> RegistryFigures {
 pub fn operator(context: &Context) -> OperatorFigures {
     let cluster = &context.cluster;
     let is_leader = context.is_leader();
-    let mut figures = OperatorFigures { is_leader, forbidden: cluster.forbidden.namespaces(), ..Default::default() };
+    let mut figures =
+        OperatorFigures { is_leader, forbidden: cluster.listing.forbidden.namespaces(), ..Default::default() };
     count_resources(cluster, &mut figures);
     for schema in cluster.schemas.all() {
         if let Ok(schema) = &schema.0 {

@@ -1,32 +1,32 @@
 //! Starts and stops the watches, and one controller per kind and scope.
 
-use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use futures::FutureExt;
 use futures::future::{BoxFuture, join_all};
-use kube::Client;
+use futures::{FutureExt, StreamExt, TryStreamExt};
+use kube::runtime::watcher::Event;
+use kube::{Api, Client};
 use tokio::sync::watch;
 
 use super::cache::cluster::Cluster;
-use super::cache::cluster_registry_watch::cluster_registry_events;
 use super::cache::config_maps::ConfigMaps;
-use super::cache::consumer_watch::{HiddenConsumers, consumer_events};
 use super::cache::forbidden::Forbidden;
 use super::cache::stores::{self, Scope, Stores};
+use super::cache::watch::{Listing, events};
 use super::cache::{config_map_watch, namespaces};
 use super::context::{Context, Queues, States};
 use super::lease::Elector;
 use super::monitor;
 use super::queue::dispatch::{KindSetup, ScopeWatch, controllers, synced, watch_scopes};
 use super::report::events::Events;
+use super::report::unlisted;
 use super::schema::recount;
 use super::service_account_tokens::ServiceAccountTokens;
-use crate::api::{SchemaRegistry, SubjectConfig};
+use crate::api::{ClusterSchemaRegistry, SchemaRegistry, SubjectConfig};
 use crate::reconcile::connection::pool::Connections;
 use crate::reconcile::installation::Installation;
-use crate::reconcile::{CachedConsumer, CachedSchema, Env, RunSettings};
+use crate::reconcile::{CachedConsumer, CachedSchema, Env, Guarded, RunSettings};
 use crate::registry::gate::WriteGate;
 use crate::sync::lock;
 use crate::telemetry::Metrics;
@@ -47,14 +47,14 @@ pub struct Settings {
     pub tokens: ServiceAccountTokens,
 }
 
-/// Whether the watch caches are synced and the API server accepts our credentials. Independent of any registry.
+/// Whether the watch caches are current and the API server accepts our credentials. Independent of any registry.
 #[derive(Clone, Debug, Default)]
 pub struct Readiness(Arc<std::sync::Mutex<Weak<Context>>>);
 
 impl Readiness {
     /// Whether the operator can reconcile.
     pub fn is_ready(&self) -> bool {
-        self.context().is_some_and(|context| !context.is_rejected())
+        self.context().is_some_and(|context| !context.is_rejected() && !context.has_unlisted_kind())
     }
 
     /// The running controllers' context, once its caches are synced.
@@ -78,14 +78,15 @@ pub async fn run(
     loop {
         let (context, controllers) = start(client.clone(), settings, metrics.clone(), &stop);
         let is_stopped = tokio::select! {
-            biased;
-            () = lead(&context, &readiness, elector.as_mut()) => false,
-            _ = join_all(controllers) => true,
-            () = hand_over(stop.clone(), &context), if settings.lease.is_some() => true,
-            () = config_map_watch::watch(&context, &settings.scopes) => true,
-            () = recount::run(&context) => true,
-            () = namespaces::watch(&context), if !settings.installation.is_namespaced => true,
-        };
+                    biased;
+                    () = lead(&context, &readiness, elector.as_mut()) => false,
+                    _ = join_all(controllers) => true,
+                    () = hand_over(stop.clone(), &context), if settings.lease.is_some() => true,
+                    () = config_map_watch::watch(&context, &settings.scopes) => true,
+                    () = recount::run(&context) => true,
+        () = unlisted::report(&context) => true,
+                    () = namespaces::watch(&context), if !settings.installation.is_namespaced => true,
+                };
 
         if let Some(gate) = &context.gate {
             // Close the gate: this replica may no longer write to any registry.
@@ -148,19 +149,17 @@ fn start(
     stop: &watch::Receiver<bool>,
 ) -> (Arc<Context>, Vec<BoxFuture<'static, ()>>) {
     let scopes = &settings.scopes;
-    let forbidden = Arc::new(Forbidden::among(scopes.len()));
-    let hidden_consumers = Arc::new(HiddenConsumers::default());
+    let listing = Arc::new(Listing { unlisted: Default::default(), forbidden: Forbidden::among(scopes.len()) });
 
     // The ClusterSchemaRegistries come first, so theirs is the first cache.
-    let hides_cluster_registries = Arc::new(AtomicBool::new(false));
-    let mut registry_watches = vec![watch_cluster_registries(&client, settings, hides_cluster_registries.clone())];
-    registry_watches.extend(watch_scopes(&client, scopes, &forbidden));
+    let mut registry_watches = vec![watch_cluster_registries(&client, settings, &listing)];
+    registry_watches.extend(watch_scopes(&client, scopes, &listing));
     let registries = KindSetup::new(registry_watches);
     let cluster_registries = Stores::new(vec![registries.inputs[0].store.clone()], Vec::new());
 
-    let configs = KindSetup::<SubjectConfig>::new(watch_scopes(&client, scopes, &forbidden));
-    let schemas = KindSetup::<CachedSchema>::new(watch_scopes(&client, scopes, &forbidden));
-    let consumers = KindSetup::new(watch_consumers(&client, scopes, &hidden_consumers));
+    let configs = KindSetup::<SubjectConfig>::new(watch_scopes(&client, scopes, &listing));
+    let schemas = KindSetup::<CachedSchema>::new(watch_scopes(&client, scopes, &listing));
+    let consumers = KindSetup::<CachedConsumer>::new(watch_scopes(&client, scopes, &listing));
 
     let events = Events::new(client.clone());
     let queues = Queues {
@@ -172,17 +171,15 @@ fn start(
     };
     let cluster = Arc::new(Cluster {
         client,
-        forbidden,
+        listing,
         registries: registries.stores,
         cluster_registries,
-        hides_cluster_registries,
         namespaces: Default::default(),
         // A namespaced installation does not watch Namespaces, so there is no list to wait for.
         namespaces_synced: watch::Sender::new(settings.installation.is_namespaced),
         configs: configs.stores,
         schemas: schemas.stores,
         consumers: consumers.stores,
-        hidden_consumers,
         config_maps: ConfigMaps::default(),
     });
     let context = Arc::new_cyclic(|context: &Weak<Context>| {
@@ -209,29 +206,27 @@ fn start(
     (context, all)
 }
 
+/// Watches the ClusterSchemaRegistries, as SchemaRegistries without a namespace.
 fn watch_cluster_registries(
     client: &Client,
     settings: &Settings,
-    is_hidden: Arc<AtomicBool>,
+    listing: &Arc<Listing>,
 ) -> ScopeWatch<SchemaRegistry> {
+    let convert = |object: Guarded<ClusterSchemaRegistry>| object.map(|decoded| decoded.0);
+    let convert_event = move |event| match event {
+        Event::Apply(object) => Event::Apply(convert(object)),
+        Event::Delete(object) => Event::Delete(convert(object)),
+        Event::InitApply(object) => Event::InitApply(convert(object)),
+        Event::Init => Event::Init,
+        Event::InitDone => Event::InitDone,
+    };
     let events = if settings.installation.is_namespaced {
         stores::no_events()
     } else {
-        cluster_registry_events(client, is_hidden)
+        events(Api::all(client.clone()), listing.clone()).map_ok(convert_event).boxed()
     };
     // The empty namespace stands for the cluster-scoped kind.
     ScopeWatch { scope: Scope::Namespace(String::new()), events }
-}
-
-fn watch_consumers(
-    client: &Client,
-    scopes: &[Scope],
-    hidden: &Arc<HiddenConsumers>,
-) -> Vec<ScopeWatch<CachedConsumer>> {
-    scopes
-        .iter()
-        .map(|scope| ScopeWatch { scope: scope.clone(), events: consumer_events(client, scope, hidden.clone()) })
-        .collect()
 }
 
 /// Creates the connection pool. Each new connection gets a monitor task, and writes only while this replica leads.

@@ -152,7 +152,7 @@ pub fn in_status<'a>(
                 RecordedSchema::Fingerprint { sent: &schema.fingerprint, stored, references: &schema.references };
             Some(known(earlier.id, earlier.version, recorded, LastSeen::Live))
         }
-        // Earlier releases and their CRDs record only the id.
+        // The status of an earlier release has only the id.
         (Some(earlier), None) => Some(known(earlier.id, earlier.version, RecordedSchema::Nothing, LastSeen::Live)),
         _ => None,
     };

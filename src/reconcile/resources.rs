@@ -30,19 +30,11 @@ pub trait Resources: Send + Sync {
     fn registries(&self) -> Vec<Arc<Guarded<SchemaRegistry>>>;
 
     fn cluster_registries(&self) -> Vec<Arc<Guarded<SchemaRegistry>>>;
-    /// Whether ClusterSchemaRegistries may exist that cannot be listed.
-    fn hides_cluster_registries(&self) -> bool {
-        false
-    }
     fn namespace(&self, name: &str) -> Option<Arc<NamespaceInfo>>;
     fn config(&self, key: &ObjectKey) -> Option<Arc<Guarded<SubjectConfig>>>;
     fn schema(&self, key: &ObjectKey) -> Option<Arc<Guarded<CachedSchema>>>;
     fn schemas(&self) -> Vec<Arc<Guarded<CachedSchema>>>;
     fn consumer(&self, key: &ObjectKey) -> Option<Arc<Guarded<CachedConsumer>>>;
-    /// Whether SchemaConsumers may exist that cannot be listed.
-    fn hides_consumers(&self) -> bool {
-        false
-    }
     /// Lists the pods of a consumer. Only the operator can.
     fn pods<'a>(
         &'a self,

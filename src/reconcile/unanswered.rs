@@ -77,13 +77,6 @@ pub fn is_awaited(writes: &[UnansweredWrite], repeated: Option<Content<'_>>, tim
     writes.iter().filter(is_open).any(|write| Some(write.content()) != repeated)
 }
 
-/// Puts back the entries of the `written` status that the CRDs of an earlier release have dropped from the `stored` one.
-pub fn restore_dropped(stored: &mut Vec<UnansweredWrite>, written: &[UnansweredWrite]) {
-    if stored.iter().all(|write| written.contains(write)) {
-        *stored = written.to_vec();
-    }
-}
-
 /// A write of an earlier process that a read has shown.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Arrival {

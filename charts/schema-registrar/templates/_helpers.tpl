@@ -54,14 +54,8 @@ labels:
   {{- include "schema-registrar.labels" . | nindent 2 }}
 {{- end -}}
 
-{{/* Not empty unless a section of the values has `create: false`. After `helm upgrade --reuse-values`, it may lack the key. */}}
-{{- define "schema-registrar.creates" -}}
-{{- if ne (toString (. | default dict).create) "false" }}true{{ end -}}
-{{- end -}}
-
 {{- define "schema-registrar.serviceAccountName" -}}
-{{- $isCreated := not (empty (include "schema-registrar.creates" .Values.serviceAccount)) -}}
-{{- (.Values.serviceAccount).name | default (ternary (include "schema-registrar.fullname" .) "default" $isCreated) -}}
+{{- (.Values.serviceAccount).name | default (ternary (include "schema-registrar.fullname" .) "default" (eq (.Values.serviceAccount).create true)) -}}
 {{- end -}}
 
 {{- define "schema-registrar.subjects" -}}
@@ -74,37 +68,6 @@ subjects:
 {{/* The watched namespaces, separated by commas. Empty means all. */}}
 {{- define "schema-registrar.namespaces" -}}
 {{- join "," (.Values.watchNamespaces | default list) | default (ternary .Release.Namespace "" (eq (.Values.rbac).namespaced true)) -}}
-{{- end -}}
-
-{{/* `helm upgrade --reuse-values` from 0.1.0 leaves newer values unset. */}}
-{{- define "schema-registrar.replicas" -}}
-{{- $wanted := ternary .Values.replicaCount 2 (hasKey .Values "replicaCount") -}}
-{{- if include "schema-registrar.replacesUnelected" . }}{{ min 1 $wanted }}{{ else }}{{ $wanted }}{{ end -}}
-{{- end -}}
-
-{{/* Without access to the cluster, one replica may be the upgrade step from a pod without a lease, which needs Recreate. */}}
-{{- define "schema-registrar.strategy" -}}
-{{- $running := lookup "apps/v1" "Deployment" .Release.Namespace (include "schema-registrar.fullname" .) -}}
-{{- $mayBeUnelected := and (not $running) (le (include "schema-registrar.replicas" . | int) 1) -}}
-{{- if include "schema-registrar.replacesUnelected" . -}}
-Recreate
-{{- else -}}
-{{- .Values.strategy | default (ternary "Recreate" "RollingUpdate" $mayBeUnelected) -}}
-{{- end -}}
-{{- end -}}
-
-{{/*
-Not empty if the running pod takes no lease. Kubernetes would scale that pod up before replacing it.
-Argo CD cannot look up objects, but passes the cluster's kinds: the release without a lease had no ClusterSchemaRegistry.
-*/}}
-{{- define "schema-registrar.replacesUnelected" -}}
-{{- $running := lookup "apps/v1" "Deployment" .Release.Namespace (include "schema-registrar.fullname" .) -}}
-{{- $kinds := .Capabilities.APIVersions -}}
-{{- if $running -}}
-{{- if not (contains "--leader-elect" (toJson $running.spec.template.spec.containers)) }}true{{ end -}}
-{{- else if and .Values.crds.enabled ($kinds.Has "schemaregistrar.dev/v1alpha1/Schema") -}}
-{{- if not ($kinds.Has "schemaregistrar.dev/v1alpha1/ClusterSchemaRegistry") }}true{{ end -}}
-{{- end -}}
 {{- end -}}
 
 {{/* How the API server calls the webhook, and for which resources. */}}

@@ -13,9 +13,9 @@ metadata:
   labels:
     {{- include "schema-registrar.labels" . | nindent 4 }}
 spec:
-  replicas: {{ include "schema-registrar.replicas" . }}
+  replicas: {{ .Values.replicaCount | int }}
   strategy:
-    {{- if eq (include "schema-registrar.strategy" .) "RollingUpdate" }}
+    {{- if ne .Values.strategy "Recreate" }}
     type: RollingUpdate
     {{- if .Values.hostNetwork }}
     # A further pod would need a further node for its ports.

@@ -1,4 +1,4 @@
-{{- if include "schema-registrar.creates" .Values.rbac -}}
+{{- if (.Values.rbac).create -}}
 # The operator's rights in its own namespace.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role

@@ -1,4 +1,4 @@
-{{- if gt (int (include "schema-registrar.replicas" .)) 1 }}
+{{- if gt (int .Values.replicaCount) 1 }}
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

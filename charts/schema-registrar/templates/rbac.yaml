@@ -1,4 +1,4 @@
-{{- if include "schema-registrar.creates" .Values.rbac }}
+{{- if (.Values.rbac).create }}
 {{- $all := not (.Values.rbac).namespaced }}
 {{- $kind := ternary "ClusterRole" "Role" $all }}
 {{- range ternary (list "") (splitList "," (include "schema-registrar.namespaces" .)) $all }}
@@ -40,7 +40,7 @@ rules:
 - apiGroups: [""]
   resources: [configmaps]
   verbs: [get, list, watch]
-{{- if ne (toString ($.Values.rbac).readPods) "false" }}
+{{- if $.Values.rbac.readPods }}
 # Only the pods that a SchemaConsumer selects, to follow its rollout.
 - apiGroups: [""]
   resources: [pods]

@@ -1,4 +1,8 @@
-{{- if include "schema-registrar.creates" .Values.serviceAccount -}}
+{{- /* Without these keys, the upgrade would delete the account and its roles. */ -}}
+{{- if has nil (list (.Values.serviceAccount).create (.Values.rbac).create (.Values.rbac).readPods) -}}
+{{- fail "the values lack serviceAccount.create, rbac.create or rbac.readPods, as after --reuse-values from an older chart; upgrade with --reset-then-reuse-values" -}}
+{{- end -}}
+{{- if .Values.serviceAccount.create -}}
 apiVersion: v1
 kind: ServiceAccount
 metadata:

@@ -1,4 +1,4 @@
-{{- if and (.Values.rbac).aggregate (not .Values.rbac.namespaced) (include "schema-registrar.creates" .Values.rbac) }}
+{{- if and (.Values.rbac).aggregate (not .Values.rbac.namespaced) .Values.rbac.create }}
 {{- range $role := list "view" "edit" }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -2,22 +2,18 @@
 
 use std::collections::BTreeSet;
 use std::fmt::Debug;
-use std::sync::{Arc, Mutex};
-use std::time::Duration;
+use std::sync::Mutex;
 
-use futures::{StreamExt, stream};
-use kube::runtime::watcher::{Error, Event};
-use kube::{Api, Resource};
+use kube::api::ListParams;
+use kube::core::NamespaceResourceScope;
+use kube::{Api, Client, Resource};
 use serde::de::DeserializeOwned;
-use tokio::time::Instant;
 
-use super::stores::{Events, empty_list, events};
+use super::unlisted::ListKey;
+use crate::api::{Schema, SchemaConsumer, SchemaRegistry, SubjectConfig};
 use crate::sync::lock;
 
-/// A restarted API server denies everything until it has loaded RBAC, which takes less than this.
-const GRACE: Duration = Duration::from_secs(10);
-
-/// The watched namespaces that cannot be listed.
+/// The watched namespaces in which no kind can be listed. They count as empty.
 #[derive(Debug)]
 pub struct Forbidden {
     /// The number of watched namespaces.
@@ -26,24 +22,32 @@ pub struct Forbidden {
     lists: Mutex<BTreeSet<ListKey>>,
 }
 
-/// Identifies the list of one kind in one namespace.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-struct ListKey {
-    namespace: String,
-    kind: String,
-}
-
 impl Forbidden {
     pub fn among(watched: usize) -> Forbidden {
         Forbidden { watched, lists: Mutex::default() }
     }
 
+    /// Whether the operator has other namespaces to serve.
+    pub fn has_others(&self) -> bool {
+        self.watched > 1
+    }
+
+    /// Returns whether the list is new here.
+    pub fn insert(&self, list: &ListKey) -> bool {
+        lock(&self.lists).insert(list.clone())
+    }
+
+    /// Returns whether the list was here.
+    pub fn remove(&self, list: &ListKey) -> bool {
+        lock(&self.lists).remove(list)
+    }
+
     pub fn namespaces(&self) -> BTreeSet<String> {
-        lock(&self.lists).iter().map(|list| list.namespace.clone()).collect()
+        lock(&self.lists).iter().filter_map(|list| list.namespace.clone()).collect()
     }
 
     pub fn contains(&self, namespace: &str) -> bool {
-        lock(&self.lists).iter().any(|list| list.namespace == namespace)
+        lock(&self.lists).iter().any(|list| list.namespace.as_deref() == Some(namespace))
     }
 
     /// Whether none of the watched namespaces can be listed.
@@ -52,64 +56,18 @@ impl Forbidden {
     }
 }
 
-/// The events of one of several namespaces. While it cannot be listed, it counts as empty.
-pub fn namespace_events<K>(api: Api<K>, namespace: &str, forbidden: Arc<Forbidden>) -> Events<K>
+/// Whether the Role of a namespace is gone. One that only lacks a kind shows that the namespace is still in use.
+pub async fn denies_every_kind(client: &Client, namespace: &str) -> bool {
+    denies::<SchemaRegistry>(client, namespace).await
+        && denies::<SubjectConfig>(client, namespace).await
+        && denies::<Schema>(client, namespace).await
+        && denies::<SchemaConsumer>(client, namespace).await
+}
+
+async fn denies<K>(client: &Client, namespace: &str) -> bool
 where
-    K: Resource<DynamicType = ()> + Clone + Debug + DeserializeOwned + Send + 'static,
+    K: Resource<DynamicType = (), Scope = NamespaceResourceScope> + Clone + Debug + DeserializeOwned,
 {
-    let list = ListKey { namespace: namespace.to_owned(), kind: K::kind(&()).into_owned() };
-    let watch = Watch { events: events(api.clone()), api, list, forbidden, denied_since: None };
-    let batches = stream::unfold(watch, |mut watch| async move { Some((stream::iter(watch.next().await?), watch)) });
-    batches.flatten().boxed()
-}
-
-struct Watch<K> {
-    events: Events<K>,
-    api: Api<K>,
-    list: ListKey,
-    forbidden: Arc<Forbidden>,
-    denied_since: Option<Instant>,
-}
-
-impl<K: Resource + Clone + Debug + DeserializeOwned + Send + 'static> Watch<K> {
-    /// Translates the next watch event into the events that the cache should see, which may be none.
-    async fn next(&mut self) -> Option<Vec<Result<Event<K>, Error>>> {
-        let ListKey { namespace, kind } = &self.list;
-        Some(match self.events.next().await? {
-            Err(Error::InitialListFailed(kube::Error::Api(status))) if status.code == 403 => {
-                let denied_for = self.denied_since.get_or_insert_with(Instant::now).elapsed();
-                if denied_for < GRACE {
-                    return Some(Vec::new());
-                }
-                let is_new = lock(&self.forbidden.lists).insert(self.list.clone());
-                if !is_new {
-                    return Some(Vec::new());
-                }
-                tracing::warn!(
-                    namespace,
-                    kind,
-                    "cannot list this watched namespace, so only the others are served; if it was deleted, remove it \
-                     from watchNamespaces, and otherwise restore its Role and RoleBinding"
-                );
-                empty_list()
-            }
-            // The permission was lost during the watch. Start again with a list, so that the arm above handles the
-            // denial, and the cache is refilled once the permission is back.
-            Err(Error::WatchStartFailed(kube::Error::Api(status)) | Error::WatchError(status))
-                if status.code == 403 =>
-            {
-                tokio::time::sleep(Duration::from_secs(1)).await;
-                self.events = events(self.api.clone());
-                Vec::new()
-            }
-            Ok(Event::InitDone) => {
-                self.denied_since = None;
-                if lock(&self.forbidden.lists).remove(&self.list) {
-                    tracing::info!(namespace, kind, "this watched namespace can be listed again");
-                }
-                vec![Ok(Event::InitDone)]
-            }
-            event => vec![event],
-        })
-    }
+    let listed = Api::<K>::namespaced(client.clone(), namespace).list_metadata(&ListParams::default().limit(1)).await;
+    matches!(listed, Err(kube::Error::Api(status)) if status.code == 403)
 }

@@ -9,7 +9,7 @@ use kube::core::PartialObjectMeta;
 use kube::runtime::watcher::Event;
 use kube::{Api, ResourceExt};
 
-use super::stores::optional_events;
+use super::watch::events;
 use crate::controller::api_failures::log_failure;
 use crate::controller::context::Context;
 use crate::reconcile::NamespaceInfo;
@@ -18,7 +18,7 @@ use crate::sync::lock;
 /// Keeps the namespace cache current. Never returns.
 pub async fn watch(context: &Context) {
     let cluster = &context.cluster;
-    let mut events = optional_events(Api::<PartialObjectMeta<Namespace>>::all(cluster.client.clone()));
+    let mut events = events(Api::<PartialObjectMeta<Namespace>>::all(cluster.client.clone()), cluster.listing.clone());
     let mut listed = HashSet::new();
     while let Some(event) = events.next().await {
         match event {

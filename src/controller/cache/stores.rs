@@ -11,9 +11,8 @@ use futures::stream::BoxStream;
 use futures::{StreamExt, TryStreamExt};
 use kube::runtime::WatchStreamExt;
 use kube::runtime::reflector::{self, ObjectRef, Store};
-use kube::runtime::watcher::{self, watcher};
+use kube::runtime::watcher;
 use kube::{Api, Client, Resource, ResourceExt};
-use serde::de::DeserializeOwned;
 use tokio::sync::watch;
 
 use crate::backoff::Backoff;
@@ -134,62 +133,21 @@ pub const WATCH_SECONDS: u32 = 20;
 
 pub type Events<K> = BoxStream<'static, Result<watcher::Event<K>, watcher::Error>>;
 
-pub fn events<K: Resource + Clone + std::fmt::Debug + DeserializeOwned + Send + 'static>(api: Api<K>) -> Events<K> {
-    watcher(api, watcher::Config::default().timeout(WATCH_SECONDS).page_size(100))
-        .backoff(WatchBackoff::default())
-        .boxed()
-}
-
 /// The events of a kind that is not watched: an empty list.
 pub fn no_events<K: Send + 'static>() -> Events<K> {
     futures::stream::iter([Ok(watcher::Event::InitDone)]).chain(futures::stream::pending()).boxed()
 }
 
-/// The events of a list without objects. They empty the cache and mark it as synced.
-pub fn empty_list<K>() -> Vec<Result<watcher::Event<K>, watcher::Error>> {
-    vec![Ok(watcher::Event::Init), Ok(watcher::Event::InitDone)]
-}
-
-/// Whether the API server rejected our credentials or permissions.
+/// Whether the API server rejected our credentials.
 pub fn is_rejection(error: &watcher::Error) -> bool {
     use watcher::Error::{InitialListFailed, WatchError, WatchFailed, WatchStartFailed};
     match error {
         InitialListFailed(kube::Error::Api(status))
         | WatchStartFailed(kube::Error::Api(status))
         | WatchFailed(kube::Error::Api(status))
-        | WatchError(status) => matches!(status.code, 401 | 403),
+        | WatchError(status) => status.code == 401,
         _ => false,
     }
-}
-
-/// Like [`events`], but a kind that is not installed or permitted at start-up counts as empty until it is.
-/// Installations with the CRDs or RBAC of release 0.1.0 depend on that.
-pub fn optional_events<K>(api: Api<K>) -> Events<K>
-where
-    K: Resource<DynamicType = ()> + Clone + std::fmt::Debug + DeserializeOwned + Send + 'static,
-{
-    let mut was_listed = false;
-    let mut was_skipped = false;
-    let filter = move |event| match event {
-        Err(watcher::Error::InitialListFailed(kube::Error::Api(status)))
-            if !was_listed && matches!(status.code, 403 | 404) =>
-        {
-            if was_skipped {
-                return None;
-            }
-            was_skipped = true;
-            tracing::warn!(
-                kind = %K::kind(&()),
-                "cannot list this kind, so access rules are unavailable; install this release's CRDs and ClusterRole"
-            );
-            Some(Ok(watcher::Event::InitDone))
-        }
-        event => {
-            was_listed |= matches!(event, Ok(watcher::Event::InitDone));
-            Some(event)
-        }
-    };
-    events(api).map(filter).filter_map(std::future::ready).boxed()
 }
 
 /// Feeds a cache from a watch. Calls `on_event` after the cache is updated. Logs and retries errors with its own

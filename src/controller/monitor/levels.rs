@@ -11,8 +11,8 @@ use crate::api::{AdviceStatus, LevelEntry, Management, Reason, SchemaRegistry, c
 use crate::codes::{LEVEL_RESET, LEVEL_RETAINED};
 use crate::controller::context::Context;
 use crate::controller::report::events::Transition;
+use crate::controller::report::events::event_target;
 use crate::controller::report::level_events;
-use crate::controller::schema_registry::event_target;
 use crate::reconcile::levels::owner::request_level;
 use crate::reconcile::levels::plan::SubjectOutcome;
 use crate::reconcile::levels::removed;
@@ -173,6 +173,7 @@ async fn settle_deletion(
 async fn until_active(connection: &Connection, context: &Context) {
     while !context.is_leader()
         || !context.is_listed()
+        || context.has_unlisted_kind()
         || context.is_registry_paused(connection)
         || connection.failure().is_some()
         || connection.global_pending.load(Ordering::Relaxed)

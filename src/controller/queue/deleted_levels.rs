@@ -52,7 +52,7 @@ pub fn of_config(context: &Context, config: &SubjectConfig) {
 fn follow_up(context: &Context, object: &impl Managed, last: LastStatus<'_>, may_reset: bool) {
     let env = &context.env;
     let Some(Ok(subject)) = last.subject.map(Subject::parse) else { return };
-    // The CRDs of earlier releases drop the record.
+    // A stored status may be from before this record.
     let applied = last.applied.unwrap_or(AppliedSettings { level: last.level, ..AppliedSettings::default() });
     let registry = key_of(object).registry(object.registry_ref());
     let grace_until = Instant::now() + Timings::of(object.meta()).grace;

@@ -7,12 +7,12 @@ use std::time::{Duration, Instant};
 
 use futures::future::BoxFuture;
 use futures::{FutureExt, StreamExt, TryStreamExt};
-use kube::Client;
 use kube::runtime::controller::{Action, Config};
 use kube::runtime::reflector::store::Writer;
 use kube::runtime::reflector::{self, Store};
 use kube::runtime::watcher::Event;
 use kube::runtime::{Controller, Predicate, PredicateConfig, WatchStreamExt, predicates};
+use kube::{Client, Resource};
 use tokio::sync::mpsc::UnboundedReceiver;
 use tokio::sync::watch;
 use tracing::Instrument;
@@ -21,8 +21,8 @@ use super::invalid_object;
 use super::kind::{Kind, Scheduling};
 use super::lanes::{Lane, Lanes};
 use super::triggers::{Queue, as_triggers};
-use crate::controller::cache::forbidden::{Forbidden, namespace_events};
 use crate::controller::cache::stores::{self, Scope, Stores, watch_kind};
+use crate::controller::cache::watch::{Listing, events};
 use crate::controller::context::Context;
 use crate::reconcile::{CachedSchema, Guarded, ObjectKey, key_of};
 use crate::sync::lock;
@@ -35,8 +35,8 @@ const EXTRA_LANE_WIDTH: u32 = 32;
 /// The retry delay after a reconcile panicked.
 const AFTER_PANIC: Duration = Duration::from_secs(60);
 
-/// The retry delay while another kind of the namespace cannot be listed.
-const WHILE_FORBIDDEN: Duration = Duration::from_secs(5);
+/// The retry delay while a kind cannot be listed.
+const WHILE_UNLISTED: Duration = Duration::from_secs(5);
 
 /// Waits for all initial lists, which ownership and the verdicts on consumers depend on. Returns false on shutdown.
 pub async fn synced(context: &Context) -> bool {
@@ -62,17 +62,10 @@ pub struct ScopeWatch<K> {
     pub events: stores::Events<Guarded<K>>,
 }
 
-/// Creates one watch per scope. Among several namespaces, one that cannot be listed counts as empty.
-pub fn watch_scopes<K: Kind>(client: &Client, scopes: &[Scope], forbidden: &Arc<Forbidden>) -> Vec<ScopeWatch<K>> {
-    let mut watches = Vec::new();
-    for scope in scopes {
-        let events = match scope {
-            Scope::Namespace(name) if scopes.len() > 1 => namespace_events(scope.api(client), name, forbidden.clone()),
-            _ => stores::events(scope.api(client)),
-        };
-        watches.push(ScopeWatch { scope: scope.clone(), events });
-    }
-    watches
+/// Creates one watch per scope.
+pub fn watch_scopes<K: Kind>(client: &Client, scopes: &[Scope], listing: &Arc<Listing>) -> Vec<ScopeWatch<K>> {
+    let watch = |scope: &Scope| ScopeWatch { scope: scope.clone(), events: events(scope.api(client), listing.clone()) };
+    scopes.iter().map(watch).collect()
 }
 
 /// The caches and the queue of one kind, and the inputs of the controllers that serve them.
@@ -169,9 +162,8 @@ async fn admit<K: Kind>(
     if !context.is_leader() || !synced(&context).await {
         return Ok(Action::await_change());
     }
-    // If a namespace has only just become accessible again, its other kinds may not be listed yet.
-    if context.cluster.forbidden.contains(&key_of(&*object).namespace) {
-        return Ok(Action::requeue(WHILE_FORBIDDEN));
+    if lacks_a_list(&object, &context) {
+        return Ok(Action::requeue(WHILE_UNLISTED));
     }
 
     let _permit = match lane_of(&object, &context) {
@@ -186,6 +178,16 @@ async fn admit<K: Kind>(
         None => None,
     };
     Box::pin(reconcile(object, context)).await
+}
+
+/// Whether the caches may lack a resource that would hold this object's writes.
+fn lacks_a_list<K: Kind>(object: &Guarded<K>, context: &Context) -> bool {
+    let Listing { unlisted, forbidden } = &*context.cluster.listing;
+    // While the CRDs are being deleted, the last of them waits for our finalizers.
+    let is_deleting = object.meta().deletion_timestamp.is_some();
+    let lacks_a_kind = if is_deleting { unlisted.may_hide_resources() } else { !unlisted.is_empty() };
+    // If a namespace has only just become accessible again, its other kinds may not be listed yet.
+    lacks_a_kind || forbidden.contains(&key_of(object).namespace)
 }
 
 /// Returns the lane that limits the object's reconciles, or None if they start at once.

@@ -1,15 +1,19 @@
 //! Publishes Kubernetes events, best effort.
 
-use std::time::Duration;
+use std::collections::HashSet;
+use std::sync::Mutex;
+use std::time::{Duration, Instant};
 
 use k8s_openapi::api::core::v1::ObjectReference;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{MicroTime, ObjectMeta};
+use kube::core::PartialObjectMetaExt;
 use kube::runtime::events::{Event, EventType, Recorder, Reporter};
-use kube::{Api, Client};
+use kube::{Api, Client, Resource};
 use tokio::sync::Semaphore;
 
-use crate::api::Reason;
+use crate::api::{ClusterSchemaRegistry, Reason};
 use crate::reconcile::one_line;
+use crate::sync::lock;
 
 /// The API server limits an event's note to 1 kB.
 const MAX_NOTE: usize = 1000;
@@ -23,11 +27,36 @@ const MAX_CONCURRENT: usize = 8;
 /// The longest that publishing may delay a reconcile.
 const TIMEOUT: Duration = Duration::from_secs(10);
 
+/// The API server drops an event after an hour, so one about a lasting fault is repeated after this time.
+const REPEAT_AFTER: Duration = Duration::from_secs(30 * 60);
+
 pub struct Events {
     recorder: Recorder,
     client: Client,
     reporter: Reporter,
     permits: Semaphore,
+    published: Mutex<Published>,
+}
+
+/// The events of [`Events::publish_once`].
+struct Published {
+    since: Instant,
+    /// The UID and the generation of the object, and the note.
+    events: HashSet<(Option<String>, Option<i64>, String)>,
+}
+
+impl Published {
+    fn none() -> Published {
+        Published { since: Instant::now(), events: HashSet::new() }
+    }
+
+    /// Returns whether the event is new.
+    fn insert(&mut self, object: &ObjectMeta, note: &str) -> bool {
+        if self.since.elapsed() >= REPEAT_AFTER {
+            *self = Published::none();
+        }
+        self.events.insert((object.uid.clone(), object.generation, note.to_owned()))
+    }
 }
 
 /// The content of one event.
@@ -48,6 +77,15 @@ impl Transition {
     }
 }
 
+/// The reference to an object. A registry resource without a namespace is a ClusterSchemaRegistry.
+pub fn event_target(object: &impl Resource<DynamicType = ()>) -> ObjectReference {
+    let mut target = object.object_ref(&());
+    if object.meta().namespace.is_none() {
+        target.kind = Some(ClusterSchemaRegistry::kind(&()).into_owned());
+    }
+    target
+}
+
 impl Events {
     pub fn new(client: Client) -> Events {
         let reporter = Reporter { controller: "schema-registrar".to_owned(), instance: std::env::var("POD_NAME").ok() };
@@ -56,6 +94,7 @@ impl Events {
             client,
             reporter,
             permits: Semaphore::new(MAX_CONCURRENT),
+            published: Mutex::new(Published::none()),
         }
     }
 
@@ -76,6 +115,13 @@ impl Events {
         };
         let api = Api::namespaced(self.client.clone(), object.namespace.as_deref().unwrap_or_default());
         api.create(&Default::default(), &event).await.map(drop)
+    }
+
+    /// Publishes an event about a fault that status cannot record, unless this spec of the object has had it recently.
+    pub async fn publish_once<K: Resource<DynamicType = ()>>(&self, transition: &Transition, object: &ObjectMeta) {
+        if lock(&self.published).insert(object, &transition.note) {
+            self.publish(transition, &event_target(&object.clone().into_response_partial::<K>())).await;
+        }
     }
 
     /// Publishes an event about `object`. A failure is only logged.

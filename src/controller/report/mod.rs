@@ -7,3 +7,4 @@ pub mod outcome;
 pub mod state_event;
 pub mod status_write;
 pub mod termination;
+pub mod unlisted;

@@ -10,8 +10,9 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use kube::runtime::controller::Action;
 use kube::{Api, Resource, ResourceExt};
 
-use super::status_write::{self, Importance};
-use crate::api::UnansweredWrite;
+use super::events::Transition;
+use super::status_write::{self, Importance, StatusError};
+use crate::api::{Reason, UnansweredWrite};
 use crate::controller::api_failures::log_failure;
 use crate::controller::context::Context;
 use crate::reconcile::recorder::StatusStore;
@@ -46,6 +47,10 @@ pub async fn write<K: status_write::Object, S: serde::Serialize + Clone>(
         Ok(None) => Ok(false),
         Err(error) => {
             log_failure!(error, "failed to write the status; retrying");
+            if matches!(error, StatusError::OutdatedCrd(_)) {
+                let warning = Transition::warning(Reason::InvalidResource, error.to_string());
+                context.events.publish_once::<K>(&warning, metadata).await;
+            }
             Err(with_backoff(waits))
         }
     }
@@ -122,7 +127,6 @@ pub fn after(delay: Option<Duration>, waits: &mut u32) -> Action {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::Reason;
 
     #[test]
     fn only_a_long_run_of_unknown_answers_slows_the_retries() {

@@ -15,8 +15,8 @@ use serde_json::{Value, json};
 use tokio::sync::Semaphore;
 
 use crate::api::{RegistryRef, condition};
-use crate::reconcile::WrittenStatus;
 use crate::reconcile::common::state::parse_resource_version;
+use crate::reconcile::{WrittenStatus, one_line};
 
 /// Our name as a field manager.
 pub const MANAGER: &str = "schema-registrar";
@@ -51,11 +51,27 @@ pub enum Importance<'a> {
 #[derive(Debug, thiserror::Error)]
 pub enum StatusError {
     #[error("{}", describe(.0))]
-    Api(#[from] kube::Error),
+    Api(#[source] kube::Error),
+    #[error(
+        "the CRD lacks a field of this status, so it is not stored and changes wait; apply this release's CRDs ({0})"
+    )]
+    OutdatedCrd(String),
     #[error("the API server did not answer within {} s", TIMEOUT.as_secs())]
     Timeout,
     #[error("the object changed {TRIES} times while the status was being written")]
     Busy,
+}
+
+impl From<kube::Error> for StatusError {
+    fn from(error: kube::Error) -> StatusError {
+        match error {
+            // Only the message tells this from an outage: both are HTTP 500.
+            kube::Error::Api(status) if status.message.contains("field not declared in schema") => {
+                StatusError::OutdatedCrd(one_line(&status.message, 300))
+            }
+            error => StatusError::Api(error),
+        }
+    }
 }
 
 /// The API server's message, with a hint.
@@ -171,59 +187,20 @@ async fn get_untyped<K: Object>(api: &Api<K>, name: &str) -> Result<Option<Dynam
     }
 }
 
-/// Applies a status at a resourceVersion. Retries without the fields that the installed CRD does not declare.
+/// Applies a status at a resourceVersion.
 async fn apply<K: Object, S: Serialize>(
     api: &Api<K>,
     name: &str,
     version: &str,
     status: &S,
 ) -> Result<PartialObjectMeta<K>, kube::Error> {
-    let mut object = json!({
+    let object = json!({
         "apiVersion": K::api_version(&()),
         "kind": K::kind(&()),
         "metadata": { "name": name, "resourceVersion": version },
         "status": status,
     });
-    let params = PatchParams::apply(MANAGER).force();
-    loop {
-        let result = send(api, name, &params, &Patch::Apply(&object)).await;
-        let Err(kube::Error::Api(answer)) = &result else { return result };
-        if !remove_undeclared(&mut object, &answer.message) {
-            return result;
-        }
-    }
-}
-
-/// Removes the status fields that an error calls undeclared, because the CRDs of earlier releases lack them. Returns
-/// whether there were any.
-fn remove_undeclared(object: &mut Value, error: &str) -> bool {
-    let mut has_removed = false;
-    let mut rest = error;
-    // For example: ".status.observedUid: field not declared in schema".
-    while let Some((before, after)) = rest.split_once(": field not declared") {
-        if let Some(path) = before.split_whitespace().last()
-            && path.starts_with(".status.")
-        {
-            has_removed |= remove_field(object, path).is_some();
-        }
-        rest = after;
-    }
-    has_removed
-}
-
-/// Removes the field at a path such as `.status.override.consumers`. None if there is no such field.
-///
-/// For a path such as `.status.unansweredWrites[0].settings`, it removes the entries of the list that have the field,
-/// because they would mean something else without it.
-fn remove_field(object: &mut Value, path: &str) -> Option<()> {
-    let (parent, field) = path.rsplit_once('.')?;
-    let Some((list, _index)) = parent.split_once('[') else {
-        return object.pointer_mut(&parent.replace('.', "/"))?.as_object_mut()?.remove(field).map(drop);
-    };
-    let entries = object.pointer_mut(&list.replace('.', "/"))?.as_array_mut()?;
-    let count = entries.len();
-    entries.retain(|entry| entry.get(field).is_none());
-    (entries.len() < count).then_some(())
+    send(api, name, &PatchParams::apply(MANAGER).force(), &Patch::Apply(&object)).await
 }
 
 /// Patches the status. Requests only metadata in the response, to avoid transferring the schema text.
@@ -244,7 +221,7 @@ pub async fn with_timeout<T>(call: impl Future<Output = Result<T, kube::Error>>)
     // The timeout excludes the wait for a permit.
     let _permit = PERMITS.acquire().await;
     match tokio::time::timeout(TIMEOUT, call).await {
-        Ok(result) => result.map_err(StatusError::Api),
+        Ok(result) => result.map_err(StatusError::from),
         Err(_) => Err(StatusError::Timeout),
     }
 }
@@ -254,23 +231,6 @@ mod tests {
     use kube::core::Status;
 
     use super::*;
-
-    #[test]
-    fn only_status_fields_missing_from_an_older_crd_are_removed() {
-        let mut object = json!({"status": {"id": 1, "observedUid": "a", "override": {"consumers": [], "version": 2}}});
-        let error = "failed to create typed patch object (/a; Kind=Schema): errors:\n  .status.observedUid: field not declared in schema\n  .status.override.consumers: field not declared in schema";
-        assert!(remove_undeclared(&mut object, error));
-        assert_eq!(object, json!({"status": {"id": 1, "override": {"version": 2}}}));
-        assert!(!remove_undeclared(&mut object, error) && !remove_undeclared(&mut object, "invalid value: .status.id"));
-    }
-
-    #[test]
-    fn list_entry_with_a_field_that_an_older_crd_lacks_is_removed_as_a_whole() {
-        let mut object =
-            json!({"status": {"unansweredWrites": [{"settings": {"mode": "READONLY"}}, {"level": "NONE"}]}});
-        assert!(remove_undeclared(&mut object, "errors: .status.unansweredWrites[0].settings: field not declared"));
-        assert_eq!(object, json!({"status": {"unansweredWrites": [{"level": "NONE"}]}}));
-    }
 
     #[test]
     fn rejected_status_write_gives_a_one_line_error_with_a_hint() {

@@ -70,7 +70,6 @@ pub fn add(
     next.loss = loss.map(Loss::to_status);
     if let Some(loss) = loss {
         add_loss_details(&mut next.conditions, registry, &report, previous(condition::READY));
-        // Older CRDs drop `status.loss`, and older operators read only this condition.
         let record = serde_json::to_string(loss).unwrap_or_default();
         let content = ConditionContent::new(ConditionStatus::True, Reason::RegistryIdentityChanged, record);
         let earlier = previous(condition::LOSS_RECORDED);

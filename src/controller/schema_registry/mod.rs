@@ -10,7 +10,6 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use kube::runtime::controller::Action;
-pub(super) use report::event_target;
 use status::{GlobalRecord, Observed};
 
 use super::context::Context;
@@ -24,10 +23,7 @@ use crate::reconcile::recorder::not_recorded;
 use crate::reconcile::retries::FAILURE_TRIES;
 use crate::reconcile::settings::unanswered::is_known_to_status;
 use crate::reconcile::settings::{Assessment, Decision, Tracker, global};
-use crate::reconcile::unanswered::restore_dropped;
-use crate::reconcile::{
-    Connection, Env, ObjectState, RegistryFailure, Result, WrittenStatus, is_paused, key_of, newest,
-};
+use crate::reconcile::{Connection, Env, ObjectState, RegistryFailure, Result, is_paused, key_of, newest};
 
 pub async fn reconcile(registry: &SchemaRegistry, context: &Arc<Context>) -> Action {
     if registry.metadata.deletion_timestamp.is_some() {
@@ -38,17 +34,6 @@ pub async fn reconcile(registry: &SchemaRegistry, context: &Arc<Context>) -> Act
     let version = registry.metadata.resource_version.as_deref();
     let before = newest(registry.status.as_ref(), version, state.own.written.as_ref());
     let mut before = before.cloned().unwrap_or_default();
-    // The CRDs of earlier releases drop these fields.
-    if let Some(written) = state.own.written.as_ref().map(WrittenStatus::status) {
-        before.applied_settings = before.applied_settings.or(written.applied_settings);
-        if before.advice.is_empty() {
-            before.advice.clone_from(&written.advice);
-        }
-        if before.unanswered_writes.is_empty() && before.loosened_subjects.is_empty() {
-            before.loosened_subjects.clone_from(&written.loosened_subjects);
-        }
-        restore_dropped(&mut before.unanswered_writes, &written.unanswered_writes);
-    }
     state.own.settings.resume(before.applied_settings, &before.unanswered_writes, &context.env.now());
 
     let observed = connect(registry, &mut before, context, &mut state).await.unwrap_or_else(Observed::Failed);

@@ -2,9 +2,8 @@
 
 use std::sync::Arc;
 
-use k8s_openapi::api::core::v1::ObjectReference;
 use kube::runtime::controller::Action;
-use kube::{Api, Resource, ResourceExt};
+use kube::{Api, ResourceExt};
 
 use super::ids::IdReport;
 use super::status::{Observed, status, verdict};
@@ -12,7 +11,7 @@ use super::{backup, ids, levels};
 use crate::api::{ClusterSchemaRegistry, Reason, SchemaRegistry, SchemaRegistryStatus, condition, find_condition};
 use crate::controller::context::{Context, RegistryState};
 use crate::controller::queue::loosened_subjects;
-use crate::controller::report::events::Transition;
+use crate::controller::report::events::{Transition, event_target};
 use crate::controller::report::status_write::Importance;
 use crate::controller::report::{level_events, outcome};
 use crate::reconcile::connection::id_check::evidence::is_disposable;
@@ -134,14 +133,6 @@ pub(super) async fn write(
             outcome::write(&api, &registry.metadata, status, Importance::Current, written, waits, context).await
         }
     }
-}
-
-pub fn event_target(registry: &SchemaRegistry) -> ObjectReference {
-    let mut target = registry.object_ref(&());
-    if registry.metadata.namespace.is_none() {
-        target.kind = Some(ClusterSchemaRegistry::kind(&()).into_owned());
-    }
-    target
 }
 
 /// One event when backups begin to fail, and one when they work again. An outage has an event of its own.

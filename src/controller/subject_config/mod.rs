@@ -8,10 +8,10 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 use kube::runtime::controller::Action;
 
 use super::context::Context;
+use super::report::events::event_target;
 use super::report::finalizer::{self, Finalized};
 use super::report::outcome::{StatusOf, while_unanswered};
 use super::report::{level_events, termination};
-use super::schema_registry::event_target;
 use crate::api::{ConfigDeletionPolicy, SubjectConfig, UnansweredWrite};
 use crate::reconcile::common::deletion::DeletionError;
 use crate::reconcile::settings::tracker::{LevelWrite, WriteCause};

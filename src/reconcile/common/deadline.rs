@@ -1,6 +1,6 @@
 //! Reports a long wait as Stalled, because Argo CD applies no later commit while a resource is in progress. Pure.
 //!
-//! The conditions record when the wait began, so that time survives a restart, also with older CRDs.
+//! The conditions record when the wait began, so that time survives a restart.
 
 use std::time::Duration;
 

@@ -80,10 +80,3 @@ impl Fault {
         }
     }
 }
-
-/// The error for a write that may harm a consumer which the operator cannot see.
-pub fn hidden_consumers() -> RegistryFailure {
-    let message = "the operator may not list SchemaConsumers, so it cannot tell whether this breaks one; give it the \
-                   ClusterRole of this release's chart";
-    RegistryFailure::transient(Reason::WaitingForConsumers, message.to_owned())
-}

@@ -56,16 +56,3 @@ fn fingerprint(spec: &SchemaConsumerSpec, text: Option<&Text>) -> String {
         _ => format!("{:032x}", digest(&(own, &spec.references, spec.version))),
     }
 }
-
-/// Puts back the parts of the last written status that the CRD of release 0.4.0 drops. Otherwise they would be written
-/// again at every list of the pods.
-pub fn restore_dropped_fields(stored: &mut SchemaConsumerStatus, written: &SchemaConsumerStatus) {
-    if stored.registry_epoch.is_none() && stored.id == written.id {
-        stored.registry_epoch.clone_from(&written.registry_epoch);
-    }
-    let Some(record) = &written.rollout else { return };
-    let as_released = RolloutStatus { earlier_pods: None, schemas: Vec::new(), ..record.clone() };
-    if stored.rollout == Some(as_released) {
-        stored.rollout = Some(record.clone());
-    }
-}

@@ -33,7 +33,6 @@ impl Env {
     /// Checks everything that a resource declares against the rules that bind the users of `registry`.
     pub fn authorize(&self, registry: &SchemaRegistry, object: &impl Managed, subject: &Subject) -> Result<()> {
         self.installation.allows(&key_of(registry))?;
-        self.expect_cluster_registries()?;
         let request = object.request(subject);
         match self.access(registry, &key_of(object).namespace, &request) {
             Access::Granted => Ok(()),
@@ -42,17 +41,6 @@ impl Env {
             }
             Access::Unknown(unknown) => Err(unknown.into()),
         }
-    }
-
-    /// Fails while the ClusterSchemaRegistries are unknown, because their rules may bind any resource.
-    pub(crate) fn expect_cluster_registries(&self) -> Result<()> {
-        if !self.resources.hides_cluster_registries() {
-            return Ok(());
-        }
-        let message = "the operator may not list ClusterSchemaRegistries, so their rules are unknown and nothing is \
-                       written; install this release's ClusterRole";
-        let is_transient = true;
-        Err(RegistryFailure::of_registry(Reason::WaitingForConfig, message.to_owned(), is_transient))
     }
 
     /// Evaluates the access rules of `registry`, and of the ClusterSchemaRegistries that point to the same registry.

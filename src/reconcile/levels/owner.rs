@@ -87,7 +87,6 @@ fn live_owner(kind: ManagedKind, registry: &SchemaRegistry, subject: &Subject, e
 
 /// Fails unless this resource may apply its `spec.levels`. That needs the same right as `spec.global`.
 pub fn check(registry: &SchemaRegistry, env: &Env) -> Result<()> {
-    env.expect_cluster_registries()?;
     let all = relevant_registries(env);
     let bindings = env.bindings(registry, &all);
     if let Some(shared) = bindings.level_managers().map(|shared| &shared.key).min() {

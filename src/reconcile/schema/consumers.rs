@@ -87,8 +87,8 @@ pub async fn of_candidate(
     // judge, the wait ends although the consumer was not judged. If one is deleted meanwhile, a wait starts. So read
     // the wait before and after, and keep the longer one.
     let wait_before_judging = env.replacement_wait(&target.subject);
-    // The planner needs `is_risky` even without known consumers, if some may be about to appear or cannot be listed.
-    let needs_risk = observed.may_be_tightened.is_some() || observed.consumers.are_hidden;
+    // The planner needs `is_risky` even without known consumers, if some may be about to appear.
+    let needs_risk = observed.may_be_tightened.is_some();
     let mut verdicts = ConsumerVerdicts::default();
     if needs_risk || !consumers.present.is_empty() || !consumers.missing.is_empty() {
         let predecessors = match observed.latest() {

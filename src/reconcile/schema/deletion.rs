@@ -15,7 +15,6 @@ use crate::reconcile::common::deletion::{DeletionError, open_as_owner};
 use crate::reconcile::common::force::ForceMark;
 use crate::reconcile::common::messages::versions;
 use crate::reconcile::connection::id_check::read;
-use crate::reconcile::consumer::fault::hidden_consumers;
 use crate::reconcile::consumer::impact::Consumer;
 use crate::reconcile::{Env, ObjectState, RegistryFailure, Result, Session, Timings, Writer, subject_of};
 use crate::registry::admin::WriteResult;
@@ -42,8 +41,6 @@ struct Observed {
     consumers: Vec<Consumer>,
     /// Whether a blocking consumer was deleted so recently that it may still be recreated.
     awaits_replacement: bool,
-    /// Whether there may be consumers that the operator is not allowed to list.
-    hides_consumers: bool,
     /// The last delete that the registry accepted.
     accepted: Option<Delete>,
     /// For how long reads have not returned the subject.
@@ -66,8 +63,6 @@ enum Plan {
     Referenced,
     /// A blocking consumer reads or references the subject.
     Consumed,
-    /// The operator may not list all consumers.
-    ConsumersHidden,
     /// A blocking consumer was just deleted, and may be created again.
     AwaitReplacement,
     /// The subject is purged, and the next backup will record that.
@@ -105,8 +100,6 @@ fn plan(observed: &Observed) -> Plan {
 fn plan_soft_delete(observed: &Observed) -> Plan {
     if !observed.consumers.is_empty() {
         Plan::Consumed
-    } else if observed.hides_consumers {
-        Plan::ConsumersHidden
     } else if observed.awaits_replacement {
         Plan::AwaitReplacement
     } else if observed.referrers.is_none() {
@@ -171,7 +164,6 @@ pub async fn drive(
                     "a blocking consumer was just deleted; waiting a few seconds in case it is created again".into(),
                 ));
             }
-            Plan::ConsumersHidden => return Err(hidden_consumers().into()),
             Plan::Referenced => {
                 return Err(DeletionError::Blocked(referenced_message(&observed.referrers.unwrap_or_default())));
             }
@@ -247,7 +239,6 @@ async fn observe(
         referrers,
         consumers,
         awaits_replacement: session.env.replacement_wait(subject).is_some(),
-        hides_consumers: session.env.resources.hides_consumers(),
         accepted: state.deleted,
         absent_for,
         is_purge_unrecorded: is_hard && writer.is_purge_unrecorded(subject),
@@ -338,7 +329,6 @@ mod tests {
     #[case::live_referrer(referenced_by(&["user"], &[]), Plan::Referenced)]
     #[case::hidden_referrer(referenced_by(&[], &[7]), Plan::Referenced)]
     #[case::blocking_consumer(read_by_a_consumer(live()), Plan::Consumed)]
-    #[case::consumers_cannot_be_listed(Observed { hides_consumers: true, ..live() }, Plan::ConsumersHidden)]
     #[case::consumer_of_a_foreign_version(read_by_a_consumer(Observed { is_applied: false, ..live() }), Plan::Foreign(2))]
     #[case::blocking_consumer_of_a_hard_delete(read_by_a_consumer(Observed { is_hard: true, ..live() }), Plan::Consumed)]
     #[case::referrer_is_reported_before_a_consumer(read_by_a_consumer(referenced_by(&["user"], &[])), Plan::Referenced)]
@@ -346,7 +336,6 @@ mod tests {
         read_by_a_consumer(soft_deleted()),
         Plan::Write(Delete::Permanent)
     )]
-    #[case::hidden_consumers_of_a_deleted_subject(Observed { hides_consumers: true, ..absent(10, false, None) }, Plan::AlreadyDeleted)]
     fn deletion_is_planned_by_the_first_matching_guard(#[case] observed: Observed, #[case] expected: Plan) {
         assert_eq!(plan(&observed), expected);
     }

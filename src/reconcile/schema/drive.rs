@@ -17,8 +17,7 @@ use crate::api::{Schema, SchemaStatus};
 use crate::reconcile::common::deadline::Deadline;
 use crate::reconcile::connection::shared_check::SharedCheck;
 use crate::reconcile::recorder::{Recorder, StatusStore};
-use crate::reconcile::unanswered::restore_dropped;
-use crate::reconcile::{Env, ObjectState, Writer, WrittenStatus, newest};
+use crate::reconcile::{Env, ObjectState, Writer, newest};
 use crate::registry::Stored;
 use crate::registry::admin::SettingsScope;
 use crate::schema::{Fingerprint, Version};
@@ -59,14 +58,6 @@ pub async fn drive(
     let resource_version = schema.metadata.resource_version.as_deref();
     let mut before =
         newest(schema.status.as_ref(), resource_version, state.own.written.as_ref()).cloned().unwrap_or_default();
-    // The CRDs of earlier releases drop these fields.
-    if let Some(written) = state.own.written.as_ref().map(WrittenStatus::status) {
-        before.applied_settings = before.applied_settings.or(written.applied_settings);
-        restore_dropped(&mut before.unanswered_writes, &written.unanswered_writes);
-        if before.earlier_schema.is_none() && before.earlier_version == written.earlier_version {
-            before.earlier_schema.clone_from(&written.earlier_schema);
-        }
-    }
     state.own.record_rejection(&before);
     state.own.has_open_request |= state.is_requested;
     // The writes in a restored status are another object's.

@@ -93,8 +93,6 @@ pub struct Consumers {
     pub(crate) count: Option<usize>,
     /// Whether the stored status names consumers that hold a change.
     pub(crate) has_recorded_hold: bool,
-    /// Whether there may be consumers that the operator is not allowed to list.
-    pub(crate) are_hidden: bool,
     /// For the pending change or, when in sync, for the last one. None if it was not judged.
     pub(crate) verdicts: Option<ConsumerVerdicts>,
 }
@@ -120,9 +118,9 @@ impl Consumers {
         self.verdicts.iter().flat_map(|verdicts| &verdicts.affected).filter(|affected| affected.blocks())
     }
 
-    /// Whether a consumer holds the change, or one that cannot be listed might.
-    pub(crate) fn may_hold(&self) -> bool {
-        self.blocking().next().is_some() || (self.are_hidden && self.is_risky())
+    /// Whether a consumer holds the change.
+    pub(crate) fn holds_change(&self) -> bool {
+        self.blocking().next().is_some()
     }
 
     /// The number of old pods whose end the change waits for. None if it waits for no rollout, or pods are unknown.
@@ -272,7 +270,7 @@ pub struct ContractState {
     pub(crate) difference: Difference,
     /// The part of the difference that another client caused.
     pub(crate) lost: Difference,
-    /// `status.declaredEntries`. None if the applied spec had no contract, or the CRD lacks the field.
+    /// `status.declaredEntries`. None if the applied spec had no contract, or the status is from before that field.
     pub(crate) recorded: Option<String>,
     /// The value that `status.declaredEntries` would have for the current spec.
     pub(crate) declared: Option<String>,

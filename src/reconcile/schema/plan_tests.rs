@@ -853,10 +853,6 @@ fn risky(observed: &mut Observed) {
     observed.consumers.verdicts.get_or_insert_default().is_risky = true;
 }
 
-fn hidden(observed: &mut Observed) {
-    observed.consumers.are_hidden = true;
-}
-
 /// Starts both waits, as an edit does.
 fn just_edited(observed: &mut Observed) {
     just_changed(observed);
@@ -975,7 +971,6 @@ const HELD: Plan = Plan::Blocked(Blocked::BreaksConsumers);
     changed().consumer(Enforcement::Block, UNANALYSED).answer(Answer::WouldTake), Plan::Blocked(Blocked::UnevaluatedConsumers)
 )]
 #[case::override_passes_a_gap(overriding(B).with(|observed| observed.answer = None).unevaluated(true), Plan::RecordConsumers)]
-#[case::override_passes_hidden_consumers(overriding(B).with(|observed| observed.answer = None).with(hidden).with(risky), Plan::RecordConsumers)]
 #[case::any_change_waits_for_a_recreated_consumer(changed().with(consumer_just_deleted), GRACE)]
 #[case::override_records_the_consumers_first(held_with_override(B), Plan::RecordConsumers)]
 #[case::override_registers_without_lowering_the_level(
@@ -994,9 +989,6 @@ const HELD: Plan = Plan::Blocked(Blocked::BreaksConsumers);
 #[case::override_of_the_level_also_passes_consumers(
     consumers_recorded(overriding(B).breaking(Enforcement::Block)), Plan::Override(Change::Next)
 )]
-#[case::hidden_consumers_hold_a_risky_change(changed().with(hidden).with(risky), Plan::Wait(Wait::Consumers))]
-#[case::hidden_consumers_pass_a_harmless_change(changed().with(hidden), register(Change::Next))]
-#[case::first_version_is_never_held(given().with(hidden).with(just_edited).with(|observed| observed.consumers.count = Some(1)), register(Change::First))]
 #[case::hold_is_reported_after_the_grace_period(held().with(just_edited), GRACE)]
 #[case::risky_change_waits_for_a_new_consumer(changed().with(risky).with(just_edited), GRACE)]
 #[case::risky_change_registers_after_the_grace_period(changed().with(risky), register(Change::Next))]
@@ -1008,7 +1000,6 @@ const HELD: Plan = Plan::Blocked(Blocked::BreaksConsumers);
 #[case::engine_rejection_outranks_consumers(
     held().engine(Some(EngineAnswer::Incompatible)).answer(Answer::WouldTake), Plan::Refused(Refused::ByEngine)
 )]
-#[case::rejection_outranks_hidden_consumers(changed().with(hidden).with(risky).answer(incompatible()), refused())]
 #[case::read_only_outranks_consumers(held().mode(Mode::Readonly), blocked(Blocked::ReadOnly("the mode is READONLY".into())))]
 fn planner_handles_affected_consumers(#[case] given: Scenario, #[case] expected: Plan) {
     let observed = given.observed();

@@ -101,8 +101,6 @@ pub struct SessionFacts {
     pub has_unsupported_draft: bool,
     pub override_denied: Option<RegistryFailure>,
     pub consumer_count: usize,
-    /// Whether there may be consumers that the operator is not allowed to list.
-    pub hides_consumers: bool,
     /// Whether "not found" may mean that the account has no access.
     pub may_hide_subjects: bool,
 }
@@ -269,7 +267,6 @@ impl Observed {
         self.settings.is_disposable = facts.is_disposable;
         self.settings.may_hide_subjects = facts.may_hide_subjects;
         self.consumers.count = Some(facts.consumer_count);
-        self.consumers.are_hidden = facts.hides_consumers;
 
         // On a replica, the version is looked up in every reconcile, as for a new resource.
         if facts.is_replica {

@@ -65,7 +65,6 @@ pub async fn drive(
 /// Fails unless this resource may manage the global settings. Only the oldest resource may, and never one that is
 /// subject to a ClusterSchemaRegistry.
 pub fn check_owner(registry: &SchemaRegistry, env: &Env) -> Result<()> {
-    env.expect_cluster_registries()?;
     let all = env.resources.registries();
     // `bindings` has the registry resources whose rules apply to this one.
     let bindings = env.bindings(registry, &all);

@@ -17,10 +17,7 @@ use crate::reconcile::recorder::{Recorder, StatusStore};
 use crate::reconcile::settings::task::MAX_WRITES;
 use crate::reconcile::settings::unanswered::is_known_to_status;
 use crate::reconcile::settings::{Step, Task};
-use crate::reconcile::unanswered::restore_dropped;
-use crate::reconcile::{
-    Claim, Env, NoSession, ObjectState, Result, Writer, WrittenStatus, key_of, newest, within_the_hour,
-};
+use crate::reconcile::{Claim, Env, NoSession, ObjectState, Result, Writer, key_of, newest, within_the_hour};
 use crate::registry::Priority;
 use crate::registry::admin::Section;
 
@@ -59,11 +56,6 @@ pub async fn drive(
     let before =
         newest(config.status.as_ref(), config.metadata.resource_version.as_deref(), state.own.written.as_ref());
     let mut before = before.cloned().unwrap_or_default();
-    // The CRDs of earlier releases drop these fields.
-    if let Some(written) = state.own.written.as_ref().map(WrittenStatus::status) {
-        before.applied_settings = before.applied_settings.or(written.applied_settings);
-        restore_dropped(&mut before.unanswered_writes, &written.unanswered_writes);
-    }
     state.own.settings.resume(before.applied_settings, &before.unanswered_writes, &env.now());
     // An edit or a requested reconcile resets the count.
     let counts = !state.is_requested && before.observed_generation == config.metadata.generation;

@@ -65,10 +65,12 @@ impl ClusterReader {
                         server.url
                     )));
                 }
-                None if kind.0 == "SchemaConsumer" => {
-                    notes.push("the cluster has no SchemaConsumer CRD, so it has no consumers".to_owned())
+                None => {
+                    return Err(CommandError::Cluster(format!(
+                        "the cluster at {} has no CRD for the kind {}; apply this release's CRDs",
+                        server.url, kind.0
+                    )));
                 }
-                None => {}
             }
         }
         if let Some(unknown) =

@@ -29,17 +29,9 @@ async fn expect_still_stopped(stage: &Stage<'_>, fake: &Fake) {
     until_lost(stage, "").await;
 }
 
-/// The CRDs of release 0.3.0 lack the field that this release added to status.
-async fn install_released_crds(world: &World) {
-    let field = "/spec/versions/0/schema/openAPIV3Schema/properties/status/properties/missingVersions";
-    let patch = format!("--patch={}", json!([{"op": "remove", "path": field}]));
-    world.server.kubectl(&["patch", "crd", "schemas.schemaregistrar.dev", "--type=json", &patch], "").await.ok();
-}
-
 #[tokio::test]
-async fn loss_survives_a_restart_and_an_edit_with_the_released_crds() {
-    let world = World::lease_and_discard("loss-restart").await;
-    install_released_crds(&world).await;
+async fn loss_survives_a_restart_and_an_edit() {
+    let world = World::lease("loss-restart").await;
     let (stage, fake, _) = connected(&world, "loss-restart", json!({})).await;
     let empty = fake.backup();
     register_all(&stage, &["users"]).await;

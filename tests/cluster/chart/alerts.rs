@@ -11,25 +11,15 @@ fn rules(documents: &[Value]) -> Vec<Value> {
     the("PrometheusRule", documents)["spec"]["groups"][0]["rules"].as_array().expect("a list of rules").clone()
 }
 
-#[rstest::rstest]
-#[case::of_0_6("0176c93d")]
-#[case::of_0_7("2c68fc68")]
 #[tokio::test]
-async fn released_alerts_keep_their_conditions_and_labels(#[case] commit: &str) {
-    let released = format!("{}/tests/cluster/chart/released/{commit}.tgz", env!("CARGO_MANIFEST_DIR"));
-    let mut released = rules(&documents(&harness::helm_offline(&["template", "demo", &released, ALERTS]).await.ok()));
+async fn released_alerts_keep_their_conditions_and_labels() {
     // The links depend on the project's address.
-    for rule in &mut released {
-        rule["annotations"].as_object_mut().unwrap().remove("runbook_url");
-    }
+    let flags = [ALERTS, "--set=monitoring.runbookUrl=null"];
+    let released = harness::helm_offline(&[&["template", "demo", super::RELEASED], &flags[..]].concat()).await.ok();
+    let released = rules(&documents(&released));
 
-    let mut current = rules(&rendered(&[ALERTS, "--set=monitoring.runbookUrl=null"]).await);
+    let current = rules(&rendered(&flags).await);
 
-    // This one has a second condition, which only keeps it firing.
-    let down = current.iter_mut().find(|rule| rule["alert"] == "SchemaRegistrarRegistryDown").unwrap();
-    let (condition, extension) = down["expr"].as_str().unwrap().split_once(" or ").unwrap();
-    assert!(extension.ends_with(r#"ALERTS{alertname="SchemaRegistrarRegistryDown",alertstate="firing"})"#));
-    down["expr"] = Value::from(condition);
     assert_eq!(current[..released.len()], released);
 }
 

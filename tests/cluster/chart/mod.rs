@@ -44,3 +44,6 @@ fn container(documents: &[Value]) -> &Value {
     assert_eq!(containers.as_array().map(Vec::len), Some(1));
     &containers[0]
 }
+
+/// The chart of the last release, from `git archive --prefix=schema-registrar/ COMMIT:charts/schema-registrar`.
+pub const RELEASED: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/cluster/chart/released/0d5abb22.tgz");

@@ -3,9 +3,9 @@
 use rstest::rstest;
 use serde_json::{Value, json};
 use test_support::fake::{Fake, Flavour};
-use test_support::harness::{ApiServer, TIMEOUT, TokenVolume, chart as release, until};
+use test_support::harness::{self, ApiServer, TIMEOUT, TokenVolume, chart as release, until};
 
-use crate::chart::{chart, container, rendered, the};
+use crate::chart::{RELEASED, chart, container, rendered, the};
 use crate::fixture::control_planes::turn;
 use crate::fixture::orders::V1;
 use crate::fixture::stage::Stage;
@@ -28,7 +28,6 @@ async fn until_secrets_are_readable(server: &ApiServer, namespace: &str, expecte
 
 #[rstest]
 #[case::defaults(&[], "demo-schema-registrar", true)]
-#[case::as_after_reused_values(&["--set=serviceAccount=null,rbac.create=null"], "demo-schema-registrar", true)]
 #[case::named(&["--set=serviceAccount.name=own"], "own", true)]
 #[case::existing(&["--set=serviceAccount.create=false,serviceAccount.name=own"], "own", false)]
 #[case::of_the_namespace(&["--set=serviceAccount.create=false"], "default", false)]
@@ -119,20 +118,20 @@ async fn hardened_operator_reads_only_its_own_secrets_and_is_never_forbidden() {
     stage.end().await;
 }
 
-/// Helm then keeps the released values, which lack the newer keys.
-#[rstest]
-#[case::from_0_6("0176c93d", "0.6.0", "yes")]
-#[case::from_0_7("2c68fc68", "0.7.0", "no")]
+/// `--reuse-values` keeps the defaults of the chart that was installed first.
 #[tokio::test]
-async fn upgrade_with_reused_values_keeps_the_account_with_narrow_rights(
-    #[case] commit: &str,
-    #[case] version: &str,
-    #[case] read_all_secrets: &str,
-) {
+async fn values_without_the_keys_of_this_chart_stop_the_upgrade() {
+    for unset in ["--set=serviceAccount=null", "--set=rbac=null", "--set=rbac.create=null"] {
+        let error = harness::helm_offline(&["template", "demo", &chart(), unset]).await.stderr;
+        assert!(error.contains("upgrade with --reset-then-reuse-values"), "{unset}: {error}");
+    }
+}
+
+#[tokio::test]
+async fn upgrade_with_reused_values_keeps_the_account_with_narrow_rights() {
     let _turn = turn().await;
     let server = ApiServer::start("chart-reuse").await;
-    let released = format!("{ROOT}/tests/cluster/chart/released/{commit}.tgz");
-    let same_image = format!("--set=image.tag={version}");
+    let same_image = "--set=image.tag=0.8.0";
     let helm = async |command: &str, chart: &str, flags: &[&str]| {
         server.helm(&[&[command, release::NAME, chart, "--namespace", release::NAME], flags].concat()).await.ok()
     };
@@ -142,11 +141,11 @@ async fn upgrade_with_reused_values_keeps_the_account_with_narrow_rights(
         let pod = "--output=jsonpath={range .items[*]}{.kind}{.metadata.name}{.subjects}{.spec.template}{end}";
         server.kubectl(&["get", kinds, selector, "--all-namespaces", pod], "").await.ok()
     };
-    helm("install", &released, &["--create-namespace", "--set=denyNamespacedRegistries=true"]).await;
-    until_secrets_are_readable(&server, "kube-system", read_all_secrets).await;
+    helm("install", RELEASED, &["--create-namespace", "--set=denyNamespacedRegistries=true"]).await;
+    until_secrets_are_readable(&server, "kube-system", "no").await;
     let before = objects().await;
 
-    helm("upgrade", &chart(), &["--reuse-values", &same_image]).await;
+    helm("upgrade", &chart(), &["--reuse-values", same_image]).await;
 
     assert_eq!(objects().await, before);
     until_secrets_are_readable(&server, "kube-system", "no").await;
@@ -155,7 +154,7 @@ async fn upgrade_with_reused_values_keeps_the_account_with_narrow_rights(
     for guide in [include_str!("../../../docs/guides/upgrade.md"), include_str!("../../../docs/guides/production.md")] {
         let command = guide.lines().find(|line| line.starts_with("helm upgrade")).unwrap();
         let about_values = command.split(' ').filter(|word| word.ends_with("-values"));
-        helm("upgrade", &chart(), &about_values.chain([same_image.as_str()]).collect::<Vec<_>>()).await;
+        helm("upgrade", &chart(), &about_values.chain([same_image]).collect::<Vec<_>>()).await;
         assert_eq!(objects().await, before, "this has dropped the values: {command}");
     }
 }

@@ -1,13 +1,13 @@
-//! Consumers under faults, restarts, missing permissions and the CRDs of earlier releases.
+//! Consumers under faults and restarts.
 
 use std::time::Duration;
 
 use serde_json::json;
 use test_support::fake::{Fake, Fault, Flavour};
-use test_support::harness::{TIMEOUT, chart, until};
+use test_support::harness::{TIMEOUT, until};
 
 use crate::behaviour::consumers::{
-    ORIGINAL, READS_USER_ID, RENAMED, hold_rename, order, reading, register_with_consumer, until_consumer, until_held,
+    ORIGINAL, READS_USER_ID, RENAMED, order, reading, register_with_consumer, until_consumer, until_held,
 };
 use crate::fixture::judge::engine;
 use crate::fixture::snapshot::Snapshot;
@@ -25,76 +25,6 @@ async fn connected<'a>(world: &'a World, namespace: &str, fake: &Fake) -> Stage<
     let stage = Stage::bare(world, namespace, &fake.url()).await;
     stage.connect(json!({})).await;
     stage
-}
-
-/// Replaces the kinds that the operator may read.
-async fn allow_listing(world: &World, has_consumers: bool) {
-    let mut kinds = vec!["clusterschemaregistries", "schemaregistries", "schemas", "subjectconfigs"];
-    kinds.extend(has_consumers.then_some("schemaconsumers"));
-    let patch = format!("--patch={}", json!([{"op": "replace", "path": "/rules/0/resources", "value": kinds}]));
-    let roles = world.server.kubectl(&["get", "clusterrole", "--output=name"], "").await.ok();
-    let role = roles.lines().find(|it| it.contains(chart::NAME) && !it.ends_with("-view") && !it.ends_with("-edit"));
-    world.server.kubectl(&["patch", role.expect("the chart has a ClusterRole"), "--type=json", &patch], "").await.ok();
-}
-
-#[tokio::test]
-async fn operator_works_without_the_consumer_crd_and_permission() {
-    let (world, fake) = (World::lease_and_discard("consumers-released").await, confluent().await);
-    let stage = connected(&world, "consumers-released", &fake).await;
-    world.kill_operator().await;
-    world.server.kubectl(&["delete", "crd", "schemaconsumers.schemaregistrar.dev"], "").await.ok();
-    let status = "/spec/versions/0/schema/openAPIV3Schema/properties/status/properties";
-    let removals = ["consumers", "override/properties/consumers"]
-        .map(|it| json!({"op": "remove", "path": format!("{status}/{it}")}));
-    let patch = format!("--patch={}", json!(removals));
-    world.server.kubectl(&["patch", "crd", "schemas.schemaregistrar.dev", "--type=json", &patch], "").await.ok();
-    allow_listing(&world, false).await;
-
-    world.restart_operator_with(&[], &[]).await;
-
-    for (fields, version) in [(ORIGINAL, 1), (RENAMED, 2)] {
-        stage.apply_schema("orders", &order(fields), json!({"deletionPolicy": "SoftDelete"})).await;
-        stage.until_version("orders", version).await;
-    }
-    stage.delete("Schema", "orders").await;
-    assert!(stage.registry.versions(&stage.subject("orders")).await.is_empty());
-    world.operator().await.ready(TIMEOUT).await;
-
-    // The CRD and the permission are added without a restart. The Schema's CRD still lacks the new status fields.
-    let crd = concat!(env!("CARGO_MANIFEST_DIR"), "/crds/schemaconsumers.schemaregistrar.dev.yaml");
-    world.server.kubectl(&["apply", "--server-side", "-f", crd], "").await.ok();
-    chart::definitions_are_served(&world.server).await;
-    allow_listing(&world, true).await;
-    // The CRD of release 0.1.0 lacks this field too.
-    let patch = format!("--patch={}", json!([{"op": "remove", "path": format!("{status}/observedUid")}]));
-    world.server.kubectl(&["patch", "crd", "schemas.schemaregistrar.dev", "--type=json", &patch], "").await.ok();
-    let later = connected(&world, "later", &fake).await;
-    register_with_consumer(&later, "Block").await;
-    assert!(hold_rename(&later).await.object["status"]["consumers"].is_null());
-    world.excuse_forbidden();
-    tokio::join!(stage.end_without_vetting(), later.end());
-}
-
-#[tokio::test]
-async fn a_change_that_could_break_a_consumer_waits_while_consumers_cannot_be_listed() {
-    let (world, fake) = (World::lease_and_discard("consumers-forbidden").await, confluent().await);
-    let stage = connected(&world, "consumers-forbidden", &fake).await;
-    register_with_consumer(&stage, "Block").await;
-    allow_listing(&world, false).await;
-    world.restart_operator_with(&[], &[]).await;
-
-    stage.register("orders", &order(&format!("{ORIGINAL} total:int=0")), 2).await;
-    stage.apply(&stage.schema("orders", &order(RENAMED))).await;
-
-    let waiting = stage.until_schema_is("orders", "False", "WaitingForConsumers").await;
-    assert!(waiting.message().contains("ClusterRole"), "{waiting}");
-
-    allow_listing(&world, true).await;
-
-    stage.until_schema_is("orders", "False", "BreaksConsumers").await;
-    assert_eq!(stage.registry.versions(&stage.subject("orders")).await, [1, 2]);
-    world.excuse_forbidden();
-    stage.end().await;
 }
 
 #[tokio::test]

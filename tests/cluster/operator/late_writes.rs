@@ -226,20 +226,6 @@ async fn writes_that_arrive_while_no_operator_runs_are_undone() {
     end_without_blame(levels.stage).await;
 }
 
-#[tokio::test]
-async fn late_writes_are_undone_with_crds_that_cannot_record_them() {
-    let world = World::with_crds_of("0176c93d", "late-old-crds").await;
-    let levels = start(&world, "late-old-crds").await;
-    revert_during_an_outage(&levels).await;
-
-    recover(&levels);
-
-    let repaired = levels.stage.until_version("orders", 3).await;
-    assert!(repaired.object["status"]["unansweredWrites"].is_null(), "{repaired}");
-    assert_eq!(levels.stage.registry.level(&levels.subject).await, None);
-    end_without_blame(levels.stage).await;
-}
-
 #[rstest]
 #[case::kafka_is_down("kafka", Fault::Queue)]
 #[case::leader_does_not_answer("leader", Fault::Reply(Answer::error(500, 50003, "Error while forwarding")))]

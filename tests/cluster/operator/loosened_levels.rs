@@ -2,13 +2,13 @@
 
 use serde_json::json;
 use test_support::fake::Flavour;
-use test_support::harness::{TIMEOUT, chart};
+use test_support::harness::TIMEOUT;
 
 use super::removed_settings::Levels;
 use crate::fixture::orders::{V1, WITH_COUPON, WITH_CURRENCY};
 use crate::fixture::snapshot::Snapshot;
 use crate::fixture::timings::{BRIEF, NEVER};
-use crate::fixture::world::{World, shared};
+use crate::fixture::world::shared;
 
 async fn started(namespace: &str) -> Levels<'static> {
     Levels::new(shared().await, namespace, Flavour::Confluent, false).await
@@ -99,56 +99,6 @@ async fn entry_says_that_a_subject_is_stricter_and_that_it_put_a_level_back() {
     let event = stage.until_event("SchemaRegistry", "default", "Normal LevelPutBack").await;
     assert!(event.contains("from NONE to FULL"), "{event}");
     levels.stage.end().await;
-}
-
-/// The first release has neither the kind ClusterSchemaRegistry nor the right to list it.
-#[tokio::test]
-async fn writes_wait_while_the_access_rules_cannot_be_listed() {
-    let world = World::lease_and_discard("level-unknown-rules").await;
-    let levels = Levels::new(&world, "level-unknown-rules", Flavour::Confluent, false).await;
-    let (stage, server) = (&levels.stage, &world.server);
-    let access = json!([{"namespaceSelector": {}, "allow": {"levels": ["FULL"]}}]);
-    let spec = json!({"urls": [levels.fake.url()], "identity": stage.namespace, "access": access});
-    stage.apply(&stage.resource("ClusterSchemaRegistry", "main", spec)).await;
-    world.kill_operator().await;
-    let first_release = format!("{}/tests/cluster/chart/released/4642077.tgz", env!("CARGO_MANIFEST_DIR"));
-    let apply_released = async |templates: &[&str]| {
-        let mut arguments = vec!["template", chart::NAME, &first_release, "--namespace", chart::NAME];
-        arguments.extend(templates.iter().flat_map(|template| ["--show-only", template]));
-        let manifests = server.helm(&arguments).await.ok();
-        server.kubectl(&["replace", "-f-"], &manifests).await.ok();
-    };
-    apply_released(&["templates/clusterrole.yaml"]).await;
-    world.restart_operator_with(&[], &[]).await;
-
-    levels.declare("config", Some("NONE")).await;
-
-    let is_decided = |config: &Snapshot| config.is("Ready") || config.reason() == "WaitingForConfig";
-    let config = stage.until("SubjectConfig", "orders", "decided", TIMEOUT, is_decided).await;
-    assert!(config.message().contains("may not list ClusterSchemaRegistries"), "{config}");
-    assert_eq!(levels.level().await, "BACKWARD");
-
-    // With that release's CRDs, no rules can exist.
-    world.kill_operator().await;
-    let added_kinds = ["clusterschemaregistries.schemaregistrar.dev", "schemaconsumers.schemaregistrar.dev"];
-    server.kubectl(&[&["delete", "crd"], &added_kinds[..]].concat(), "").await.ok();
-    apply_released(&["templates/crds/*"]).await;
-    world.restart_operator_with(&[], &[]).await;
-    stage.until_config_is("orders", "True", "InSync").await;
-    assert_eq!(levels.level().await, "NONE");
-    // With that role, it would keep making forbidden requests after they are excused.
-    world.kill_operator().await;
-    // The clean-up at the end deletes resources of every kind.
-    server
-        .kubectl(
-            &["apply", "--server-side", "--force-conflicts", "-f", concat!(env!("CARGO_MANIFEST_DIR"), "/crds")],
-            "",
-        )
-        .await
-        .ok();
-    chart::definitions_are_served(server).await;
-    world.excuse_forbidden();
-    levels.stage.end_without_vetting().await;
 }
 
 #[tokio::test]

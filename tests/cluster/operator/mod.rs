@@ -54,6 +54,7 @@ mod tenants;
 mod terminating_namespaces;
 mod unfinished_writes;
 mod unknown_answers;
+mod unlisted_kinds;
 mod unusable_registries;
 mod upgrade;
 mod version_lookup;

@@ -161,18 +161,3 @@ async fn mode_that_arrives_after_its_revert_is_reset_or_reported(
     }
     levels.stage.end().await;
 }
-
-#[tokio::test]
-async fn edits_and_a_late_mode_work_with_crds_whose_entries_have_no_settings() {
-    let world = World::with_crds_of("2c68fc68", "record-old-crds").await;
-    let levels = Levels::new(&world, "record-old-crds", Flavour::Confluent, true).await;
-
-    store_a_reverted_mode(&levels, "SubjectConfig", "orders").await;
-
-    until_writable(&levels).await;
-    // Without its settings, such an entry would stand for a removed level.
-    for config in levels.stage.record.history("SubjectConfig", "orders") {
-        assert!(config.object["status"]["unansweredWrites"][0].is_null(), "{config}");
-    }
-    levels.stage.end().await;
-}

@@ -198,48 +198,6 @@ async fn selector_that_omits_the_primary_pods_of_flagger_gets_a_warning() {
 }
 
 #[tokio::test]
-async fn rollout_works_without_repeated_writes_if_the_crd_drops_the_newer_fields() {
-    let (world, fake) = (World::lease_and_discard("rollout-released").await, Fake::start(Flavour::Confluent).await);
-    let record = "/spec/versions/0/schema/openAPIV3Schema/properties/status/properties/rollout/properties";
-    let removals = ["schemas", "earlierPods"].map(|field| json!({"op": "remove", "path": format!("{record}/{field}")}));
-    let patch = format!("--patch={}", json!(removals));
-    world
-        .server
-        .kubectl(&["patch", "crd", "schemaconsumers.schemaregistrar.dev", "--type=json", &patch], "")
-        .await
-        .ok();
-    let stage = Stage::bare(&world, "rollout-released", &fake.url()).await;
-    stage.connect_and_wait(json!({})).await;
-    stage.register("orders", &order(ORIGINAL), 1).await;
-    stage.run_pod("old", "invoicing", "1").await;
-    stage.apply(&with_spec(invoicing(&stage, READS_NEW_NAME, "2"), pods_of("invoicing", "2", 1))).await;
-    until_rollout_is(&stage, "RolloutPending").await;
-    let requests = |resource: &str| {
-        world
-            .asked_by_operator()
-            .iter()
-            .filter(|entry| format!("{}/{}", entry.resource, entry.subresource).starts_with(resource))
-            .count()
-    };
-    let pass_polls = async || {
-        let enough = requests("pods") + 2;
-        until("two lists of the pods", TIMEOUT, async || (requests("pods") >= enough).then_some(()).ok_or("fewer"))
-            .await;
-    };
-    pass_polls().await;
-    let before = requests("schemaconsumers/status");
-    assert!(before > 0);
-
-    pass_polls().await;
-
-    assert_eq!(requests("schemaconsumers/status"), before);
-    stage.run_pod("new", "invoicing", "2").await;
-    stage.delete_pod("old").await;
-    stage.register("orders", &order(RENAMED), 2).await;
-    stage.end().await;
-}
-
-#[tokio::test]
 async fn without_a_new_label_only_pods_from_after_the_edit_count() {
     let (stage, _fake) = running("rollout-same-label").await;
     hold_rename(&stage).await;

@@ -16,14 +16,20 @@ async fn crash_and_edit(stage: &Stage<'_>, fake: &Fake) {
         async || (stage.registry.versions(&stage.subject("orders")).await == [1, 2]).then_some(()).ok_or("not yet");
     until("version 2", TIMEOUT, is_stored).await;
     stage.world.kill_operator().await;
+    // Release 0.6.0 stored no such record.
+    stage
+        .kubectl(
+            r#"patch rschema orders --subresource=status --type=merge --patch={"status":{"unansweredWrites":null}}"#,
+        )
+        .await;
     fake.heal();
     stage.apply(&stage.schema("orders", WITH_CURRENCY_FIXED)).await;
     stage.world.start_operator_again().await;
 }
 
 #[tokio::test]
-async fn crds_without_a_record_leave_a_version_from_before_a_crash_recognised_or_possibly_own() {
-    let world = World::with_crds_of("0176c93d", "own-write").await;
+async fn status_without_a_record_leaves_a_version_from_before_a_crash_recognised_or_possibly_own() {
+    let world = World::lease("own-write").await;
     for (namespace, was_reported) in [("reported", true), ("unreported", false)] {
         let fake = Fake::start(Flavour::Confluent).await;
         let stage = Stage::bare(&world, namespace, &fake.url()).await;

@@ -22,9 +22,6 @@ use crate::fixture::shell::bash;
 
 const GUIDE: &str = include_str!("../../../docs/guides/pipeline.md");
 const SCRIPT: &str = include_str!("../../../examples/ci/apply.sh");
-/// Users have copies of this one. It does not check its record, or the branch.
-const RELEASED_SCRIPT: &str = include_str!("pipelines-0.5.0.sh");
-const RELEASED_JOB: &str = "sh ci/released.sh";
 const EMPTY_COMMIT: &str = "git -c user.name=ci -c user.email=ci@example.com commit -q --allow-empty -m empty";
 
 /// What follows the merge of a pull request.
@@ -45,11 +42,24 @@ enum Event {
     SharedRef,
 }
 
-const EVENTS: [Event; 10] = {
+const EVENTS: [Event; 13] = {
     use Event::*;
-    [Run, DroppedRun, DroppedRun, DroppedRun, CancelledRun, OldRun, OldRun, Revert, Hotfix, RepeatedHotfix]
+    [
+        Run,
+        DroppedRun,
+        DroppedRun,
+        DroppedRun,
+        CancelledRun,
+        OldRun,
+        OldRun,
+        Revert,
+        Hotfix,
+        RepeatedHotfix,
+        FeatureBranch,
+        LostVersion,
+        SharedRef,
+    ]
 };
-const EVENTS_THAT_THE_RELEASED_SCRIPT_MISSES: [Event; 3] = [Event::FeatureBranch, Event::LostVersion, Event::SharedRef];
 
 /// The optional fields of each subject.
 type Schemas = BTreeMap<String, Vec<u32>>;
@@ -248,9 +258,6 @@ impl Pipeline {
 
     async fn play_every_event(&mut self) {
         let mut events = EVENTS.to_vec();
-        if self.job != RELEASED_JOB {
-            events.extend(EVENTS_THAT_THE_RELEASED_SCRIPT_MISSES);
-        }
         self.random.shuffle(&mut events);
         for event in events {
             println!("{event:?}");
@@ -314,7 +321,6 @@ fn text(fields: &[u32]) -> String {
 #[case::github(1, job_in_guide(".github/workflows/schemas.yaml", "/jobs/apply/steps/1/run"))]
 #[case::gitlab(2, job_in_guide(".gitlab-ci.yml", "/apply-schemas/script/0"))]
 #[case::action(3, script_in("action.yml", "/runs/steps/4/run"))]
-#[case::released_script(4, RELEASED_JOB.to_owned())]
 #[tokio::test]
 async fn newest_run_succeeds_unless_its_record_is_false(#[case] case: u64, #[case] job: String) {
     let seed = std::env::var("PROPERTY_SEED").map_or(0, |seed| seed.parse().expect("a number")) + case;
@@ -336,7 +342,6 @@ async fn newest_run_succeeds_unless_its_record_is_false(#[case] case: u64, #[cas
         .await
         .ok();
     pipeline.workspace.write("ci/apply.sh", SCRIPT);
-    pipeline.workspace.write("ci/released.sh", RELEASED_SCRIPT);
     let project = Preset::alternating(seed).project_file("include: [schemas]\ncompatibility: FULL_TRANSITIVE\n");
     pipeline.workspace.write("registrar.yaml", project);
     pipeline.commit(&pipeline.schemas);

@@ -48,30 +48,3 @@ async fn a_restart_reads_in_bulk_and_still_finds_drift() {
     site.until("s7", "Drifted").await;
     assert!(site.fake.log().len() < 40, "{:?}", site.fake.routes());
 }
-
-#[tokio::test]
-async fn upgrade_replaces_a_pod_without_leader_election_before_adding_a_replica() {
-    let site = Site::new("upgrade", &["--set=replicaCount=1", "--server-side=false"]).await;
-    let released = json!([{"op": "replace", "path": "/spec/template/spec/containers/0/args", "value": ["run"]}]);
-    site.kubectl(&format!("patch deployment schema-registrar --type=json -p={released}"), "").await.ok();
-    let chart = format!("{}/charts/schema-registrar", crate::operations::site::ROOT);
-    for expected in ["1Recreate", "2RollingUpdate"] {
-        site.api
-            .helm(&[
-                "upgrade",
-                "schema-registrar",
-                &chart,
-                "-n",
-                site.name,
-                "--set=crds.enabled=false,strategy=RollingUpdate",
-            ])
-            .await
-            .ok();
-        assert_eq!(
-            site.kubectl("get deployment schema-registrar -ojsonpath={.spec.replicas}{.spec.strategy.type}", "")
-                .await
-                .ok(),
-            expected
-        );
-    }
-}

@@ -34,6 +34,50 @@ async fn deleted_watched_namespace_is_reported_and_the_others_still_reconcile() 
 }
 
 #[tokio::test]
+async fn watched_namespace_that_is_deleted_later_stops_no_other() {
+    let (site, both) = site_with("outliving", "deleted").await;
+    let operator = site.start(&["--namespaced", &both]).await;
+
+    site.kubectl("delete namespace deleted --timeout=150s", "").await.ok();
+
+    until_metric(&operator, "namespace_forbidden{namespace=\"deleted\"}", 1.0).await;
+    site.apply("a", "id:int").await;
+    site.until("a", "InSync").await;
+}
+
+/// Such a namespace still has its resources, and one of its consumers could hold a change in another namespace.
+#[tokio::test]
+async fn role_that_lacks_one_kind_in_one_namespace_stops_every_write() {
+    let (site, both) = site_with("waiting", "outdated").await;
+    let _operator = site.start(&["--namespaced", &both]).await;
+    let role = site.kubectl("get role --output=name -n outdated", "").await.ok();
+    let list = async |kinds: &[&str]| {
+        let patch = json!([{"op": "replace", "path": "/rules/0/resources", "value": kinds}]);
+        site.kubectl(&format!("patch {} -n outdated --type=json -p={patch}", role.trim()), "").await.ok();
+    };
+    list(&["schemaregistries", "schemas", "subjectconfigs"]).await;
+    let until_warned = async |name: &str| {
+        until(&format!("a warning on {name}"), TIMEOUT, async || {
+            let events =
+                site.kubectl(&format!("get events --field-selector=involvedObject.name={name}"), "").await.ok();
+            events
+                .contains(r#"may not list the kind SchemaConsumer in namespace "outdated""#)
+                .then_some(())
+                .ok_or(events)
+        })
+        .await
+    };
+    until_warned("default").await;
+
+    site.apply("a", "id:int").await;
+
+    until_warned("a").await;
+    assert_eq!(site.fake.backup().live("a").count(), 0);
+    list(&["schemaconsumers", "schemaregistries", "schemas", "subjectconfigs"]).await;
+    site.until("a", "InSync").await;
+}
+
+#[tokio::test]
 async fn owner_in_a_namespace_that_cannot_be_listed_keeps_its_subject() {
     let (site, both) = site_with("rival", "unlisted").await;
     let in_unlisted = async |line: &str, stdin: &str| site.kubectl(&format!("{line} -n unlisted"), stdin).await.ok();

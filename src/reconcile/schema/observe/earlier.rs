@@ -26,7 +26,7 @@ pub fn is_accepted_text(
             satisfies(subject, declared, &accepted.references)
                 && with_references(form.clone(), subject, &accepted.references).has_fingerprint(&accepted.fingerprint)
         }
-        // Earlier releases and their CRDs have no such record.
+        // A stored status may be from before this record.
         None => {
             let reasons = [Reason::EarlierVersion, Reason::AwaitingReadback, Reason::VersionMissing];
             !is_edited && reasons.into_iter().any(|reason| has_reason(&status.conditions, reason))

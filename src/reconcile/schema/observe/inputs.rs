@@ -195,7 +195,7 @@ pub async fn observe(
     (observed, valid_spec)
 }
 
-/// Whether a status has a final result for another resourceVersion of the ConfigMap. Older CRDs drop that field.
+/// Whether a status has a final result for another resourceVersion of the ConfigMap.
 fn has_result_for_other_content(status: &SchemaStatus, config_map_version: Option<&String>) -> bool {
     let is_outdated = status.config_map_version.as_ref().is_some_and(|reported| Some(reported) != config_map_version);
     is_outdated && find_condition(&status.conditions, condition::RECONCILING).is_none()

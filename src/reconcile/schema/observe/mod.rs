@@ -108,7 +108,6 @@ pub async fn observe(
         override_denied: overrides::denial(schema, &target.session)
             .or_else(|| Some(state.override_pause.as_ref()?.failure())),
         consumer_count: env.consumers(&consumers::producer(schema, &target.subject, &target.session)).len(),
-        hides_consumers: env.resources.hides_consumers(),
         may_hide_subjects: target.session.connection.absence_may_be_a_denial(),
     }));
 

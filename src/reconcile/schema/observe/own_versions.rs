@@ -66,7 +66,7 @@ async fn sent_in_another_spelling(
     Ok(None)
 }
 
-/// Status has no entry for a version if its answer arrived, or if the CRDs lack that field.
+/// Status has no entry for a version if its answer arrived, or if the status is from before that record.
 async fn sent_before_a_crash(
     baseline: &Baseline<'_>,
     latest: &Stored,

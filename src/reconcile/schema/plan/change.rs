@@ -169,7 +169,7 @@ fn failing(observed: &Observed, _: Change) -> Option<Plan> {
 /// The engine runs before any write. A first version skips it, unless consumers may still read deleted versions.
 pub fn evaluate_first(observed: &Observed, change: Change) -> Option<Plan> {
     let consumers = &observed.consumers;
-    let may_have_consumers = consumers.count > Some(0) || consumers.are_hidden || consumers.has_recorded_hold;
+    let may_have_consumers = consumers.count > Some(0) || consumers.has_recorded_hold;
     let is_needed = change != Change::First || (observed.is_pending() && may_have_consumers);
     let is_due = is_needed && observed.judged.is_none() && observed.answer.is_none();
     is_due.then_some(Plan::Act(Step::Judge(change)))
@@ -210,14 +210,14 @@ fn check_before_consumers(observed: &Observed, change: Change) -> Option<Plan> {
     let is_unanalysed = observed.consumers.blocking().any(|affected| affected.gap() == Some(Gap::OF_CHANGE));
     let is_undecided = is_unanalysed || observed.judged.as_ref()?.answer != EngineAnswer::Compatible;
     let needs_check =
-        observed.consumers.may_hold() && is_undecided && observed.answer.is_none() && !observed.has_planned_level();
+        observed.consumers.holds_change() && is_undecided && observed.answer.is_none() && !observed.has_planned_level();
     needs_check.then_some(Plan::Act(Step::Check(change)))
 }
 
 /// The change breaks a blocking consumer, or may break one that is not evaluated. `spec.override` bypasses both, once
 /// status records that.
 fn held_by_consumers(observed: &Observed, _: Change) -> Option<Plan> {
-    if !(observed.consumers.may_hold() && passes_so_far(observed)) {
+    if !(observed.consumers.holds_change() && passes_so_far(observed)) {
         return None;
     }
     if !(observed.is_overridden() && observed.is_pending()) {

@@ -111,7 +111,7 @@ fn unreadable_by_latest(observed: &Observed, promotion: Plan) -> Option<Plan> {
 }
 
 fn breaks_consumers(observed: &Observed, _: Change) -> Option<Plan> {
-    let is_held = observed.consumers.may_hold() && !is_overridden(observed);
+    let is_held = observed.consumers.holds_change() && !is_overridden(observed);
     is_held.then(|| after_grace(observed, hold(observed)))
 }
 

@@ -61,7 +61,7 @@ pub fn alternates(observed: &Observed, names: &MessageNames, version: i64) -> Op
 pub fn offer(observed: &Observed) -> &'static str {
     let Some(found) = observed.earlier_match() else { return "" };
     let passes = found.is_readable_by_latest || observed.judged_level() == Some(Level::None);
-    if passes && !observed.accepts_earlier_versions() && !observed.consumers.may_hold() {
+    if passes && !observed.accepts_earlier_versions() && !observed.consumers.holds_change() {
         "; if this is a revert, set spec.readyWhen: Registered to accept the earlier version"
     } else {
         ""

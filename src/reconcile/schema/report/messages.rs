@@ -10,7 +10,6 @@ use crate::api::{Level, ManagedKind, Mode, Reason, SchemaType};
 use crate::reconcile::common::messages::{paused_message, subject_conflict_message};
 use crate::reconcile::common::missing_registry;
 use crate::reconcile::connection::CHECK_ACCESS;
-use crate::reconcile::consumer::fault::hidden_consumers;
 use crate::reconcile::one_line;
 use crate::reconcile::schema::{Blocked, Change, InSync, Observed, Plan, Refused, Step, Wait};
 use crate::reconcile::unanswered::{Content, MAY_ARRIVE};
@@ -188,8 +187,9 @@ fn waiting(observed: &Observed, names: &MessageNames, wait: &Wait) -> String {
             "the registry no longer returns the latest version of subject {subject}; confirming that before any change"
         ),
         Wait::Config => format!("waiting for the SubjectConfig of subject {subject} to be applied"),
-        Wait::Consumers => consumers::first_of(observed.consumers.blocking(), /* is_registered */ false)
-            .unwrap_or_else(|| format!("{}; nothing was written", hidden_consumers().message)),
+        Wait::Consumers => {
+            consumers::first_of(observed.consumers.blocking(), /* is_registered */ false).unwrap_or_default()
+        }
         Wait::Grace { .. } => format!("the registry rejects this schema for subject {subject}; checking once more"),
         Wait::NewText => format!("the ConfigMap has a new text; checking the change to subject {subject}"),
         Wait::FollowedEdit { schema } => {

@@ -25,7 +25,7 @@ pub fn compatible_with_offer(observed: &Observed, plan: &Plan, offer: &str) -> S
     let breaks_consumers = observed.consumers.blocking().any(AffectedConsumer::is_broken);
     let also = if breaks_consumers {
         ", and it breaks consumers"
-    } else if observed.consumers.may_hold() {
+    } else if observed.consumers.holds_change() {
         ", and it may break consumers"
     } else {
         ""

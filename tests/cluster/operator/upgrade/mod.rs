@@ -9,7 +9,6 @@ use test_support::fake::{Fake, Flavour};
 use test_support::harness::{TIMEOUT, until};
 
 use crate::fixture::judge::engine;
-use crate::fixture::orders::{V1, WITH_COUPON, WITH_CURRENCY_FIXED};
 use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::Stage;
 use crate::fixture::world::World;
@@ -115,24 +114,4 @@ async fn use_the_old_override_block(stage: &Stage<'_>, old: &Value) {
         stage.patch("Schema", names(old).1, json!({"spec": block})).await;
         assert_eq!(stage.until_version(names(old).1, 2).await.object["status"]["override"]["version"], 2);
     }
-}
-
-#[tokio::test]
-async fn data_contracts_work_with_a_crd_that_lacks_declared_entries() {
-    let (world, fake) = (World::lease_and_discard("old-definitions").await, Fake::start(Flavour::Confluent).await);
-    let field = "/spec/versions/0/schema/openAPIV3Schema/properties/status/properties/declaredEntries";
-    let patch = format!("--patch={}", json!([{"op": "remove", "path": field}]));
-    world.server.kubectl(&["patch", "crd", "schemas.schemaregistrar.dev", "--type=json", &patch], "").await.ok();
-    let stage = Stage::bare(&world, "old-definitions", &fake.url()).await;
-    stage.connect(json!({})).await;
-    let (subject, tags) = (stage.subject("orders"), json!({"Order": ["PII"], "Order.id": ["KEY"]}));
-    stage.registry.post(&subject, json!({"schema": V1, "metadata": {"tags": tags}})).await.ok();
-
-    for (text, version) in [(V1, 1), (WITH_COUPON, 2), (WITH_CURRENCY_FIXED, 3)] {
-        stage.apply_schema("orders", text, json!({"metadata": {"tags": {"Order.id": ["KEY"]}}})).await;
-
-        assert!(stage.until_version("orders", version).await.object["status"]["declaredEntries"].is_null());
-        assert_eq!(stage.registry.version(&subject, version).await.unwrap()["metadata"]["tags"], tags);
-    }
-    stage.end_without_vetting().await;
 }
