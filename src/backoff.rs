@@ -2,8 +2,6 @@
 
 use std::time::Duration;
 
-use backon::{BackoffBuilder, ExponentialBuilder};
-
 /// A delay that doubles from `first` up to `longest`.
 pub struct Backoff {
     pub first: Duration,
@@ -15,9 +13,7 @@ pub struct Backoff {
 impl Backoff {
     /// The delay after `retries` earlier retries. `random` is between 0 and 1.
     pub fn delay(&self, retries: u32, random: f64) -> Duration {
-        let delays =
-            ExponentialBuilder::new().with_min_delay(self.first).with_max_delay(self.longest).with_max_times(32);
-        let full = delays.build().nth(retries as usize).unwrap_or(self.longest);
+        let full = self.first.saturating_mul(2_u32.saturating_pow(retries)).min(self.longest);
         full.mul_f64(1.0 - self.jitter * random.clamp(0.0, 1.0))
     }
 }

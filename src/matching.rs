@@ -76,17 +76,7 @@ pub fn relative_to<'a>(context: Option<&str>, subject: &'a str) -> Option<&'a st
 /// Whether a pattern matches a subject. A wildcard matches outside `context` only if the pattern names a context.
 pub fn matches_subject(pattern: &str, context: Option<&str>, subject: &str) -> bool {
     let name = if Subject::has_context_prefix(pattern) { Some(subject) } else { relative_to(context, subject) };
-    name.is_some_and(|name| matches_glob(pattern, name))
-}
-
-/// Decides the usual patterns without compiling them, which would allocate.
-fn matches_glob(pattern: &str, name: &str) -> bool {
-    let wildcard = |byte: u8| matches!(byte, b'*' | b'?');
-    let (Some(first), Some(last)) = (pattern.bytes().position(wildcard), pattern.bytes().rposition(wildcard)) else {
-        return pattern == name;
-    };
-    let middle = name.strip_prefix(&pattern[..first]).and_then(|rest| rest.strip_suffix(&pattern[last + 1..]));
-    middle.is_some_and(|middle| &pattern[first..=last] == "*" || WildMatch::new(&pattern[first..=last]).matches(middle))
+    name.is_some_and(|name| WildMatch::new(pattern).matches(name))
 }
 
 /// Whether a text has a name, and not only a longer one that contains it.
@@ -100,18 +90,4 @@ pub fn has_word(text: &str, name: &str) -> bool {
 /// Whether `spec.transientSubjects` matches a subject.
 pub fn is_transient(spec: &SchemaRegistrySpec, subject: &str) -> bool {
     spec.transient_subjects.iter().any(|pattern| matches_subject(pattern, spec.context.as_deref(), subject))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn shortcut_agrees_with_the_library() {
-        for pattern in ["", "*", "a", "a*", "*a", "a*a", "a?a", "*a*", "a*b*a", "é?"] {
-            for name in ["", "a", "aa", "aba", "abba", "b", "éé"] {
-                assert_eq!(matches_glob(pattern, name), WildMatch::new(pattern).matches(name), "{pattern} {name}");
-            }
-        }
-    }
 }

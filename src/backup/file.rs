@@ -5,6 +5,7 @@ use std::collections::HashSet;
 use std::io::{self, BufRead, BufReader, Read, Write};
 use std::sync::Arc;
 
+use encoding_rs_io::DecodeReaderBytesBuilder;
 use flate2::Compression;
 use flate2::bufread::MultiGzDecoder;
 use flate2::write::GzEncoder;
@@ -27,7 +28,6 @@ const MAX_UNPACKED_BYTES: usize = 512 << 20;
 const MAX_LINE_BYTES: usize = 8 << 20;
 
 const GZIP_MAGIC: [u8; 2] = [0x1f, 0x8b];
-const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
 
 #[derive(Serialize, Deserialize)]
 #[serde(tag = "type", rename_all = "camelCase", rename_all_fields = "camelCase")]
@@ -55,8 +55,6 @@ pub enum FileError {
     Empty,
     #[error("is not a backup of schema-registrar; name a file that \"schema-registrar backup\" wrote")]
     NotABackup,
-    #[error("is UTF-16 text, and a backup is compressed or UTF-8; use the original file")]
-    Utf16,
     #[error("has format version {0}, and this release reads version {FORMAT_VERSION}; use a newer schema-registrar")]
     Newer(u64),
     #[error("is truncated; use another copy or an older backup")]
@@ -121,7 +119,7 @@ impl Encoder {
 }
 
 fn hexadecimal(hash: &Sha256) -> String {
-    hash.clone().finalize().iter().map(|byte| format!("{byte:02x}")).collect()
+    hex::encode(hash.clone().finalize())
 }
 
 pub fn decode(bytes: &[u8]) -> Result<Contents, FileError> {
@@ -212,11 +210,13 @@ struct NonBlankLines<'a> {
 
 impl<'a> NonBlankLines<'a> {
     fn new(bytes: &'a [u8]) -> Result<Self, FileError> {
-        let input: Box<dyn BufRead> = match bytes {
-            _ if bytes.len() > MAX_FILE_BYTES => return Err(FileError::TooLarge),
-            _ if bytes.starts_with(&GZIP_MAGIC) => Box::new(BufReader::new(MultiGzDecoder::new(bytes))),
-            [0xff, 0xfe, ..] | [0xfe, 0xff, ..] => return Err(FileError::Utf16),
-            _ => Box::new(bytes.strip_prefix(BYTE_ORDER_MARK).unwrap_or(bytes)),
+        if bytes.len() > MAX_FILE_BYTES {
+            return Err(FileError::TooLarge);
+        }
+        let input: Box<dyn BufRead> = if bytes.starts_with(&GZIP_MAGIC) {
+            Box::new(BufReader::new(MultiGzDecoder::new(bytes)))
+        } else {
+            Box::new(BufReader::new(DecodeReaderBytesBuilder::new().utf8_passthru(true).strip_bom(true).build(bytes)))
         };
         Ok(NonBlankLines { input, line: Vec::new(), number: 0, unpacked: 0 })
     }

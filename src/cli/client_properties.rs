@@ -16,7 +16,6 @@ use super::secret_path::existing;
 use crate::registry::credentials::RESERVED_HEADERS;
 use crate::repository::error::CommandError;
 use crate::repository::formats::source::read_bytes;
-use crate::schema::encoding::decode;
 
 /// Confluent's clients accept each registry setting with this prefix.
 const PREFIX: &str = "schema.registry.";
@@ -67,11 +66,9 @@ impl ClientProperties {
         if bytes.len() as u64 > MAX_SIZE {
             return Err("it is larger than the limit of 1 MiB".to_owned());
         }
-        // Editors save UTF-8 or UTF-16, while Java's own encoding is Latin-1.
-        let text = decode(&bytes).unwrap_or_else(|| bytes.iter().copied().map(char::from).collect());
-
         let mut values = HashMap::new();
-        let mut reader = java_properties::PropertiesIter::new_with_encoding(text.as_bytes(), encoding_rs::UTF_8);
+        // Latin-1, as in Java, so that a password means the same to both. A byte order mark selects another encoding.
+        let mut reader = java_properties::PropertiesIter::new(&bytes[..]);
         if let Err(error) = reader.read_into(|key, value| _ = values.insert(key, value)) {
             return Err(format!(
                 "line {} is not a valid property; check its backslashes",

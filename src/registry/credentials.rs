@@ -12,6 +12,7 @@ use super::oauth::{ClientCredentials, ClientLogin};
 use super::tls::{self, PemError};
 use super::token::RenewedToken;
 use crate::api::{BasicAuth, BearerAuth, CREDENTIALS_LABEL, DataKind, Header, OAuth2, SchemaRegistrySpec, Tls};
+use crate::schema::encoding::decode;
 
 /// Headers that frame the request.
 pub const RESERVED_HEADERS: [&str; 6] =
@@ -237,7 +238,7 @@ impl<'a> Builder<'a> {
             let at = Location { kind: ca.kind, name: ca.name.clone(), key: ca.key.clone() };
             let object = self.object(&at).filter(|object| object.data.contains_key(&ca.key));
             let object = object.ok_or_else(|| CredentialsError::CaNotFound(at.clone()))?;
-            self.credentials.tls.ca = tls::certificates(text(object, &at)?).map_err(invalid(at))?;
+            self.credentials.tls.ca = tls::certificates(&text(object, &at)?).map_err(invalid(at))?;
         }
         if let Some(secret) = &spec.client_certificate_ref {
             let chain = Location::secret(&secret.name, secret.certificate_key.as_deref().unwrap_or("tls.crt"));
@@ -246,8 +247,8 @@ impl<'a> Builder<'a> {
                 Err(CredentialsError::MissingKey(at)) if !at.is_flag() => Err(CredentialsError::MissingTlsKey(at)),
                 result => result,
             };
-            let chain = tls::certificates(read(&chain)?).map_err(invalid(chain))?;
-            self.credentials.tls.identity = Some(tls::identity(chain, read(&key)?).map_err(invalid(key))?);
+            let chain = tls::certificates(&read(&chain)?).map_err(invalid(chain))?;
+            self.credentials.tls.identity = Some(tls::identity(chain, &read(&key)?).map_err(invalid(key))?);
         }
         let server_name = spec.server_name.clone().map(TryInto::try_into).transpose();
         self.credentials.tls.server_name = server_name.map_err(|_| CredentialsError::ServerName)?;
@@ -262,14 +263,14 @@ impl<'a> Builder<'a> {
         if value.contains(char::is_control) {
             return Err(CredentialsError::ControlCharacter(at));
         }
-        self.credentials.secrets.push(value.to_owned());
+        self.credentials.secrets.push(value.clone());
         if !at.is_flag() {
             self.credentials.secret_names.insert(at.name);
         }
-        Ok(value.to_owned())
+        Ok(value)
     }
 
-    fn secret(&self, at: &Location) -> Result<&'a str, CredentialsError> {
+    fn secret(&self, at: &Location) -> Result<String, CredentialsError> {
         let object = self.object(at).filter(|object| object.is_labelled);
         text(object.ok_or_else(|| CredentialsError::SecretNotFound(at.name.clone()))?, at)
     }
@@ -280,12 +281,12 @@ impl<'a> Builder<'a> {
 }
 
 /// A value without the byte order mark and final newline that `--from-file` and `echo | base64` leave in it.
-fn text<'a>(object: &'a CredentialData, at: &Location) -> Result<&'a str, CredentialsError> {
+fn text(object: &CredentialData, at: &Location) -> Result<String, CredentialsError> {
     let bytes = object.data.get(&at.key).map(Vec::as_slice).unwrap_or_default();
-    let text = str::from_utf8(bytes).map_err(|_| CredentialsError::NotText(at.clone()))?;
-    match text.trim_start_matches('\u{feff}').trim_end_matches(['\r', '\n']) {
+    let text = decode(bytes).ok_or_else(|| CredentialsError::NotText(at.clone()))?;
+    match text.trim_end_matches('\n') {
         "" => Err(CredentialsError::MissingKey(at.clone())),
-        text => Ok(text),
+        text => Ok(text.to_owned()),
     }
 }
 

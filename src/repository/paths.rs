@@ -11,15 +11,7 @@ pub fn current_directory() -> &'static Path {
 
 /// Removes `.` and `..`.
 pub fn normalize(path: &Path) -> PathBuf {
-    let mut clean = PathBuf::new();
-    for part in path.components().filter(|part| *part != Component::CurDir) {
-        if part == Component::ParentDir && clean.file_name().is_some() {
-            clean.pop();
-        } else {
-            clean.push(part);
-        }
-    }
-    clean
+    path_clean::clean(path)
 }
 
 pub fn absolute(path: &Path) -> PathBuf {

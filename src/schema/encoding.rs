@@ -1,18 +1,27 @@
-//! Decodes a text file as editors and shells save it.
+//! Turns bytes into text, as editors and shells save it.
 
-/// Decodes UTF-8, or UTF-16 with a byte order mark. Drops the mark and converts line ends to LF.
-pub fn decode(bytes: &[u8]) -> Option<String> {
-    let text = match bytes {
-        [0xff, 0xfe, rest @ ..] => utf16(rest, u16::from_le_bytes)?,
-        [0xfe, 0xff, rest @ ..] => utf16(rest, u16::from_be_bytes)?,
-        _ => str::from_utf8(bytes).ok()?.to_owned(),
-    };
-    Some(text.trim_start_matches('\u{feff}').replace("\r\n", "\n").replace('\r', "\n"))
+use std::borrow::Cow;
+
+/// UTF-8, or UTF-16 with a byte order mark, and whether invalid bytes had to be replaced.
+fn decode_with_replacement(bytes: &[u8]) -> (Cow<'_, str>, bool) {
+    let (text, _encoding, has_errors) = encoding_rs::UTF_8.decode(bytes);
+    (text, has_errors)
 }
 
-fn utf16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Option<String> {
-    let (pairs, []) = bytes.as_chunks() else { return None };
-    char::decode_utf16(pairs.iter().copied().map(unit)).collect::<Result<_, _>>().ok()
+/// The text of a file, without a byte order mark, and with LF as its line ends. None if it is not text.
+pub fn decode(bytes: &[u8]) -> Option<String> {
+    let (text, has_errors) = decode_with_replacement(bytes);
+    (!has_errors).then(|| without_mark(&text).replace("\r\n", "\n").replace('\r', "\n"))
+}
+
+/// For a search in a file that may be cut off, or may not be text at all. Keeps the line ends.
+pub fn decode_lossy(bytes: &[u8]) -> Cow<'_, str> {
+    decode_with_replacement(bytes).0
+}
+
+/// A text in a resource. A tool that has copied it from a file, such as Helm, has kept that file's byte order mark.
+pub fn without_mark(text: &str) -> &str {
+    text.trim_start_matches('\u{feff}')
 }
 
 #[cfg(test)]

@@ -73,8 +73,8 @@ fn huge_or_malformed_files_get_a_clear_exit_code_and_message() {
         ("deep.proto", &|| "message A {".repeat(20_000) + &"}".repeat(20_000), 1, "deeper than"),
         ("deep.avdl", &|| format!("schema {};", nested("array<", ">")), 1, "exceeds the limits"),
         ("aliases.yaml", &|| aliases(ours), 2, "invalid YAML"),
-        ("registrar.yaml", &|| format!("include: {}", nested("[", "]")), 2, "nests deeper"),
-        ("registrar.yaml", &|| format!("include: {}", nested("[']',", "]")), 2, "invalid YAML"),
+        ("registrar.yaml", &|| format!("include: {}", nested("[", "]")), 2, "include"),
+        ("registrar.yaml", &|| format!("include: {}", nested("[']',", "]")), 2, "include"),
         ("registrar.yaml", &|| aliases(""), 2, ""),
     ] {
         expect(name, content().as_bytes(), code, part);

@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use rustls::pki_types::CertificateDer;
 
 use crate::registry::tls::{self, PemError};
+use crate::schema::encoding::{decode_lossy, without_mark};
 
 /// Further certificates to trust, as PEM text.
 const CA_KEY: &str = "ca.crt";
@@ -86,7 +87,7 @@ impl Identity {
             Identity::Keys(keys) => keys.get(name)?.clone(),
             Identity::Own => std::env::var(name).ok()?,
         };
-        Some(value.trim_start_matches('\u{feff}').trim().to_owned()).filter(|value| !value.is_empty())
+        Some(without_mark(&value).trim().to_owned()).filter(|value| !value.is_empty())
     }
 
     /// The keys that are set, by the names of the library's options.
@@ -122,11 +123,9 @@ impl Identity {
             if is_no_file(&path) {
                 return Err(KeyError::NotAPath(CA_FILE_VARIABLE));
             }
-            let text = std::fs::read_to_string(&path).map_err(|error| format!("cannot be read: {error}"));
-            let parse = |text: String| {
-                tls::certificates(text.trim_start_matches('\u{feff}')).map_err(|error| error.to_string())
-            };
-            all.extend(text.and_then(parse).map_err(|why| KeyError::CaFile { path, why })?);
+            let bytes = std::fs::read(&path).map_err(|error| format!("cannot be read: {error}"));
+            let parse = |bytes: Vec<u8>| tls::certificates(&decode_lossy(&bytes)).map_err(|error| error.to_string());
+            all.extend(bytes.and_then(parse).map_err(|why| KeyError::CaFile { path, why })?);
         }
         Ok(all)
     }

@@ -1,5 +1,7 @@
 //! Writes resources to files.
 
+use std::fs::File;
+use std::io::Write;
 use std::path::Path;
 
 use serde_json::Value;
@@ -7,6 +9,7 @@ use serde_json::Value;
 use super::escape_controls_in_json;
 use crate::repository::error::CommandError;
 use crate::repository::formats::source::read_text;
+use crate::repository::paths;
 
 /// YAML that is read back as the same value; otherwise JSON, which is YAML too.
 pub fn to_lossless_yaml(resource: &Value) -> String {
@@ -22,7 +25,7 @@ pub fn to_lossless_yaml(resource: &Value) -> String {
 
 /// The content of a file, whatever line endings git gave it. None if it does not exist.
 pub fn read_existing_file(path: &Path) -> Option<String> {
-    path.symlink_metadata().ok().map(|_| read_text(path, 8).unwrap_or_default().replace("\r\n", "\n"))
+    path.symlink_metadata().ok().map(|_| read_text(path, 8).unwrap_or_default())
 }
 
 /// Renders an HTML template into a file. Refuses to overwrite a file that is not such a page.
@@ -38,14 +41,14 @@ pub fn write_page(path: &Path, template: &str, data: &impl serde::Serialize) -> 
 
 /// Replaces a file atomically.
 pub fn write_atomically(path: &Path, text: &str) -> Result<(), CommandError> {
-    let temporary = path.with_extension(format!("tmp{}", std::process::id()));
-    let written = path
-        .parent()
-        .map_or(Ok(()), std::fs::create_dir_all)
-        .and_then(|()| std::fs::write(&temporary, text))
-        .and_then(|()| std::fs::rename(&temporary, path));
-    written.map_err(|error| {
-        let _ = std::fs::remove_file(&temporary);
-        CommandError::for_file(path, format!("cannot write it: {error}"))
-    })
+    let write = || -> std::io::Result<()> {
+        let directory = paths::parent(path);
+        std::fs::create_dir_all(directory)?;
+        // tempfile's own files are readable only by their owner.
+        let mut temporary = tempfile::Builder::new().make_in(directory, |path| File::create_new(path))?;
+        temporary.write_all(text.as_bytes())?;
+        temporary.persist(path)?;
+        Ok(())
+    };
+    write().map_err(|error| CommandError::for_file(path, format!("cannot write it: {error}")))
 }

@@ -17,6 +17,7 @@ use crate::repository::scope::{InputScope, Projects};
 use crate::repository::tree::disk::Disk;
 use crate::repository::tree::git::{self, BlobReader};
 use crate::repository::tree::{Tree, TreeListing};
+use crate::schema::encoding::decode_lossy;
 
 #[derive(Default)]
 pub struct Tags {
@@ -138,7 +139,11 @@ impl Tags {
                 None => "a dash after the version marks a pre-release, so use + in the tag of a release".to_owned(),
             };
             let message = format!("the tag {first} does not count as a release under {pattern:?}; {remedy}");
-            warnings.push(Diagnostic::warning(codes::UNUSED_RULE, message, project.values().locate(pattern)));
+            warnings.push(Diagnostic::warning(
+                codes::UNUSED_RULE,
+                message,
+                project.places().of(crate::repository::project::Place::Releases),
+            ));
         }
         warnings
     }
@@ -224,7 +229,7 @@ fn read_file(blobs: &mut BlobReader, top: &Path, commit: &str, name: &str) -> Re
 
 /// This does not parse the file, so that a typo in another key, or its encoding, hides no release.
 fn has_key(project_file: &[u8]) -> bool {
-    let text = String::from_utf8_lossy(project_file).replace(['\0', '\u{feff}', '\u{fffd}', '"', '\'', ' '], "");
+    let text = decode_lossy(project_file).replace(['"', '\'', ' '], "");
     let lines = text.split(['\n', '\r']).filter_map(|line| line.split('#').next());
     lines.flat_map(|line| line.split(['{', ','])).any(|entry| entry.starts_with("releases:"))
 }
@@ -234,6 +239,7 @@ mod tests {
     use rstest::rstest;
 
     use super::*;
+    use crate::schema::encoding::without_mark;
 
     #[rstest]
     #[case::windows("\u{feff}releases: v*\r\n", true)]
@@ -242,5 +248,8 @@ mod tests {
     #[case::value("include: [releases]", false)]
     fn key_is_found_in_any_layout(#[case] text: &str, #[case] expected: bool) {
         assert_eq!(has_key(text.as_bytes()), expected);
+        let utf16: Vec<_> =
+            [0xfeff].into_iter().chain(without_mark(text).encode_utf16()).flat_map(u16::to_le_bytes).collect();
+        assert_eq!(has_key(&utf16), expected);
     }
 }

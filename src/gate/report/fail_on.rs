@@ -8,6 +8,7 @@ use crate::gate::input::options::Options;
 use crate::repository::error::CommandError;
 use crate::repository::formats::validate::did_you_mean;
 use crate::repository::paths;
+use crate::repository::project::Place;
 use crate::repository::scope::Projects;
 
 /// The values of `--fail-on` and `failOn` that are no codes.
@@ -24,7 +25,7 @@ pub fn require_known_values(projects: &Projects) -> Result<(), CommandError> {
     let is_unknown = |word: &&String| !GROUPS.contains(&word.as_str()) && codes::find(word).is_none();
     for project in projects.all() {
         if let Some(word) = project.fail_on.iter().find(is_unknown) {
-            let place = project.values().locate(word).to_string();
+            let place = project.places().of(Place::FailOn(word.clone())).to_string();
             return Err(CommandError::for_file(place, format!("failOn has {word:?}; {}", expectation(word))));
         }
     }

@@ -1,13 +1,10 @@
 //! The structural diff of two versions, as lines of a report. No IO.
 
-use std::collections::HashMap;
-
-use serde_json::Value;
-
 use crate::api::SchemaType;
 use crate::compat::diff::Content;
 use crate::reconcile::history::History;
 use crate::reconcile::history::references::NamedReference;
+use crate::repository::references::inline::inline_texts;
 use crate::schema::{CanonicalForm, Version};
 
 const MAX_LINES: usize = 50;
@@ -67,45 +64,14 @@ impl DiffSide<'_> {
     ///
     /// An Avro type that only this side references is inlined, so that moving it to a file of its own is no change.
     fn comparable_content(&self, other: &DiffSide<'_>) -> Option<Content> {
-        let mut definitions = HashMap::new();
-        for reference in self.references {
-            if reference.stored.schema_type != SchemaType::Avro || other.reference_named(&reference.name).is_some() {
-                continue;
-            }
-            // A type whose text is not JSON stays a name.
-            if let Ok(definition) = serde_json::from_str(&reference.stored.text) {
-                definitions.insert(reference.name.as_str(), definition);
-            }
-        }
-        if definitions.is_empty() {
+        let is_moved = |reference: &&NamedReference| {
+            reference.stored.schema_type == SchemaType::Avro && other.reference_named(&reference.name).is_none()
+        };
+        let moved: Vec<_> = self.references.iter().filter(is_moved).map(|reference| &*reference.stored.text).collect();
+        if moved.is_empty() {
             return Content::of(self.form);
         }
-
-        let mut schema = self.form.canonical_json()?;
-        inline_named_types(&mut schema, "", &mut definitions);
-        Content::of(&CanonicalForm::read(SchemaType::Avro, &schema.to_string()).ok()?)
-    }
-}
-
-/// Replaces the first use of each type's name with its definition.
-fn inline_named_types(node: &mut Value, namespace: &str, definitions: &mut HashMap<&str, Value>) {
-    match node {
-        Value::String(name) => {
-            let full_name = format!("{namespace}.{name}");
-            if let Some(definition) = definitions.remove(&*full_name).or_else(|| definitions.remove(&**name)) {
-                *node = definition;
-                inline_named_types(node, namespace, definitions);
-            }
-        }
-        Value::Array(items) => items.iter_mut().for_each(|item| inline_named_types(item, namespace, definitions)),
-        Value::Object(members) => {
-            let namespace = members.get("namespace").and_then(Value::as_str).unwrap_or(namespace).to_owned();
-            for (key, child) in members {
-                if matches!(key.as_str(), "type" | "fields" | "items" | "values") {
-                    inline_named_types(child, &namespace, definitions);
-                }
-            }
-        }
-        _ => {}
+        let inlined = inline_texts(self.form.text(), moved.into_iter())?;
+        Content::of(&CanonicalForm::read(SchemaType::Avro, &inlined).ok()?)
     }
 }

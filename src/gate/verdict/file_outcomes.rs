@@ -17,6 +17,7 @@ use crate::repository::formats::pinpoint::Location;
 use crate::repository::inventory::{FileState, Inventory};
 use crate::repository::past::revision::Revision;
 use crate::repository::paths;
+use crate::repository::project::Place;
 use crate::repository::project::{Project, ShadowedRule};
 use crate::repository::resources::resource::Resource;
 
@@ -259,9 +260,9 @@ pub fn unused_entries(project: &Project, head: &Revision, other_subjects: &[Stri
         .chain(other_subjects.iter().cloned())
         .collect();
 
-    let values = LazyCell::new(|| project.values());
-    let warning = |value: &str, message: String| Diagnostic::warning(codes::UNUSED_RULE, message, values.locate(value));
-    let unused = |value: &str, why: String| warning(value, format!("{why}; correct or remove the entry"));
+    let places = LazyCell::new(|| project.places());
+    let warning = |place: Place, message: String| Diagnostic::warning(codes::UNUSED_RULE, message, places.of(place));
+    let unused = |place: Place, why: String| warning(place, format!("{why}; correct or remove the entry"));
     let mut all = Vec::new();
     // A file that is excluded for a while needs its rule again afterwards.
     let is_for_excluded_file = |glob: &&str| {
@@ -269,17 +270,23 @@ pub fn unused_entries(project: &Project, head: &Revision, other_subjects: &[Stri
         files.any(|(path, file)| matches!(file.state, FileState::Excluded(_)) && project.rule_matches(glob, path))
     };
     for glob in project.unused_rules(&files).into_iter().filter(|glob| !is_for_excluded_file(glob)) {
-        all.push(unused(glob, format!("the rule for {glob:?} matches no file, so its settings are not applied")));
+        all.push(unused(
+            Place::Rule(glob.to_owned()),
+            format!("the rule for {glob:?} matches no file, so its settings are not applied"),
+        ));
     }
     for ShadowedRule { files, setting } in project.shadowed_rules(&files) {
         let why = format!("the {setting} in the rule for {files:?} is not applied, because an earlier rule sets it");
-        all.push(warning(files, format!("{why}; change that rule instead, or put this one first")));
+        all.push(warning(
+            Place::Rule(files.to_owned()),
+            format!("{why}; change that rule instead, or put this one first"),
+        ));
     }
     for subject in project.unused_subjects(&subjects) {
-        all.push(unused(subject, format!("no Schema has the subject {subject:?}")));
+        all.push(unused(Place::Subject(subject.to_owned()), format!("no Schema has the subject {subject:?}")));
     }
     for code in project.acknowledged_codes().filter(|code| codes::find(code).is_none()) {
-        all.push(unused(code, format!("{code:?} is not an advice code")));
+        all.push(unused(Place::AcknowledgedCode(code.to_owned()), format!("{code:?} is not an advice code")));
     }
     all
 }

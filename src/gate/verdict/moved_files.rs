@@ -10,6 +10,7 @@ use crate::gate::diagnostic::Diagnostic;
 use crate::reconcile::producer::running_builds::is_import_path;
 use crate::repository::past::revision::{PlacedSchema, Revision};
 use crate::repository::paths;
+use crate::repository::project::Place;
 
 /// Whether a file's history is worth reading for [`reject_if_it_left_its_rule`].
 pub fn may_have_left_a_rule(placed: &PlacedSchema) -> bool {
@@ -48,6 +49,6 @@ pub fn reject_if_it_left_its_rule(old: &PlacedSchema, new: &PlacedSchema, head: 
     entry.is_bound_by_base = true;
     entry.summary = "moved away from its rule".to_owned();
     entry.findings.retain(|finding| finding.code != codes::SUBJECT_CHANGED);
-    let error = Diagnostic::error(Reason::InvalidSubject, message, project.values().locate(rule));
+    let error = Diagnostic::error(Reason::InvalidSubject, message, project.places().of(Place::Rule(rule.to_owned())));
     entry.findings.push(Diagnostic { hint: Some(hint), ..error });
 }

@@ -9,6 +9,7 @@ use crate::codes;
 use crate::gate::diagnostic::Diagnostic;
 use crate::gate::release_table::ReleaseTable;
 use crate::repository::past::revision::Revision;
+use crate::repository::project::Place;
 
 #[derive(Default)]
 pub struct UnitResult {
@@ -74,7 +75,7 @@ impl UnitResult {
             match shown_on {
                 Some((resource, entry)) => entry.findings.push(warning(resource.document.locate_field("/spec"))),
                 None => {
-                    let location = project.values().locate(project.releases.as_deref().unwrap_or_default());
+                    let location = project.places().of(Place::Releases);
                     attach_findings(&mut self.files, vec![warning(location)]);
                 }
             }

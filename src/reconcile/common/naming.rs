@@ -5,6 +5,7 @@ use kube::ResourceExt;
 use crate::api::{NamingStrategy, RecordRole, Schema, SchemaConsumer, SchemaRegistrySpec, SchemaType, SubjectConfig};
 use crate::compat::advice::names_a_key;
 use crate::schema::Subject;
+use crate::schema::encoding::without_mark;
 use crate::schema::json_text::Json;
 use crate::schema::protobuf::{Body, outline};
 
@@ -55,8 +56,7 @@ pub fn schema_subject(schema: &Schema, text: &str, context: Option<&str>) -> Res
 
 /// Derives the record name that Confluent's serializers use. None if the text has none, or cannot be parsed.
 pub fn record_name(schema_type: SchemaType, text: &str) -> Option<String> {
-    // Skip a byte order mark.
-    let text = text.trim_start_matches('\u{feff}');
+    let text = without_mark(text);
     match schema_type {
         SchemaType::Avro => {
             let root = Json::read(text).ok()?;

@@ -16,6 +16,7 @@ use crate::reconcile::schema::observe::resolve::fetch_referenced;
 use crate::reconcile::schema::references::{AvailableVersion, DeclaredReference, pinned_version};
 use crate::reconcile::{Connection, Env, InputError, Session, key_of};
 use crate::registry::{Stored, StoredReference};
+use crate::schema::encoding::without_mark;
 use crate::schema::{
     CanonicalForm, Fingerprint, Reading, Subject, Version, comment_hides_definitions, is_plainly_another_type,
 };
@@ -52,7 +53,7 @@ pub async fn text(consumer: &SchemaConsumer, env: &Env) -> Result<Option<Text>, 
         Some(source) => {
             env.resources.schema_text(&key_of(consumer).namespace, &source.config_map_key_ref).await?.0.into()
         }
-        None => spec.schema.trim_start_matches('\u{feff}').into(),
+        None => without_mark(&spec.schema).into(),
     };
     if spec.schema_type == SchemaType::Protobuf && comment_hides_definitions(&text) {
         return Err(InputError::FoldedComment.into());
@@ -70,7 +71,7 @@ async fn with_imports(form: CanonicalForm, spec: &SchemaConsumerSpec, env: &Env)
     let mut fingerprints = serde_json::Map::new();
     for import in &spec.imports {
         let invalid = |error| Fault::InvalidText(format!("import {:?}: {error}", import.name));
-        let text = import.schema.trim_start_matches('\u{feff}');
+        let text = without_mark(&import.schema);
         let fingerprint = read_form(spec.schema_type, text, env).await.map_err(invalid)?.fingerprint();
         fingerprints.insert(import.name.clone(), fingerprint.as_str().into());
     }

@@ -7,6 +7,7 @@ use crate::compat::consumer;
 use crate::compat::formats::{Parsed, Unreadable};
 use crate::reconcile::history::references::{NamedReference, borrowed};
 use crate::registry::Stored;
+use crate::schema::encoding::without_mark;
 use crate::schema::{Reading, SchemaId, Version};
 
 #[derive(Clone, Debug)]
@@ -38,7 +39,7 @@ impl ConsumerSchema {
                 version: Version::FIRST,
                 id: SchemaId(0),
                 schema_type: self.schema_type,
-                text: import.schema.trim_start_matches('\u{feff}').into(),
+                text: without_mark(&import.schema).into(),
                 references: Vec::new(),
                 properties: Default::default(),
             },

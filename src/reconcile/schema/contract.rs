@@ -42,7 +42,7 @@ impl ContractEntry {
     /// A short hash that identifies the entry in `status.declaredEntries`.
     fn digest(&self) -> String {
         let path = format!("{}.{}.{}", self.field, self.part, self.name);
-        Sha256::digest(path).iter().take(4).map(|byte| format!("{byte:02x}")).collect()
+        hex::encode(&Sha256::digest(path)[..4])
     }
 
     pub fn is_rule(&self) -> bool {

@@ -204,7 +204,7 @@ pub fn is_unchanged_copy(copies: &[String], name: &str, value: &Value) -> bool {
 pub(crate) fn entry(name: &str, value: &Value) -> String {
     let mut value = value.clone();
     value.sort_all_objects();
-    let digest: String = Sha256::digest(value.to_string()).iter().take(4).map(|byte| format!("{byte:02x}")).collect();
+    let digest = hex::encode(&Sha256::digest(value.to_string())[..4]);
     format!("{name}@{digest}")
 }
 

@@ -48,7 +48,7 @@ fn summary(value: &Value) -> String {
         mut other => {
             other.sort_all_objects();
             let hash = Sha256::digest(other.to_string());
-            hash.iter().take(16).fold("sha256:".to_owned(), |text, byte| format!("{text}{byte:02x}"))
+            format!("sha256:{}", hex::encode(&hash[..16]))
         }
     }
 }

@@ -112,7 +112,7 @@ fn content(version: &ArchivedVersion, group: Option<&str>, bundle: &Bundle) -> V
     let references = (!references.is_empty()).then(|| format!("[{}]", references.join(",")));
     let hash = |text: &str, salt: &str| {
         let hash = Sha256::new_with_prefix(text).chain_update(references.as_deref().unwrap_or_default());
-        hash.chain_update(salt).finalize().iter().map(|byte| format!("{byte:02x}")).collect::<String>()
+        hex::encode(hash.chain_update(salt).finalize())
     };
     let is_duplicate = bundle.duplicates.contains(&version.id);
     let salt = if is_duplicate { version.id.to_string() } else { String::new() };

@@ -12,6 +12,7 @@ use crate::repository::formats::file_names::is_schema_name;
 use crate::repository::formats::source::{self, InputError, extension};
 use crate::repository::paths;
 use crate::repository::tree::{MAX_MIB, Tree};
+use crate::schema::encoding::decode_lossy;
 
 /// Prose and program code, whose examples and test data are not deployed.
 const UNDEPLOYED_EXTENSIONS: &str = "md mdx rst adoc html svg ipynb avpr lock log snap java kt scala groovy go py rb rs js mjs jsx ts \
@@ -158,7 +159,7 @@ fn may_have_schema(bytes: &[u8]) -> bool {
     const WORDS: [&str; 6] = ["fields", "symbols", "properties", "schema", "Schema", "message "];
     // An Avro data file starts with its schema, which may be longer than that.
     let is_binary = bytes.starts_with(b"Obj\x01") || bytes.iter().take(BINARY_PROBE_BYTES).any(|byte| *byte == 0);
-    let text = String::from_utf8_lossy(bytes);
+    let text = decode_lossy(bytes);
     !is_binary && (bytes.len() as u64 >= MAX_MIB << 20 || WORDS.iter().any(|word| text.contains(word)))
 }
 

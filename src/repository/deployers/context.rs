@@ -57,8 +57,7 @@ impl Repository {
     /// `texts` are the files that may name a repository's URL.
     pub fn new<'a>(top: &Path, remotes: &[String], texts: impl Iterator<Item = &'a str>) -> Repository {
         let names: HashSet<_> = remotes.iter().map(|url| name_in_url(url)).collect();
-        let mut urls =
-            texts.flat_map(|text| text.split([' ', '\n', '\r', ',', '}', '"', '\''])).filter(|word| is_url(word));
+        let mut urls = texts.flat_map(|text| text.split([' ', '\n', ',', '}', '"', '\''])).filter(|word| is_url(word));
         let has_used_name = urls.any(|url| names.contains(&name_in_url(url)));
         Repository { top: top.to_owned(), names, has_used_name }
     }

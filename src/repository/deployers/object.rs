@@ -83,5 +83,5 @@ pub fn kind_of(document: &str) -> &str {
 fn value_after<'a>(document: &'a str, key: &str) -> &'a str {
     let Some((_, rest)) = document.split_once(key) else { return "" };
     let value = rest.trim_start_matches([' ', '"', '\'']);
-    value.split([' ', '"', '\'', ',', '}', '\r', '\n']).next().unwrap_or_default()
+    value.split([' ', '"', '\'', ',', '}', '\n']).next().unwrap_or_default()
 }

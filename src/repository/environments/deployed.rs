@@ -350,7 +350,7 @@ impl DeployerSearch<'_> {
         let candidates = inputs.files.iter().filter(|file| self.may_have_deployer(file));
         let best = candidates.max_by_key(|file| {
             let text = self.files.text(file);
-            let has_name = [",", "\n", "\r", "}"].iter().any(|end| text.contains(&format!("name: {name}{end}")));
+            let has_name = [",", "\n", "}"].iter().any(|end| text.contains(&format!("name: {name}{end}")));
             let has_name_and_kind = has_name && text.contains(deployer.text("/kind"));
             // Strongest evidence first.
             (is_rendered_from(deployer, file), has_name_and_kind, inputs.manifests.contains(file))

@@ -9,6 +9,7 @@ use crate::api::{Level, SchemaType, UnknownWord};
 use crate::compat::advice::Advice;
 use crate::reconcile::common::naming::schema_subject;
 use crate::schema::Subject;
+use crate::schema::encoding::without_mark;
 
 /// A Schema in a file.
 #[derive(Debug)]
@@ -142,7 +143,7 @@ pub fn read_schema_manifest(text: &str) -> Result<Manifest, ManifestError> {
         Value::Null => return Err(ManifestError::Missing),
         _ => return Err(ManifestError::NotText),
     };
-    let schema = schema.trim_start_matches('\u{feff}').to_owned();
+    let schema = without_mark(&schema).to_owned();
     Ok(Manifest {
         schema_type: schema_type(spec)?,
         declared: DeclaredSettings::of_resource(resource, &schema, &documents)?,
@@ -174,8 +175,8 @@ impl LineStarts {
         let mut written = block.split_inclusive('\n');
         for line in schema.split_inclusive('\n') {
             let in_file = written.next()?;
-            let of_schema = in_file.get(depth.min(in_file.trim_end_matches(['\r', '\n']).len())..)?;
-            if of_schema.trim_end_matches(['\r', '\n']) != line.trim_end_matches('\n') {
+            let of_schema = in_file.get(depth.min(in_file.trim_end_matches('\n').len())..)?;
+            if of_schema.trim_end_matches('\n') != line.trim_end_matches('\n') {
                 return None;
             }
             lines.push((start, at + in_file.len() - of_schema.len()));

@@ -17,6 +17,7 @@ use crate::repository::project;
 use crate::repository::resources::flux;
 use crate::repository::resources::resource::Resource;
 use crate::repository::tree::MAX_MIB;
+use crate::schema::encoding::decode_lossy;
 use crate::schema::json_text::Json;
 
 /// The size limit for a schema. Other files, such as manifests, may have up to [`MAX_MIB`].
@@ -87,7 +88,7 @@ pub fn classify_file(path: &Path, name: &str, bytes: &[u8], hint: Hint) -> FileC
         Err(error) if declared_type.is_some() => return FileContent::InvalidSchema(error.to_string()),
         Err(error) => {
             let is_too_large = bytes.len() as u64 > limit_mib * BYTES_PER_MIB;
-            return classify_undecodable(&String::from_utf8_lossy(bytes), is_too_large, error.to_string(), hint);
+            return classify_undecodable(&decode_lossy(bytes), is_too_large, error.to_string(), hint);
         }
     };
     match declared_type {

@@ -12,6 +12,7 @@ use crate::repository::formats::pinpoint::{Located, Location};
 use crate::repository::formats::position::LineIndex;
 use crate::repository::paths;
 use crate::repository::tree::Tree;
+use crate::schema::encoding::decode_lossy;
 use crate::schema::stack::on_large_stack;
 
 /// The compiler has no limits of its own. These apply to a file together with its imports.
@@ -137,7 +138,7 @@ fn find_import(tree: &dyn Tree, import: &str, importer: &Path, roots: &[PathBuf]
 /// Whether a doc comment has CRLF. Reads the raw bytes, because `Tree::text` normalises line endings.
 fn has_crlf_in_doc(tree: &dyn Tree, path: &Path) -> bool {
     let Some(Ok(bytes)) = tree.file(path).map(|entry| tree.read(&entry, MAX_BYTES as u64)) else { return false };
-    let text = String::from_utf8_lossy(&bytes);
+    let text = decode_lossy(&bytes);
     let mut comments = text.split("/**").skip(1).filter_map(|rest| rest.split("*/").next());
     comments.any(|comment| comment.trim().contains("\r\n"))
 }

@@ -6,6 +6,7 @@ use crate::repository::formats::shape::{self, AVRO_PRIMITIVES};
 use crate::repository::paths;
 use crate::repository::project::names_a_subject;
 use crate::repository::tree::{Tree, TreeEntry};
+use crate::schema::encoding::decode_lossy;
 use crate::schema::json_text::Json;
 
 pub const MISNAMED: &str = "it looks like a schema, but its name does not end in .avsc, .avdl, .proto or .json; rename \
@@ -16,7 +17,7 @@ const SAMPLE_BYTES: u64 = 4_096;
 /// `path` has no extension that is read. Its name is tested first, so that most files need not be opened.
 pub fn is_misnamed_schema(tree: &dyn Tree, path: &Path, entry: &TreeEntry) -> bool {
     suggests_a_schema(paths::file_name(path))
-        && tree.read(entry, SAMPLE_BYTES).is_ok_and(|start| starts_like_a_schema(&String::from_utf8_lossy(&start)))
+        && tree.read(entry, SAMPLE_BYTES).is_ok_and(|start| starts_like_a_schema(&decode_lossy(&start)))
 }
 
 fn suggests_a_schema(name: &str) -> bool {
@@ -31,7 +32,7 @@ fn suggests_a_schema(name: &str) -> bool {
 }
 
 fn starts_like_a_schema(text: &str) -> bool {
-    let text = text.trim_start_matches('\u{feff}').trim();
+    let text = text.trim();
     if text.starts_with(['{', '[', '"']) {
         let is_primitive = AVRO_PRIMITIVES.contains(&text.trim_matches('"'));
         let has_shape = Json::read(text).is_ok_and(|json| shape::schema_type(&json).is_some());

@@ -19,7 +19,7 @@ pub fn resource_name(subject: &str) -> String {
         return subject.to_owned();
     }
     let start: String = subject.to_ascii_lowercase().chars().take(80).collect();
-    let hash: String = Sha256::digest(subject).iter().take(6).map(|byte| format!("{byte:02x}")).collect();
+    let hash = hex::encode(&Sha256::digest(subject)[..6]);
     start
         .split(|c: char| !c.is_ascii_alphanumeric())
         .filter(|part| !part.is_empty())

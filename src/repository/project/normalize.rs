@@ -39,13 +39,13 @@ mod tests {
         #[case] avro: Option<bool>,
         #[case] protobuf: Option<bool>,
     ) {
-        let setting: Normalize = serde_yaml::from_str(text).unwrap();
+        let setting: Normalize = serde_saphyr::from_str(text).unwrap();
         assert_eq!((setting.of(SchemaType::Avro), setting.of(SchemaType::Protobuf)), (avro, protobuf));
     }
 
     #[test]
     fn the_error_for_a_misspelt_format_lists_the_right_ones() {
-        let error = serde_yaml::from_str::<Normalize>("[proto]").err().unwrap();
+        let error = serde_saphyr::from_str::<Normalize>("[proto]").err().unwrap();
         assert!(error.to_string().contains("AVRO, JSON and PROTOBUF"), "{error}");
     }
 }

@@ -19,10 +19,9 @@ use crate::reconcile::history::references::{MAX_REFERENCES, NamedReference, borr
 use crate::reconcile::resources::schema_text;
 use crate::reconcile::schema::references::pinned_version;
 use crate::registry::Stored;
+use crate::schema::encoding::without_mark;
 use crate::schema::spelling::merged_spelling_of_dotted_options;
 use crate::schema::{CanonicalForm, Reading, SchemaId, Subject, Version};
-
-const BYTE_ORDER_MARK: char = '\u{feff}';
 
 /// A Schema's text with everything that it references.
 #[derive(Clone)]
@@ -127,7 +126,7 @@ impl Catalog {
 
     pub fn schema_text(&self, resource: &Resource, schema: &Schema) -> Result<Arc<str>, InputError> {
         let Some(source) = &schema.spec.schema_from else {
-            return Ok(schema.spec.schema.trim_start_matches(BYTE_ORDER_MARK).into());
+            return Ok(without_mark(&schema.spec.schema).into());
         };
         let (text_holder, _pointer) = self.text_holder(resource);
         let config_map = if let TypedResource::ConfigMap(config_map) = &text_holder.object {

@@ -43,9 +43,9 @@ impl<'a> MergedTree<'a> {
     }
 }
 
-/// A checkout may have other line endings than a commit. The commands report an unreadable file by themselves.
+/// The commands report an unreadable file by themselves.
 fn text_in(tree: &dyn Tree, path: &Path) -> Option<String> {
-    Some(tree.text(path, MAX_MIB)?.ok()?.replace("\r\n", "\n"))
+    tree.text(path, MAX_MIB)?.ok()
 }
 
 fn added_entry(path: &Path) -> TreeEntry {

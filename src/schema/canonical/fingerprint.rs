@@ -1,7 +1,6 @@
 //! The hash of a canonical form, and the number of the algorithm behind it.
 
 use std::collections::BTreeSet;
-use std::fmt::Write;
 
 use sha2::{Digest, Sha256};
 
@@ -38,12 +37,7 @@ impl Fingerprint {
         if let Some(contract) = contract {
             hash.update(format!("\0contract{contract}"));
         }
-        let mut written = format!("{algorithm}:sha256:");
-        for byte in hash.finalize() {
-            // Writing to a String cannot fail.
-            let _ = write!(written, "{byte:02x}");
-        }
-        Fingerprint(written)
+        Fingerprint(format!("{algorithm}:sha256:{}", hex::encode(hash.finalize())))
     }
 
     /// Returns the same hash with the prefix of a content fingerprint, which identifies references by their texts

@@ -21,6 +21,7 @@ use crate::registry::archive::model::{ArchivedReference, ArchivedVersion, id_spa
 use crate::repository::cluster::api::{ApiServer, ResourceKind};
 use crate::repository::error::CommandError;
 use crate::schema::CanonicalForm;
+use crate::schema::encoding::without_mark;
 
 pub struct RecordedVersions {
     pub contents: Contents,
@@ -189,7 +190,7 @@ fn namespaced_name(registry: &ObjectKey) -> String {
 /// The text in a Schema's spec. The inner error says why it has none.
 async fn declared_text(server: &ApiServer, schema: &Schema) -> Result<Result<String, String>, CommandError> {
     let (Some(source), Some(key)) = (&schema.spec.schema_from, config_map_of(schema)) else {
-        return Ok(Ok(schema.spec.schema.clone()));
+        return Ok(Ok(without_mark(&schema.spec.schema).to_owned()));
     };
     let forbidden = |_| {
         CommandError::Cluster(format!("this account may not get configmap {:?}; grant it that right", key.qualified()))
@@ -223,7 +224,7 @@ fn rebuild(schema: &Schema, applied: &MissingVersion, text: String) -> Result<Ar
         version: applied.version,
         id: applied.id,
         schema_type: spec.schema_type,
-        schema: text.trim_start_matches('\u{feff}').to_owned(),
+        schema: text,
         references: references.collect(),
         metadata: declared.remove("metadata"),
         rule_set: declared.remove("ruleSet"),

@@ -14,6 +14,7 @@ use crate::reconcile::connection::id_check::evidence;
 use crate::reconcile::connection::ledger::Backups;
 use crate::registry::archive::model::digest;
 use crate::registry::credentials::CredentialsError;
+use crate::schema::encoding::decode_lossy;
 
 /// Identifies the registry resource in the names of its backups.
 pub fn writer(connection: &Connection) -> String {
@@ -79,9 +80,7 @@ async fn open(spec: &BackupSpec, connection: &Connection, context: &Context) -> 
             let found = secrets::read(&context.cluster, &connection.registry, DataKind::Secret, &secret.name).await?;
             let missing = || BackupError::Secret(CredentialsError::SecretNotFound(secret.name.clone()));
             let data = found.filter(|object| object.is_labelled).ok_or_else(missing)?.data;
-            Identity::Keys(
-                data.into_iter().map(|(key, bytes)| (key, String::from_utf8_lossy(&bytes).into_owned())).collect(),
-            )
+            Identity::Keys(data.into_iter().map(|(key, bytes)| (key, decode_lossy(&bytes).into_owned())).collect())
         }
         None if is_shared && spec.workload_identity == Some(true) => Identity::Own,
         None => return Err(BackupError::OwnIdentity),

@@ -26,9 +26,8 @@ use crate::reconcile::schema::{
 use crate::reconcile::{
     Claim, Env, InputError, ObjectState, RegistryFailure, Timings, has_reason, key_of, within_the_hour,
 };
+use crate::schema::encoding::without_mark;
 use crate::schema::{CanonicalForm, Fingerprint, Subject, Version, comment_hides_definitions};
-
-const BYTE_ORDER_MARK: char = '\u{feff}';
 
 /// The schema text of a spec that is valid enough to send to a registry.
 pub struct ValidSpec {
@@ -229,7 +228,7 @@ struct SchemaText {
 /// Reads the text from `spec.schema`, or from the ConfigMap in `spec.schemaFrom`.
 async fn read_text(schema: &Schema, env: &Env) -> SchemaText {
     let (text, config_map_version): (Arc<str>, _) = match &schema.spec.schema_from {
-        None => (schema.spec.schema.trim_start_matches(BYTE_ORDER_MARK).into(), None),
+        None => (without_mark(&schema.spec.schema).into(), None),
         Some(source) => match env.resources.schema_text(&key_of(schema).namespace, &source.config_map_key_ref).await {
             Ok((text, version)) => (text.into(), version),
             Err(error) => return SchemaText { text: "".into(), config_map_version: None, error: Some(error) },
