@@ -328,7 +328,7 @@ mod tests {
     #[case(basic("sr"), b"\n", "key \"username\" of Secret \"sr\" is missing or empty")]
     #[case(basic("sr"), b"canary\nb", "contains a newline")]
     #[case(basic("sr"), b"canary:b", "contains a colon")]
-    #[case(basic("sr"), b"\xff\xfecanary", "not UTF-8")]
+    #[case(basic("sr"), b"\xffcanary", "not UTF-8")]
     #[case(json!({"tls": {"caRef": {"name": "unlabelled"}}}), b"-----BEGIN canary", "not a valid PEM")]
     #[case(json!({"tls": {"clientCertificateRef": {"name": "sr", "certificateKey": "a"}}}), b"canary", "set certificateKey and")]
     #[case(json!({"tls": {"serverName": "sr:8081"}}), b"", "not a host name")]

@@ -16,3 +16,4 @@ pub mod source;
 mod unwrap;
 pub mod validate;
 pub mod variables;
+pub mod yaml;

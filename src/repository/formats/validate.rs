@@ -212,17 +212,8 @@ fn type_mismatch(schema: &Value, value: &Value) -> Option<String> {
     (!fits).then(|| format!("must be {expected}"))
 }
 
-/// Rewrites serde's "unknown variant `a`, expected one of `B`, `C`", which has no structured form.
-pub fn with_suggested_value(message: &str) -> String {
-    let Some((field, rest)) = message.split_once("unknown variant ") else { return message.to_owned() };
-    let quoted: Vec<_> = rest.split('`').skip(1).step_by(2).collect();
-    let Some((word, known)) = quoted.split_first() else { return message.to_owned() };
-    let position = rest.rsplit('`').next().unwrap_or_default();
-    format!("{}{position}: {}", field.trim_end_matches([':', ' ']), not_one_of(&json!(word), known))
-}
-
 /// The list is replaced by the closest word, if the list is long or only the letter case differs.
-fn not_one_of(value: &Value, words: &[&str]) -> String {
+pub fn not_one_of(value: &Value, words: &[&str]) -> String {
     const MAX_LISTED: usize = 10;
     let word = value.as_str().unwrap_or_default();
     let has_other_case = words.iter().any(|known| known.eq_ignore_ascii_case(word));

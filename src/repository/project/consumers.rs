@@ -28,7 +28,7 @@ pub struct ProjectConsumer {
     /// Reads the file as a schema of this type, whatever its name and content.
     pub schema_type: Option<SchemaType>,
     /// The directories that hold the files which it uses. Unset: the project's directory, nearest file first.
-    #[serde(default)]
+    #[serde(default, deserialize_with = "super::yaml::list")]
     pub import_paths: Vec<PathBuf>,
     /// Warn (default) or Block.
     pub enforcement: Option<Enforcement>,

@@ -5,7 +5,6 @@ mod names;
 mod normalize;
 mod places;
 mod policies;
-mod yaml;
 
 use std::collections::HashSet;
 use std::path::{Path, PathBuf};
@@ -20,6 +19,7 @@ pub use self::normalize::Normalize;
 pub use self::places::Place;
 use self::places::Places;
 use super::formats::plain::PlainFile;
+use super::formats::yaml;
 use super::paths;
 use super::renderers::definition::Environment;
 use crate::api::{
@@ -57,6 +57,7 @@ pub struct Project {
     #[serde(skip)]
     text: String,
     /// The directories that contain schema files. Imports are relative to them.
+    #[serde(deserialize_with = "yaml::list")]
     pub include: Vec<PathBuf>,
     /// The directory into which `generate` writes the resources.
     pub output: Option<PathBuf>,
@@ -77,6 +78,7 @@ pub struct Project {
     /// releases that the registry has missed.
     pub releases: Option<String>,
     /// Globs of files to skip.
+    #[serde(deserialize_with = "yaml::list")]
     exclude: Vec<String>,
     /// The namespace of generated resources.
     pub namespace: Option<String>,
@@ -97,21 +99,27 @@ pub struct Project {
     pub accepts_default_subjects: bool,
     /// Settings for some files. For each setting, the first matching rule that has it wins. Rules with the same `files`
     /// each give those files a subject.
+    #[serde(deserialize_with = "yaml::list")]
     rules: Vec<FileRule>,
     /// The warnings that make `check` fail, by their codes, or `advice` for all. `--fail-on` replaces this list. `plan` and
     /// `apply` do not read it.
+    #[serde(deserialize_with = "yaml::list")]
     pub fail_on: Vec<String>,
     /// Intended incompatible changes, at most one for each subject.
+    #[serde(deserialize_with = "yaml::list")]
     overrides: Vec<SubjectOverride>,
     /// Advice that should no longer be reported.
+    #[serde(deserialize_with = "yaml::list")]
     acknowledge: Vec<SubjectAcknowledgement>,
     /// Standards for the new versions of all schemas in this directory and below. The operator does not read them.
     #[serde(deserialize_with = "policies::deserialize")]
     #[cfg_attr(test, schemars(with = "Vec<SchemaPolicy>", transform = policies::forbid_unknown_fields))]
     pub policies: Arc<[SchemaPolicy]>,
     /// The schema files with which applications read subjects. `generate` writes a SchemaConsumer for each.
+    #[serde(deserialize_with = "yaml::list")]
     pub consumers: Vec<ProjectConsumer>,
     /// What `--render` renders and judges separately, besides what Flux and Argo CD objects apply. Unset: every kustomize overlay and Helm chart with our kinds.
+    #[serde(deserialize_with = "yaml::list")]
     pub environments: Vec<Environment>,
 }
 
@@ -130,7 +138,7 @@ struct FileRule {
     /// Reads the files as schemas of this type, whatever their names and content.
     schema_type: Option<SchemaType>,
     /// References that the files' texts do not show: to a subject without a file, or under another name.
-    #[serde(default)]
+    #[serde(default, deserialize_with = "yaml::list")]
     references: Vec<RuleReference>,
 }
 

@@ -5,9 +5,9 @@ use std::collections::HashMap;
 use serde::Deserialize;
 use serde_saphyr::Spanned;
 
-use super::yaml;
 use crate::repository::formats::pinpoint::Location;
 use crate::repository::formats::position::Position;
+use crate::repository::formats::yaml;
 
 /// A value that a finding can point to.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -25,9 +25,13 @@ pub enum Place {
 #[serde(default, rename_all = "camelCase")]
 struct Keys {
     releases: Option<Spanned<String>>,
+    #[serde(deserialize_with = "yaml::list")]
     fail_on: Vec<Spanned<String>>,
+    #[serde(deserialize_with = "yaml::list")]
     rules: Vec<Entry>,
+    #[serde(deserialize_with = "yaml::list")]
     overrides: Vec<Entry>,
+    #[serde(deserialize_with = "yaml::list")]
     acknowledge: Vec<Entry>,
 }
 

@@ -8,6 +8,7 @@ use serde_json::{Map, Value};
 
 use crate::repository::formats::validate::is_object_name;
 use crate::repository::formats::variables::Variables;
+use crate::repository::formats::yaml;
 use crate::repository::paths;
 
 /// A kustomize overlay, a Helm chart with its values, or a directory of manifests.
@@ -24,7 +25,7 @@ pub struct Environment {
     /// A directory whose manifests are applied as they are.
     pub directory: Option<PathBuf>,
     /// The chart's values files. Later ones win.
-    #[serde(default)]
+    #[serde(default, deserialize_with = "yaml::list")]
     pub values: Vec<PathBuf>,
     /// The name of the Helm release. Default: the chart's name.
     pub release: Option<String>,
@@ -33,7 +34,7 @@ pub struct Environment {
     /// The Kubernetes version that the chart is rendered for, such as "1.31". Default: Helm's.
     pub kube_version: Option<String>,
     /// Further API versions that the chart finds in the cluster, such as kafka.strimzi.io/v1beta2.
-    #[serde(default)]
+    #[serde(default, deserialize_with = "yaml::list")]
     pub api_versions: Vec<String>,
     #[serde(skip)]
     pub settings: Settings,

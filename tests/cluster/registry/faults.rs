@@ -45,7 +45,10 @@ async fn https_to_a_plain_http_server_is_a_permanent_tls_error() {
     let url = fake.url().replace("http://", "https://");
     let client = anonymous(config(&url, TIMEOUT));
     let error = client.latest(&subject("orders")).await.expect_err("no TLS there");
-    assert_eq!(error, RegistryError::Unreachable { host: host(&fake), cause: Cause::Tls, explanation: None });
+    let RegistryError::Unreachable { host: at, cause: Cause::Tls, explanation: Some(why) } = &error else {
+        panic!("{error:?}")
+    };
+    assert!(*at == host(&fake) && why.contains("this port does not use TLS"), "{error:?}");
     assert!(!error.is_transient());
 }
 

@@ -46,6 +46,16 @@ async fn common_mistake_gets_a_suggestion(#[case] line: &str, #[case] code: i32,
 }
 
 #[tokio::test]
+async fn list_whose_entries_are_commented_out_is_empty() {
+    let workspace = Workspace::new();
+    workspace.write("a.avsc", record("A", "id:int"));
+    let lists = ["include", "exclude", "rules", "failOn", "overrides", "acknowledge", "consumers", "environments"];
+    workspace.write("registrar.yaml", lists.map(|key| format!("{key}:\n  # - entry\n")).concat());
+
+    workspace.expect("check .", 0, "").await;
+}
+
+#[tokio::test]
 async fn misspelt_level_is_not_also_reported_as_removed() {
     let config = "apiVersion: schemaregistrar.dev/v1alpha1\nkind: SubjectConfig\nmetadata: {name: a}\nspec: {compatibility: FULL}";
     let workspace = committed(&[("a.yaml", &manifest("a", "", &record("A", "id:int"))), ("level.yaml", config)]);
