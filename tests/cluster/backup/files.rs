@@ -53,6 +53,7 @@ async fn format_version_1_is_restored(#[case] file: Vec<u8>) {
 #[case("0.5.0", 6)]
 #[case("0.6.0", 11)]
 #[case("0.7.0", 17)]
+#[case("0.8.0", 17)]
 #[tokio::test]
 async fn prefix_of_an_earlier_release_is_restored(#[case] release: &str, #[case] versions: usize) {
     let prefix = format!("{}/tests/cluster/backup/prefix-{release}", env!("CARGO_MANIFEST_DIR"));

@@ -22,21 +22,11 @@ use crate::fixture::world::World;
 #[case::from_9d4dd571_on_confluent("9d4dd571-confluent", Flavour::Confluent, include_str!("9d4dd571-confluent.json"))]
 #[case::from_0176c93d_on_confluent("0176c93d-confluent", Flavour::Confluent, include_str!("0176c93d-confluent.json"))]
 #[case::from_2c68fc68_on_confluent("2c68fc68-confluent", Flavour::Confluent, include_str!("2c68fc68-confluent.json"))]
+#[case::from_0d5abb22_on_confluent("0d5abb22-confluent", Flavour::Confluent, include_str!("0d5abb22-confluent.json"))]
 #[tokio::test]
 async fn an_upgrade_writes_nothing(#[case] name: &str, #[case] flavour: Flavour, #[case] fixture: &str) {
     let (world, fake) = (World::lease("upgrade").await, Fake::start(flavour).await);
-    world.kill_operator().await;
-    let recorded: Value = serde_json::from_str(&fixture.replace("http://registry", &fake.url())).unwrap();
-    for write in recorded["writes"].as_array().unwrap() {
-        assert_eq!(fake.behind(write[0].as_str().unwrap(), write[1].as_str().unwrap(), write[2].clone()).status, 200);
-    }
-    let stage = Stage::bare(&world, &format!("upgrade-{name}"), &fake.url()).await;
-    let resources = recorded["resources"].as_array().unwrap();
-    for old in resources {
-        restore(&stage, old).await;
-    }
-
-    world.start_operator_again().await;
+    let (stage, resources) = upgrade(&world, &fake, name, fixture).await;
 
     for (_, name) in resources.iter().map(names).filter(|(kind, _)| *kind == "Schema") {
         stage.until("Schema", name, "migrated", TIMEOUT, is_migrated).await;
@@ -47,7 +37,7 @@ async fn an_upgrade_writes_nothing(#[case] name: &str, #[case] flavour: Flavour,
     }
     let checks = 3 * resources.iter().filter(|resource| resource["kind"] == "SchemaRegistry").count();
     fake.until_count("GET /config", fake.count("GET /config") + checks).await;
-    for old in resources {
+    for old in &resources {
         let (kind, name) = names(old);
         // After a start, a pending change first waits for `spec.global`.
         let reason = &old["status"]["conditions"][0]["reason"];
@@ -74,6 +64,36 @@ async fn an_upgrade_writes_nothing(#[case] name: &str, #[case] flavour: Flavour,
         use_the_old_override_block(&stage, old).await;
     }
     stage.end_without_vetting().await;
+}
+
+/// That release was killed after it had lowered the level, and before it registered the version.
+#[tokio::test]
+async fn interrupted_override_of_an_earlier_release_ends_at_its_level() {
+    let (world, fake) = (World::lease("upgrade").await, Fake::start(Flavour::Confluent).await);
+    fake.judge(engine(Flavour::Confluent));
+    let (stage, _) = upgrade(&world, &fake, "0d5abb22-override", include_str!("0d5abb22-override.json")).await;
+
+    let orders = stage.until_version("orders", 2).await;
+
+    assert_eq!(orders.object["status"]["override"]["version"], 2, "{orders}");
+    assert_eq!(stage.registry.level("orders").await.unwrap(), "FULL");
+    stage.end_without_vetting().await;
+}
+
+/// Starts the operator on a fixture's registry and resources, and returns those resources.
+async fn upgrade<'w>(world: &'w World, fake: &Fake, name: &str, fixture: &str) -> (Stage<'w>, Vec<Value>) {
+    world.kill_operator().await;
+    let recorded: Value = serde_json::from_str(&fixture.replace("http://registry", &fake.url())).unwrap();
+    for write in recorded["writes"].as_array().unwrap() {
+        assert_eq!(fake.behind(write[0].as_str().unwrap(), write[1].as_str().unwrap(), write[2].clone()).status, 200);
+    }
+    let stage = Stage::bare(world, &format!("upgrade-{name}"), &fake.url()).await;
+    let resources = recorded["resources"].as_array().unwrap().clone();
+    for old in &resources {
+        restore(&stage, old).await;
+    }
+    world.start_operator_again().await;
+    (stage, resources)
 }
 
 fn is_migrated(schema: &Snapshot) -> bool {
