@@ -26,6 +26,14 @@ fn describe(error: &Error, key: &str) -> String {
         Error::SerdeUnknownVariant { variant, expected, .. } => {
             format!("{key}{position}: {}", not_one_of(&variant.as_str().into(), expected))
         }
+        Error::SerdeUnknownField { field, expected, .. } => {
+            let parent =
+                key.strip_suffix(field).and_then(|key| key.strip_suffix('.')).map(|parent| format!("{parent}: "));
+            let (parent, expected) = (parent.unwrap_or_default(), expected.join("`, `"));
+            format!("{parent}unknown field `{field}`, expected one of `{expected}`{position}")
+        }
+        // A reader of our own has named the key already.
+        Error::Message { msg, .. } if msg.starts_with(key) => msg.clone(),
         Error::Unexpected { expected: "sequence start", .. } => {
             format!("{key}{position}: must be a list; put its entries in [ ]")
         }
