@@ -1,6 +1,6 @@
-{{- /* Without these keys, the upgrade would delete the account and its roles. */ -}}
-{{- if has nil (list (.Values.serviceAccount).create (.Values.rbac).create (.Values.rbac).readPods) -}}
-{{- fail "the values lack serviceAccount.create, rbac.create or rbac.readPods, as after --reuse-values from an older chart; upgrade with --reset-then-reuse-values" -}}
+{{- /* Without these keys, the upgrade would delete the account, its roles or the pods. */ -}}
+{{- if has nil (list (.Values.serviceAccount).create (.Values.rbac).create (.Values.rbac).readPods .Values.replicaCount) -}}
+{{- fail "the values lack serviceAccount.create, rbac.create, rbac.readPods or replicaCount, as after --reuse-values from an older chart; upgrade with --reset-then-reuse-values" -}}
 {{- end -}}
 {{- if .Values.serviceAccount.create -}}
 apiVersion: v1

@@ -121,7 +121,7 @@ async fn hardened_operator_reads_only_its_own_secrets_and_is_never_forbidden() {
 /// `--reuse-values` keeps the defaults of the chart that was installed first.
 #[tokio::test]
 async fn values_without_the_keys_of_this_chart_stop_the_upgrade() {
-    for unset in ["--set=serviceAccount=null", "--set=rbac=null", "--set=rbac.create=null"] {
+    for unset in ["--set=serviceAccount=null", "--set=rbac=null", "--set=rbac.create=null", "--set=replicaCount=null"] {
         let error = harness::helm_offline(&["template", "demo", &chart(), unset]).await.stderr;
         assert!(error.contains("upgrade with --reset-then-reuse-values"), "{unset}: {error}");
     }

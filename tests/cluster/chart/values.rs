@@ -61,7 +61,7 @@ const CONTAINER: &str = "/spec/template/spec/containers/0";
 #[case("Deployment", &format!("{CONTAINER}/resources/limits"), json!({"resources": {"limits": {"cpu": 1}}}), json!({"cpu": 1, "memory": "512Mi"}))]
 #[case("Deployment", &format!("{CONTAINER}/resources/requests"), json!({"resources": {"requests": {"memory": "1Gi"}}}), json!({"cpu": "50m", "memory": "1Gi"}))]
 #[case("Deployment", "/spec/replicas", json!({"replicaCount": 0}), json!(0))]
-#[case("Deployment", "/spec/replicas", json!({"replicaCount": null, "rbac": null, "webhook": null, "monitoring": null, "networkPolicy": null, "watchNamespaces": null}), json!(2))]
+#[case("Deployment", "/spec/replicas", json!({"webhook": null, "monitoring": null, "networkPolicy": null, "watchNamespaces": null}), json!(2))]
 #[case("Deployment", &format!("{CONTAINER}/args/6"), json!({"extraArgs": ["--x"]}), json!("--x"))]
 #[case("Deployment", &format!("{CONTAINER}/volumeMounts/0/name"), json!({"extraVolumeMounts": [{"name": "a"}]}), json!("a"))]
 #[case("Deployment", "/spec/template/spec/volumes/1/secret/secretName", json!({"extraVolumes": [{"name": "a"}], "webhook": {"enabled": true}}), json!("demo-schema-registrar-webhook"))]
@@ -100,7 +100,6 @@ async fn optional_values_may_be_null(
     #[values(
         "nameOverride",
         "fullnameOverride",
-        "serviceAccount",
         "resources",
         "runAsUser",
         "podAnnotations",
