@@ -126,8 +126,11 @@ async fn edit_is_not_sent_while_the_crd_lacks_the_field_of_its_record() {
     let world = World::lease_and_discard("outdated-crd").await;
     let (stage, _fake) = connected(&world, "outdated-crd").await;
     stage.register("orders", &order(ORIGINAL), 1).await;
-    let field = "/spec/versions/0/schema/openAPIV3Schema/properties/status/properties/unansweredWrites";
-    patch(&world, "crd", "schemas.schemaregistrar.dev", json!({"op": "remove", "path": field})).await;
+    // The rules name that field, so they go first.
+    for part in ["x-kubernetes-validations", "properties/status/properties/unansweredWrites"] {
+        let path = format!("/spec/versions/0/schema/openAPIV3Schema/{part}");
+        patch(&world, "crd", "schemas.schemaregistrar.dev", json!({"op": "remove", "path": path})).await;
+    }
     let probe = r#"--patch={"status":{"unansweredWrites":[]}}"#;
     let probe = [
         "patch",
