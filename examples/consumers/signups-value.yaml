@@ -1,5 +1,5 @@
 # The subject that the consumer in invoicing.yaml reads.
-# If you rename user_id here, the change is held until that consumer is updated.
+# If you rename user_id here and keep it as an alias, the change is held until that consumer is updated.
 apiVersion: schemaregistrar.dev/v1alpha1
 kind: Schema
 metadata:

@@ -15,6 +15,8 @@ pub enum Reason {
     Incompatible,
     /// The registry would accept the change, but the operator finds that it violates the effective or a declared level.
     RefusedByEngine,
+    /// The registry would accept the change, but readers would lose or misread data.
+    LosesData,
     /// The schema text is invalid.
     InvalidSchema,
     /// The subject name is invalid.
@@ -125,6 +127,7 @@ impl Reason {
             Reason::Connected => "Connected",
             Reason::Incompatible => "Incompatible",
             Reason::RefusedByEngine => "RefusedByEngine",
+            Reason::LosesData => "LosesData",
             Reason::InvalidSchema => "InvalidSchema",
             Reason::InvalidSubject => "InvalidSubject",
             Reason::InvalidResource => "InvalidResource",

@@ -33,7 +33,6 @@ use super::vocabulary::{Level, SchemaType};
     doc = "The desired latest version of one subject in a Kafka schema registry.",
     printcolumn(name = "Ready", type_ = "string", json_path = ".status.conditions[?(@.type==\"Ready\")].status"),
     printcolumn(name = "Subject", type_ = "string", json_path = ".status.subject"),
-    printcolumn(name = "Type", type_ = "string", json_path = ".spec.schemaType"),
     printcolumn(name = "Latest", type_ = "integer", json_path = ".status.latestVersion"),
     printcolumn(name = "Level", type_ = "string", json_path = ".status.compatibility.level"),
     printcolumn(
@@ -42,7 +41,10 @@ use super::vocabulary::{Level, SchemaType};
         json_path = ".status.conditions[?(@.type==\"Compatible\")].status"
     ),
     printcolumn(name = "Reason", type_ = "string", json_path = ".status.conditions[?(@.type==\"Ready\")].reason"),
+    printcolumn(name = "Advice", type_ = "string", json_path = ".status.advice[0].code"),
     printcolumn(name = "Age", type_ = "date", json_path = ".metadata.creationTimestamp"),
+    printcolumn(name = "Type", type_ = "string", json_path = ".spec.schemaType", priority = 1),
+    printcolumn(name = "Id", type_ = "integer", json_path = ".status.ownId", priority = 1),
     printcolumn(name = "Registry", type_ = "string", json_path = ".spec.registryRef.name", priority = 1),
     printcolumn(name = "Plan", type_ = "string", json_path = ".status.plan", priority = 1),
     printcolumn(
@@ -120,7 +122,7 @@ pub struct SchemaSpec {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ready_when: Option<ReadyWhen>,
 
-    /// Entries of status.advice to silence.
+    /// Entries of status.advice to silence, and losses of data to accept. A rejection prints the entry for its loss.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 64))]
     pub acknowledge: Vec<Acknowledgement>,
@@ -147,7 +149,7 @@ pub struct SchemaSpec {
     pub breaking_change: Option<Override>,
 }
 
-/// Advice to silence.
+/// Advice to silence, or a loss to accept.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Acknowledgement {
@@ -155,7 +157,7 @@ pub struct Acknowledgement {
     #[schemars(length(min = 1, max = 64), regex(pattern = "^[A-Z][A-Za-z]*$"))]
     pub code: String,
 
-    /// The path of the advice, such as /fields/1. Unset: any path.
+    /// The path of the advice, such as shop.Order.user_id. An asterisk: any path. Unset: any path, but no loss.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 512))]
     pub path: Option<String>,
@@ -258,6 +260,10 @@ pub struct SchemaStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub id: Option<i64>,
 
+    /// The id of this schema's own text, which need not be the latest version. Absent while it is not registered.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub own_id: Option<i64>,
+
     /// The version that this resource last registered or adopted. It is kept while a change is rejected.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_applied: Option<LastApplied>,
@@ -323,7 +329,8 @@ pub struct SchemaStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_override: Option<OverrideStatus>,
 
-    /// Warnings about the schema or its last change. They block nothing. A long list is truncated.
+    /// Warnings about the schema or its last change, the most serious first. With the reason LosesData, the losses come
+    /// before them. A long list is truncated.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 32))]
     pub advice: Vec<AdviceStatus>,
@@ -453,7 +460,7 @@ pub struct CompatibilityStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub level: Option<Level>,
 
-    /// The source of the level: Subject, Global or RegistryDefault. Planned: it would be set, but management is
+    /// The source of the level: Subject, Global or RegistryDefault. Assumed: the registry has none. Planned: it would be set, but management is
     /// Observe. SubjectConfig: declared there, but not enforced by the registry. Schema: spec.compatibility is stricter
     /// than the registry. RegistryLevels: spec.levels of a registry resource. Unknown: the account may not read the
     /// level.

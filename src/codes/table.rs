@@ -335,7 +335,7 @@ engine_advice! {
 
 other_findings! {
     /// The registry treats this schema as identical to the latest version although the text differs, for example in
-    /// doc, aliases or an enum default; or it dropped the metadata or rules.
+    /// doc, aliases or an enum default; or it dropped the metadata.
     REGISTRY_IGNORED_CHANGE = "RegistryIgnoredChange" {
         reporter: Operator, audience: Author,
         remedy: "combine the edit with another change, such as a new field",
@@ -410,7 +410,8 @@ other_findings! {
         reporter: Operator, audience: Author,
         remedy: "if the topic still has the old records, do not deploy this schema: return to the old text, with an override if that is rejected. Otherwise acknowledge it",
     }
-    /// A JSON Schema `$ref` is a URL that no reference provides. Confluent fetches it, and `check` never does.
+    /// A registered JSON Schema has a `$ref` to a URL that no reference provides, and Confluent fetches it. A new text with
+    /// one is invalid.
     REMOTE_REFERENCE = "RemoteReference" {
         reporter: Both, audience: Author,
         remedy: "add the schema to `spec.references`, or add its file with that URL as its `$id`",

@@ -3,7 +3,8 @@
 use std::collections::HashSet;
 use std::sync::Arc;
 
-use super::advice::{self, Advice, Advised, Change, Code};
+use super::advice::{self, Advice, Advised, Change, Code, Loss, Misread};
+use super::decoding::breaks::Breaks;
 use super::formats::{self, Parsed, Unreadable};
 use super::hint;
 use super::hint::model::{Candidate, Older, Terms};
@@ -14,13 +15,16 @@ use super::model::levels::{Verdict, Violation, compared, directions, evaluate};
 use super::model::profile::{CONFLUENT_8_3, Profile};
 use super::verdicts::{Answer, Past, evaluate_lazily};
 use crate::api::{Level, SchemaType};
-use crate::schema::{Reading, Version};
+use crate::schema::{CanonicalForm, Reading, Version};
 
 /// The limit on bytes parsed to verify hints. Each hint needs another parse, so large schemas get fewer hints.
 const MAX_HINTED_BYTES: usize = 16 << 20;
 
-/// The limit on bytes parsed to find the earlier use of a Protobuf number.
-const MAX_SEARCHED_BYTES: usize = 1 << 20;
+/// The limit on the bytes of the versions before the latest that are searched for losses.
+const MAX_SEARCHED_BYTES: usize = 4 << 20;
+
+/// The number of those versions that a transitive level compares with the candidate. Each has a work limit of its own.
+const MAX_SEARCHED_VERSIONS: usize = 100;
 
 /// The versions to compare with. They are parsed on demand, because parsed schemas are large.
 pub trait Versions {
@@ -62,6 +66,8 @@ pub struct Assessment {
     pub findings: Vec<Assessed>,
     pub order: Option<UpgradeOrder>,
     pub advice: Vec<Advice>,
+    /// The findings for which the change is rejected, unless they are acknowledged. Most are among `advice` too.
+    pub losses: Vec<Loss>,
 }
 
 /// One difference, with its message and a verified fix.
@@ -90,7 +96,9 @@ pub fn assess_parsed(request: &Request<'_>, schema: &Result<Parsed, Unreadable>)
     let in_detail =
         newest.filter(|_| request.detail == Detail::Everything).and_then(|it| request.compare_one(schema, it));
     let (mut assessment, differences, budget) = in_detail.unwrap_or_else(|| request.compare_all(schema));
-    let Advised { advice, order } = request.advice(schema, newest);
+    let Advised { mut advice, order } = request.advice(schema, newest);
+    request.name_the_key(newest, &mut advice);
+    assessment.losses = request.losses(schema, &advice, &assessment.verdict);
     let mut known = HashSet::new();
     for one in differences {
         // If all data is proven readable in this direction, mark the difference as harmless.
@@ -114,7 +122,7 @@ pub fn assess_parsed(request: &Request<'_>, schema: &Result<Parsed, Unreadable>)
 type Compared = (Assessment, Vec<Violation>, Budget);
 
 fn unexplained(verdict: Verdict, levels: [Answer; 7], failure: Option<String>) -> Assessment {
-    Assessment { verdict, levels, failure, findings: Vec::new(), order: None, advice: Vec::new() }
+    Assessment { verdict, levels, failure, findings: Vec::new(), order: None, advice: Vec::new(), losses: Vec::new() }
 }
 
 impl Request<'_> {
@@ -253,7 +261,7 @@ impl Request<'_> {
         let newest = newest.and_then(|newest| self.history.parse(newest, &CONFLUENT_8_3));
         let mut advised = self.advice_on(&schema, newest.as_ref());
         // Drop "the registry does not compare this": this registry's rules are unknown.
-        advised.advice.retain(|advice| advice.code != Code::NotCompared);
+        advised.advice.retain(|advice| advice.code != Code::NotCompared || advice.misread.is_some());
         if let (Ok(new), Some(Past { version, schema: Ok(old) })) = (&schema, &newest) {
             let is_reported = |one: &Advice| advised.advice.iter().any(|known| known.path == one.path);
             let unread: Vec<Advice> =
@@ -272,11 +280,11 @@ impl Request<'_> {
         let all = formats::differences(new, old, profile, self.terms.policy).unwrap_or_default();
         let lost = all.into_iter().filter(|one| one.breaks && !one.is_duplicate()).map(|one| one.with_coverage(taken));
         lost.filter(|one| one.harm != Impact::None)
-            .map(|one| Advice {
-                code: Code::ValuesMayNotFit,
-                message: formats::render(&one, Direction::Backward, version),
-                path: one.path,
-                remedy: None,
+            .map(|one| {
+                let (fields, readers) = (vec![one.facts.subject.dotted()], Direction::Backward.into());
+                let misread = (one.harm == Impact::Certain).then_some(Misread { fields, readers, effect: None });
+                let message = formats::render(&one, Direction::Backward, version);
+                Advice::new(Code::ValuesMayNotFit, one.path, message, None).misreading(misread)
             })
             .collect()
     }
@@ -284,6 +292,47 @@ impl Request<'_> {
     fn change<'a>(&self, new: &'a Parsed, old: &'a Parsed, old_name: &'a str, profile: &'a Profile) -> Change<'a> {
         let (level, policy, is_key) = (self.terms.level, self.terms.policy, self.is_key);
         Change { old, new, old_name, level, profile, policy, is_key }
+    }
+
+    /// Ties the advice on a key to this one text. A key gets a new id even if the engine cannot parse it.
+    fn name_the_key(&self, newest: Option<Version>, all: &mut Vec<Advice>) {
+        let Some(newest) = newest.filter(|_| self.is_key) else { return };
+        let Candidate { schema_type, text, references } = self.candidate;
+        let Some(content) = CanonicalForm::content_fingerprint(schema_type, text, references) else { return };
+        let misread = Misread { fields: vec![content.as_str().to_owned()], readers: Breaks::BOTH, effect: None };
+        match all.iter_mut().find(|advice| advice.code == Code::KeySchemaChanged) {
+            Some(advice) => advice.misread = Some(misread),
+            None => all.push(advice::key_schema_changed(&self.history.name(newest)).misreading(misread)),
+        }
+    }
+
+    /// The losses among the advice on the newest version, and those against the older ones that the level covers.
+    fn losses(&self, schema: &Result<Parsed, Unreadable>, advice: &[Advice], verdict: &Verdict) -> Vec<Loss> {
+        let level = self.terms.level;
+        // A stored text writes no version.
+        if self.reading == Reading::Stored {
+            return Vec::new();
+        }
+        let mut all: Vec<_> = advice.iter().filter_map(|advice| Loss::of(advice, level)).collect();
+        let mut lines = HashSet::new();
+        all.retain(|loss| lines.insert((loss.code, loss.path.clone())));
+        let mut older = self.before_newest().take(MAX_SEARCHED_VERSIONS).peekable();
+        if !level.is_transitive() || matches!(verdict, Verdict::Incompatible(_)) || older.peek().is_none() {
+            return all;
+        }
+        let profile =
+            if self.terms.profile.judges(self.candidate.schema_type) { self.terms.profile } else { &CONFLUENT_8_3 };
+        let parse = |version| self.history.parse(version, profile)?.schema.ok();
+        let parsed_again = schema.is_err().then(|| self.parse(profile).ok()).flatten();
+        let (Some(new), Some(latest)) =
+            (schema.as_ref().ok().or(parsed_again.as_ref()), self.history.numbers().pop().and_then(parse))
+        else {
+            return all;
+        };
+        for (version, old) in older.filter_map(|(version, _)| Some((version, parse(version)?))) {
+            advice::add_losses_since(&self.change(new, &old, &self.history.name(version), profile), &latest, &mut all);
+        }
+        all
     }
 
     /// The versions before the newest with their texts, newest first.
@@ -305,7 +354,7 @@ impl Request<'_> {
         let mut advised = advice::of_change(&change);
         let read =
             |version| Some((self.history.name(version), self.history.parse(version, &CONFLUENT_8_3)?.schema.ok()?));
-        advised.advice.extend(advice::reused_numbers(new, old, self.before_newest(), read));
+        advice::review_added_numbers((new, old), self.before_newest(), read, &mut advised.advice);
         if self.detail == Detail::Everything {
             advised.advice.extend(advice::standing(&change));
         }

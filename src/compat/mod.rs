@@ -62,7 +62,7 @@ pub(crate) mod model;
 pub(crate) mod source;
 pub(crate) mod verdicts;
 
-pub use advice::{Advice, Code};
+pub use advice::{Advice, Code, Loss};
 pub use consumer::{Effect, Problem};
 pub use explain::locate::{Located, Side};
 pub use facade::{

@@ -40,6 +40,9 @@ pub struct Diagnostic {
     /// Whether it is a violation of the compatibility level.
     #[serde(skip)]
     pub is_violation: bool,
+    /// The path by which an acknowledgement names it, if it is a loss of data.
+    #[serde(skip)]
+    pub loss: Option<String>,
     /// Whether `failOn` in its registrar.yaml selects it.
     #[serde(skip)]
     pub fails_project: bool,
@@ -70,6 +73,7 @@ impl Diagnostic {
             is_tentative: false,
             never_fails: false,
             is_violation: false,
+            loss: None,
             fails_project: false,
         }
     }

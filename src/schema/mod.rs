@@ -11,6 +11,7 @@ pub(crate) mod order;
 pub(crate) mod parses;
 pub(crate) mod protobuf;
 mod reference;
+pub(crate) mod remote_refs;
 pub(crate) mod sanitize;
 pub(crate) mod spelling;
 pub(crate) mod stack;

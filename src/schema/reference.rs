@@ -9,6 +9,13 @@ pub struct Reference<'a> {
     pub text: &'a str,
 }
 
+impl<'a> Reference<'a> {
+    /// A JSON Schema reference whose text is not known.
+    pub(crate) fn by_name(name: &'a str) -> Reference<'a> {
+        Reference { name, text: "{}" }
+    }
+}
+
 /// The parse mode.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reading {

@@ -1,4 +1,4 @@
-//! The demo's steps with a consumer: a rename is held, the consumer is updated, and the version registers.
+//! The demo's steps with a rename: it is rejected without an alias, and with one it waits for the consumer.
 
 use serde_json::json;
 
@@ -10,6 +10,7 @@ const CONSUMER: &str = "examples/consumers/invoicing.yaml";
 
 pub async fn run(shell: &Shell) -> Result<(), Failure> {
     declare_consumer(shell).await?;
+    lossy_rename(shell).await?;
     held_rename(shell).await?;
     update_consumer(shell).await
 }
@@ -25,17 +26,35 @@ async fn declare_consumer(shell: &Shell) -> Result<(), Failure> {
     shell.check("only campaign has no declared reader", unread, vec!["campaign"])
 }
 
-async fn held_rename(shell: &Shell) -> Result<(), Failure> {
+async fn lossy_rename(shell: &Shell) -> Result<(), Failure> {
     shell.screen.start_recording();
     shell.screen.step(
-        "A rename that would break the consumer is held",
-        "The registry would accept it, and the invoicing application would read empty user ids.",
+        "A rename that loses data is rejected",
+        "The registry would accept it, and readers would get an empty user id for every old record.",
     );
     shell.edit(PRODUCER, r#""user_id""#, r#""userId""#)?;
     apply(shell, PRODUCER).await?;
     shell.run(&stalled("rschema/signups-value")).await?;
     shell.run("kubectl get rschema signups-value --output=jsonpath={.status.conditions[0].message}").await?;
     shell.screen.stop_recording();
+    shell.screen.blank_line();
+    shell.check("Ready is False, LosesData", reason(&shell.object("rschema", "signups-value").await?), "LosesData")?;
+    shell.check("signups-value still has one version", shell.versions("signups-value").await?, json!([1]))
+}
+
+async fn held_rename(shell: &Shell) -> Result<(), Failure> {
+    shell.screen.step(
+        "The alias keeps the old values",
+        "But the invoicing application knows only the old name, so the version waits for it.",
+    );
+    shell.edit(PRODUCER, r#""userId""#, r#""userId", "aliases": ["user_id"]"#)?;
+    apply(shell, PRODUCER).await?;
+    shell
+        .run_silently(
+            "kubectl wait --for=jsonpath={.status.conditions[0].reason}=BreaksConsumers --timeout=2m rschema/signups-value",
+        )
+        .await?;
+    shell.run("kubectl get rschema signups-value --output=jsonpath={.status.conditions[0].message}").await?;
     shell
         .run_silently(
             "kubectl wait --for=jsonpath={.status.waitingChange.field}=user_id --timeout=2m rconsumer/invoicing",

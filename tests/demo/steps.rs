@@ -22,7 +22,6 @@ pub async fn run(shell: &Shell, servers: &mut Servers) -> Result<(), Failure> {
     restored_level(shell).await?;
     external_change(shell, servers).await?;
     adoption(shell, servers).await?;
-    lossy_rename(shell).await?;
     consumers::run(shell).await?;
     recovery::run(shell, servers).await?;
 
@@ -212,22 +211,6 @@ async fn restored_level(shell: &Shell) -> Result<(), Failure> {
     shell.check("status explains that no new schema can pass, and how to fix that", is_frozen, true)
 }
 
-async fn lossy_rename(shell: &Shell) -> Result<(), Failure> {
-    let description = "A field is renamed. Every level accepts the change, but the old values are lost.";
-    shell.screen.step("Compatible, but data is lost", description);
-    shell.edit(ORDERS, NOTE, REMARK)?;
-    apply(shell, ORDERS).await?;
-    shell.run(&ready("rschema/orders-value")).await?;
-    shell.run("kubectl get rschema orders-value --output=jsonpath={.status.advice}").await?;
-    let schema = shell.object("rschema", "orders-value").await?;
-    shell.screen.blank_line();
-    let versions = shell.versions("orders-value").await?;
-    shell.check("orders-value has versions 1 to 5", versions, json!([1, 2, 3, 4, 5]))?;
-    let codes = schema["status"]["advice"].as_array().cloned().unwrap_or_default();
-    let has_advice = codes.iter().any(|advice| advice["code"] == "RenameWithoutAlias");
-    shell.check("the advice names the lost values", has_advice, true)
-}
-
 async fn external_change(shell: &Shell, servers: &Servers) -> Result<(), Failure> {
     let description =
         "Someone registers a version by hand. (Drift is checked every 5 s here, every 10 min by default.)";
@@ -287,7 +270,6 @@ pub fn stalled(resources: &str) -> String {
 
 const PLACED_AT: &str = r#"{"name": "placedAt", "type": {"type": "long", "logicalType": "timestamp-millis"}}"#;
 const NOTE: &str = r#"{"name": "note", "type": ["null", "string"], "default": null},"#;
-const REMARK: &str = r#"{"name": "remark", "type": ["null", "string"], "default": null},"#;
 const CURRENCY: &str = r#"{"name": "currency", "type": "string"},"#;
 const CURRENCY_WITH_DEFAULT: &str = r#"{"name": "currency", "type": "string", "default": "EUR"},"#;
 const CHANNEL: &str = r#"{"name": "channel", "type": "string", "default": "web"},"#;

@@ -61,13 +61,13 @@ async fn rename_is_held_through_a_failed_rollout_and_released_by_a_good_one() {
     };
     write("schemas/order.avsc", &signup("user_id"));
     upgrade(&["--wait", "--timeout=150s"]).await.ok();
-    team.apply(manifest("signups-value", "", &signup("userId"))).await;
+    team.apply(manifest("signups-value", "", &signup("buyerId"))).await;
     until_reason("BreaksConsumers").await;
 
     // No node has this label, so the new pod never starts.
     let deployment = include_str!("../../examples/consumers/invoicing/templates/deployment.yaml");
     write("templates/deployment.yaml", &format!("{deployment}      nodeSelector: {{absent: label}}\n"));
-    write("schemas/order.avsc", &signup("userId"));
+    write("schemas/order.avsc", &signup("buyerId"));
     let restart_meanwhile = async {
         until_reason("WaitingForConsumers").await;
         restart_operator().await;

@@ -58,7 +58,7 @@ pub struct ApplyArguments {
     pub adopt: bool,
     /// For a laptop or a test.
     ///
-    /// Implies --new-registry and --adopt, and a file whose text is any live version is in sync.
+    /// Implies --new-registry and --adopt. A file whose text is any live version is in sync, and a loss only warns.
     #[arg(long)]
     pub disposable: bool,
     /// Also writes a registry resource's spec.global and spec.levels, or registrar.yaml's globalCompatibility.
@@ -77,7 +77,7 @@ pub fn run(arguments: &ApplyArguments) -> Result<u8, CommandError> {
         new_registry: new_registry || disposable,
         catch_up,
         adopt: adopt || disposable,
-        accepts_older_versions: disposable,
+        is_disposable: disposable,
         global,
     };
     let wait = Duration::from_secs(wait.into());

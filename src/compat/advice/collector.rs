@@ -61,7 +61,8 @@ impl<T: Measured> Collector<T> {
 
 impl Measured for Advice {
     fn bytes(&self) -> usize {
-        self.path.len() + self.message.len() + self.remedy.as_ref().map_or(0, String::len)
+        let fields: usize = self.misread.iter().flat_map(|misread| &misread.fields).map(String::len).sum();
+        self.path.len() + self.message.len() + self.remedy.as_ref().map_or(0, String::len) + fields
     }
 }
 

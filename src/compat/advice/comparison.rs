@@ -210,19 +210,14 @@ pub(super) fn latest_clients(change: &Change<'_>, compared: &Compared) -> Option
 }
 
 /// Warns that a new key schema changes the bytes of every key.
-pub(super) fn key_schema_changed(change: &Change<'_>) -> Option<Advice> {
-    let old = change.old_name;
-    let is_key = change.is_key;
-    is_key.then(|| {
-        messages::advice(
-            Code::KeySchemaChanged,
-            "",
-            format!(
-                "the schema id is part of each key's bytes, so a key written with this schema differs from the \
-                 same key written with {old}; it may go to another partition, and compaction does not replace the \
-                 old record"
-            ),
-            "keep the key schema, or move to a new topic",
-        )
-    })
+pub(crate) fn key_schema_changed(old: &str) -> Advice {
+    messages::advice(
+        Code::KeySchemaChanged,
+        "",
+        format!(
+            "the schema id is part of each key's bytes, so a key written with this schema differs from the same key \
+             written with {old}; it may go to another partition, and compaction does not replace the old record"
+        ),
+        "keep the key schema, or move to a new topic",
+    )
 }

@@ -9,7 +9,7 @@ pub(crate) const ACKNOWLEDGE: &str = "acknowledge this advice";
 
 /// An advice with a remedy.
 pub(super) fn advice(code: Code, path: impl Into<String>, message: String, remedy: impl Into<String>) -> Advice {
-    Advice { code, path: path.into(), message, remedy: Some(remedy.into()) }
+    Advice::new(code, path.into(), message, Some(remedy.into()))
 }
 
 /// The maximum number of names that a message lists.

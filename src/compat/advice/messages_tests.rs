@@ -175,7 +175,8 @@ fn every_code_gives_the_example_and_the_remedy_of_its_row() {
         let row = code.finding();
         let advice = example(code).into_iter().find(|advice| advice.code == code);
         let (path, message) = (expected_path(code).into(), row.example.unwrap().into());
-        assert_eq!(advice, Some(Advice { code, path, message, remedy: Some(row.remedy.into()) }));
+        let advice = advice.map(|advice| advice.misreading(None));
+        assert_eq!(advice, Some(Advice::new(code, path, message, Some(row.remedy.into()))));
     }
 }
 

@@ -6,7 +6,7 @@ use super::avro;
 use super::code::Code;
 use super::comparison::{BOTH, Compared};
 use super::messages::advice;
-use super::model::{Advice, Change};
+use super::model::{Advice, Change, Misread};
 use crate::compat::explain::{json, protobuf};
 use crate::compat::formats::{self, Parsed};
 use crate::compat::model::budget::Budget;
@@ -18,7 +18,7 @@ use crate::compat::model::profile::{Oneof, ProtobufRules};
 use crate::compat::model::rule::protobuf::Rule;
 
 /// The maximum number of breaks reported per direction.
-const MAX_REPORTED: usize = 5;
+const MAX_REPORTED: usize = avro::MAX_MISSED_BREAKS;
 
 /// Returns advice for changes that the registry accepts, although they break a direction that the level guarantees.
 pub(super) fn accepted(change: &Change<'_>, compared: &mut Compared) -> Vec<Advice> {
@@ -78,5 +78,9 @@ fn of_difference(change: &Change<'_>, direction: Direction, difference: Finding)
         true => format!("keep the fields in or out of oneofs as they are in {}", change.old_name),
         false => format!("keep {} as it is in {}", &difference.facts.subject, change.old_name),
     };
-    advice(Code::AcceptedThoughUnreadable, difference.path, message, keep)
+    // Any field may be removed, also from a oneof.
+    let is_certain =
+        difference.harm == Impact::Certain && difference.rule.of_protobuf() != Some(Rule::OneofFieldRemoved);
+    let misread = is_certain.then(|| Misread::of(difference.facts.subject.dotted(), direction));
+    advice(Code::AcceptedThoughUnreadable, difference.path, message, keep).misreading(misread)
 }

@@ -1,6 +1,7 @@
-//! Warnings that never change a verdict: silent data loss, gaps in the registry's check, and later consequences. Pure
-//! and bounded.
+//! Findings beside the registry's verdict: lost data, gaps in the registry's check, and later consequences. Pure and
+//! bounded.
 //!
+//! - [`Loss`]: the findings for which a change is rejected. All others are warnings.
 //! - [`of_change`]: advice and upgrade order for a change.
 //! - [`of_schema`]: problems in a first version.
 //! - [`reference_bump`], [`pinned_reference`]: references.
@@ -19,6 +20,7 @@ mod frozen;
 mod history;
 mod json;
 mod level;
+mod losses;
 mod messages;
 mod missed_breaks;
 mod model;
@@ -31,13 +33,17 @@ use comparison::Compared;
 
 pub use code::Code;
 pub(crate) use collector::may_be_truncated;
+pub(crate) use comparison::key_schema_changed;
 pub use divergence::{Reply, divergence};
 pub use frozen::frozen;
 pub use history::of_history;
 pub use level::of_level;
+pub use losses::Loss;
+pub(crate) use losses::add_losses_since;
 pub(crate) use messages::ACKNOWLEDGE;
+pub(crate) use model::{ANY_PATH, Misread};
 pub use model::{Advice, Advised, Change};
-pub(crate) use protobuf::reused_numbers;
+pub(crate) use protobuf::{adds_numbers, duplicate_member, review_added_numbers};
 pub(crate) use references::{UNION_REMEDY, shared_type_changed};
 pub use references::{pinned_reference, reference_bump};
 
@@ -49,7 +55,7 @@ pub fn of_change(change: &Change<'_>) -> Advised {
     collected.extend(missed_breaks::accepted(change, &mut compared));
     collected.extend(of_format(change, &mut compared, &collected));
     collected.extend(comparison::latest_clients(change, &compared));
-    collected.extend(comparison::key_schema_changed(change));
+    collected.extend(change.is_key.then(|| key_schema_changed(change.old_name)));
     collected.retain(|advice| !advice.code.is_standing());
     Advised { advice: collected, order: compared.upgrade_order() }
 }

@@ -1,7 +1,10 @@
 //! Advice, and the change that it is about.
 
+use sha2::{Digest, Sha256};
+
 use super::code::Code;
 use crate::api::Level;
+use crate::compat::decoding::breaks::Breaks;
 use crate::compat::formats::Parsed;
 use crate::compat::model::direction::{Direction, UpgradeOrder};
 use crate::compat::model::levels::directions;
@@ -18,6 +21,59 @@ pub struct Advice {
     pub message: String,
     /// The suggested action, if there is one.
     pub remedy: Option<String>,
+    /// Set if some reader gets wrong values, or none. That is a loss where the level covers that reader.
+    pub(crate) misread: Option<Misread>,
+}
+
+/// The values that a change keeps readers from getting.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Misread {
+    /// The fields or symbols by their names, which outlast other edits. Positions do not.
+    pub fields: Vec<String>,
+    pub readers: Breaks,
+    /// What is read instead, unless the message says so.
+    pub effect: Option<String>,
+}
+
+/// The longest path that status shows whole.
+const MAX_PATH: usize = 200;
+
+/// The path of an acknowledgement that stands for every path.
+pub(crate) const ANY_PATH: &str = "*";
+
+impl Misread {
+    pub(super) fn of(field: String, readers: impl Into<Breaks>) -> Misread {
+        Misread { fields: vec![field], readers: readers.into(), effect: None }
+    }
+
+    /// The path by which an acknowledgement names these fields, such as `shop.Status.OPEN,PAID`.
+    pub fn path(&self) -> String {
+        let Some((first, others)) = self.fields.split_first() else { return String::new() };
+        let short_names = others.iter().filter_map(|field| field.rsplit('.').next());
+        let path = Vec::from_iter([&**first].into_iter().chain(short_names)).join(",");
+        if path.len() <= MAX_PATH && path.chars().all(|letter| letter.is_ascii_graphic() || letter.is_alphanumeric()) {
+            return path;
+        }
+        // Status would shorten or escape it, and two paths could then look alike.
+        let start: String = path.chars().filter(char::is_ascii_graphic).take(MAX_PATH / 2).collect();
+        format!("{start}~{}", hex::encode(&Sha256::digest(&path)[..8]))
+    }
+}
+
+impl Advice {
+    pub(crate) fn new(code: Code, path: String, message: String, remedy: Option<String>) -> Advice {
+        Advice { code, path, message, remedy, misread: None }
+    }
+
+    pub(crate) fn misreading(self, misread: impl Into<Option<Misread>>) -> Advice {
+        Advice { misread: misread.into(), ..self }
+    }
+
+    /// Whether an acknowledgement names it in the way that passes a loss.
+    pub(crate) fn is_named_by(&self, code: &str, path: Option<&str>) -> bool {
+        let Some(misread) = self.misread.as_ref().filter(|_| self.code.as_str() == code) else { return false };
+        path.is_some_and(|path| path == misread.path())
+    }
 }
 
 /// A change to advise about.

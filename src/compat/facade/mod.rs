@@ -41,7 +41,7 @@ impl Engine {
         Engine { policy, ..self }
     }
 
-    /// Treats the schemas as those of message keys. This affects only advice.
+    /// Treats the schemas as those of message keys. This affects only advice and losses.
     #[must_use]
     pub fn for_keys(self) -> Engine {
         Engine { is_key: true, ..self }

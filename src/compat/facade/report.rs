@@ -2,7 +2,7 @@
 
 use super::schema_text::SchemaText;
 use crate::api::Level;
-use crate::compat::advice::Advice;
+use crate::compat::advice::{Advice, Loss};
 use crate::compat::assess::{Assessed, Assessment};
 use crate::compat::explain::locate::{Located, locate_all};
 use crate::compat::formats::{self, Comparison};
@@ -20,6 +20,8 @@ pub struct Report {
     pub verdict: Verdict,
     /// Warnings about the change from the latest version, or about a first version. They never affect the verdict.
     pub advice: Vec<Advice>,
+    /// The findings for which the operator rejects the change, even if the registry accepts it.
+    pub losses: Vec<Loss>,
     /// The order in which to upgrade clients. `None` for a first version, or if a comparison failed.
     pub upgrade_order: Option<UpgradeOrder>,
     /// In the order of [`Level::ALL`].
@@ -36,7 +38,8 @@ impl Report {
             levels::Verdict::RegistryError(reason) => Verdict::RegistryError(reason),
             levels::Verdict::Unsupported(reason) => Verdict::Unsupported(reason),
         };
-        Report { verdict, advice: assessment.advice, upgrade_order: assessment.order, levels: assessment.levels }
+        let Assessment { advice, losses, order: upgrade_order, levels, .. } = assessment;
+        Report { verdict, advice, losses, upgrade_order, levels }
     }
 
     /// The verdict that the candidate would get under any level, without its reasons.

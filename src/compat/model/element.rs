@@ -89,6 +89,16 @@ impl Element {
         )
     }
 
+    /// Its names from the outside in, such as `Order.id`.
+    pub fn dotted(&self) -> String {
+        let name = |segment: &Segment| match (segment, segment.label()) {
+            (Segment::Number(number), _) => Some(number.to_string()),
+            (_, (_, name)) => name.map(str::to_owned),
+        };
+        let names: Vec<_> = self.0.iter().rev().filter_map(name).collect();
+        if names.is_empty() { "$".to_owned() } else { names.join(".") }
+    }
+
     /// The approximate size when rendered, for output limits.
     pub fn bytes(&self) -> usize {
         self.0.iter().map(Segment::label).map(|(noun, name)| noun.len() + 1 + name.map_or(3, str::len)).sum()

@@ -5,17 +5,42 @@ use std::collections::HashSet;
 /// Counts the words that two names share, including abbreviations. Zero if they share only a prefix, because the last
 /// word names the thing.
 pub(crate) fn likeness(one: &[String], other: &[String]) -> usize {
-    let is_cut = |(one, other): (&String, &String)| {
-        one == other
-            || one.len().min(other.len()) >= SHORTEST && (one.starts_with(&**other) || other.starts_with(&**one))
-    };
-    if one.len() == other.len() && one.iter().zip(other).all(is_cut) {
+    if one.len() == other.len() && one.iter().zip(other).all(|(one, other)| is_same_word(one, other)) {
         return one.len();
     }
     let (describe, others): (HashSet<&String>, HashSet<&String>) = (one.iter().collect(), other.iter().collect());
     let is_the_same_thing = one.last().is_some_and(|last| others.contains(last))
         || other.last().is_some_and(|last| describe.contains(last));
     if is_the_same_thing { describe.intersection(&others).count() } else { 0 }
+}
+
+/// Whether one name is the other in another style, abbreviated, with more words, or without a typo.
+///
+/// Names that each have a word of their own, such as `first_name` and `last_name`, mean different things.
+pub(crate) fn are_alike(one: &str, other: &str) -> bool {
+    let (one, other) = (describe(one), describe(other));
+    let (short, long) = if one.len() <= other.len() { (&one, &other) } else { (&other, &one) };
+    let is_part = || short.iter().all(|word| long.iter().any(|other| is_same_word(word, other)));
+    let is_typo = |one: &str, other: &str| {
+        let is_long_word = |name: &str| (6..=64).contains(&name.len()) && name.chars().all(char::is_alphabetic);
+        is_long_word(one) && is_long_word(other) && strsim::osa_distance(one, other) == 1
+    };
+    let (spelled, other_spelled) = (one.concat(), other.concat());
+    spelled == other_spelled
+        || (!short.is_empty() && long.len() <= MAX_WORDS && is_part())
+        // A last letter of its own numbers things, as in `option_a` and `option_b`.
+        || (is_typo(&spelled, &other_spelled) && spelled.chars().last() == other_spelled.chars().last())
+}
+
+/// The limit on the pairs of an added and a removed name that are compared, in one record or object.
+pub(crate) const MAX_PAIRS: usize = 1024;
+
+/// Longer names are not compared word by word.
+const MAX_WORDS: usize = 16;
+
+/// Whether two words are equal, or one abbreviates the other.
+fn is_same_word(one: &str, other: &str) -> bool {
+    one == other || one.len().min(other.len()) >= SHORTEST && (one.starts_with(other) || other.starts_with(one))
 }
 
 /// The shortest abbreviation.

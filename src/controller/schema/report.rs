@@ -8,7 +8,7 @@ use kube::{Api, Resource, ResourceExt};
 
 use super::consumers;
 use crate::api::{LevelVerdict, Reason, Schema, SchemaStatus};
-use crate::codes::{BREAKS_DELETED_VERSION, UNDECLARED_LEVEL_NONE};
+use crate::codes::{self, BREAKS_DELETED_VERSION, UNDECLARED_LEVEL_NONE};
 use crate::controller::api_failures::log_failure;
 use crate::controller::context::Context;
 use crate::controller::report::events::Transition;
@@ -16,8 +16,9 @@ use crate::controller::report::state_event::state_event;
 use crate::controller::report::status_write::{self, Importance};
 use crate::controller::report::{level_events, outcome};
 use crate::reconcile::schema::drive::SchemaOutcome;
-use crate::reconcile::schema::report::messages;
+use crate::reconcile::schema::report::advice::deserves_event;
 use crate::reconcile::schema::report::status::{self, applied_from};
+use crate::reconcile::schema::report::{losses, messages};
 use crate::reconcile::schema::{
     Answer, Blocked, Change, EngineAnswer, Observed, Plan, Refused, RegistryView, SchemaState, Wait,
 };
@@ -72,6 +73,7 @@ pub async fn report(
     let new_version = consumers::new_version(before, &next);
     let is_shown = |retained: &&RetainedSetting| !retained.is_warning || next.advice.contains(&retained.advice);
     let retained = level_events::of_retained(observed.settings.levels.retained.iter().filter(is_shown), &before.advice);
+    let warnings = [accepted_losses(outcome), new_advice(outcome, &next)];
     let no_longer_blocking = consumers::no_longer_blocking(before, &next);
 
     let result = write(schema, next, outcome, context, state).await;
@@ -91,7 +93,11 @@ pub async fn report(
     }
 
     let loosened = loosened(outcome, &mut state.own).or(bypass);
-    for transition in [loosened, transition, audit, replaced_id, deleted_version].into_iter().flatten().chain(retained)
+    for transition in [loosened, transition, audit, replaced_id, deleted_version]
+        .into_iter()
+        .flatten()
+        .chain(retained)
+        .chain(warnings.into_iter().flatten())
     {
         context.events.publish(&transition, &schema.object_ref(&())).await;
     }
@@ -110,6 +116,9 @@ fn count_rejection(observed: &Observed, plan: &Plan, context: &Context) {
             let mut violations = observed.judged.iter().flat_map(|evaluation| &evaluation.violations);
             let rule = violations.find_map(|violation| violation.rule.as_deref());
             context.metrics.rejected(rule.unwrap_or("UNKNOWN"));
+        }
+        Plan::Refused(Refused::LosesData) => {
+            context.metrics.rejected(observed.losses().next().map_or("UNKNOWN", |loss| loss.code.as_str()));
         }
         Plan::Blocked(Blocked::BreaksConsumers) => {
             let is_registered = false;
@@ -169,6 +178,26 @@ fn overridden(before: &SchemaStatus, next: &SchemaStatus) -> Option<Transition> 
         format!("registered version {version} under spec.override: {reason}; it breaks the consumers {consumers}")
     };
     Some(Transition { warning: true, reason: "CompatibilityOverridden", note })
+}
+
+/// The audit events for a version that was registered although it loses data.
+fn accepted_losses(SchemaOutcome { observed, registered, .. }: &SchemaOutcome) -> Vec<Transition> {
+    let notes = if *registered == Some(Change::Next) { losses::accepted(observed) } else { Vec::new() };
+    notes.into_iter().map(|note| Transition::warning(Reason::LosesData, note)).collect()
+}
+
+/// One warning for each code of the serious advice that a registered schema did not have before.
+fn new_advice(SchemaOutcome { before, plan, .. }: &SchemaOutcome, next: &SchemaStatus) -> Vec<Transition> {
+    let mut events: Vec<Transition> = Vec::new();
+    for advice in next.advice.iter().filter(|advice| matches!(plan, Plan::InSync(_)) && deserves_event(&advice.code)) {
+        // The advice on a pending change has had no event.
+        let was_pending = before.candidate != next.candidate && advice.code.parse::<codes::Code>().is_ok();
+        let Some(row) = codes::find(&advice.code) else { continue };
+        if (was_pending || !before.advice.contains(advice)) && events.iter().all(|event| event.reason != row.code) {
+            events.push(Transition { warning: true, reason: row.code, note: advice.message.clone() });
+        }
+    }
+    events
 }
 
 /// The warning for a first version that breaks the soft-deleted one. An adopted version only gets the advice.

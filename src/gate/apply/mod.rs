@@ -99,7 +99,7 @@ async fn report_of_late_job(commit: &str, request: &Request<'_>) -> Result<Repor
         let (working_tree, named_paths) = (&request.unit.head, request.named_paths);
         let connection = &request.review.connect_for(working_tree).await?.session.connection;
         let reader = TextReader { ancestry, working_tree, named_paths, connection };
-        let (ledger, _) = reader.ledger(tags, request.permissions.accepts_older_versions).await?;
+        let (ledger, _) = reader.ledger(tags, request.permissions.is_disposable).await?;
         request.add_releases(Some(&ledger), &mut result);
     }
     let note = format!("a later commit, {commit:.8}, is applied already, so nothing was written");

@@ -97,6 +97,29 @@ pub fn extend(
     Ok(is_shallow.then(|| SHALLOW_CLONE_NOTE.to_owned()))
 }
 
+/// Adds the older versions to the pasts with these indexes that have only the base's text.
+pub fn add_all_versions(
+    base: &Base,
+    schemas: &[PlacedSchema],
+    pasts: &mut [SchemaPast],
+    mut indexes: Vec<usize>,
+) -> Result<(), CommandError> {
+    indexes.retain(|index| match (pasts[*index].versions(), pasts[*index].predecessors.first()) {
+        ([only], Some(in_base)) => only.placed.resource.id == in_base.resource.id,
+        _ => false,
+    });
+    let Some(history) = base.history().filter(|_| !indexes.is_empty()) else { return Ok(()) };
+    let search_of =
+        |&index: &usize| HistorySearch::new(&schemas[index], pasts[index].predecessors.first(), HistoryDepth::Subject);
+    let mut searches: Vec<_> = indexes.iter().map(search_of).collect();
+    let loader = &Loader { follows_renamed_deployers: true, ..history.loader.clone() };
+    GitHistory { loader, ..history }.extend(&mut searches, never_enough)?;
+    for (index, search) in indexes.into_iter().zip(searches) {
+        set_versions(&mut pasts[index], search.versions);
+    }
+    Ok(())
+}
+
 /// Gives each file that returns to a former subject the versions that it had there. The registry still has those, and
 /// none of the texts in between.
 pub fn restore_former_subjects(base: &Base, schemas: &[PlacedSchema], pasts: &mut [SchemaPast]) {

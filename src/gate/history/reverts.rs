@@ -73,6 +73,10 @@ impl AcceptedTexts {
         }
     }
 
+    pub fn has(&self, text: &Snapshot) -> bool {
+        self.texts.iter().any(|version| is_same_version(&version.snapshot, text))
+    }
+
     /// Whether this is the newest accepted text, so that every commit since was rejected.
     pub fn ends_with(&self, text: &Snapshot) -> bool {
         self.texts.last().is_some_and(|newest| is_same_version(&newest.snapshot, text))

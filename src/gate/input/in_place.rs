@@ -31,6 +31,8 @@ enum InPlaceVerdict {
     New,
     Compatible,
     Incompatible(Explained),
+    /// No acknowledgement can be read here, so it is no error.
+    LosesData(String),
     NotComparable,
 }
 
@@ -48,6 +50,7 @@ pub fn finding_for_text(text: &UnjudgedText, file_content: &str, comparison: &In
     let result = match compare(text, level, comparison.profile) {
         InPlaceVerdict::Incompatible(violation) if break_is_error => return rejection(violation, level, location),
         InPlaceVerdict::Incompatible(violation) => format!("it is not {level} compatible: {}", violation.message),
+        InPlaceVerdict::LosesData(loss) => format!("it loses data: {loss}"),
         InPlaceVerdict::Compatible => {
             format!("it is {level} compatible, but its real level and its consumers are not known")
         }
@@ -97,7 +100,9 @@ fn compare(text: &UnjudgedText, level: Level, profile: &'static Profile) -> InPl
     };
     let evaluation = work.evaluate();
     match (evaluation.answer, evaluation.violations.into_iter().next()) {
-        (Answer::Compatible, _) => InPlaceVerdict::Compatible,
+        (Answer::Compatible, _) => {
+            evaluation.losses.first().map_or(InPlaceVerdict::Compatible, |loss| InPlaceVerdict::LosesData(loss.line()))
+        }
         (Answer::Incompatible, Some(violation)) => InPlaceVerdict::Incompatible(violation),
         _ => InPlaceVerdict::NotComparable,
     }

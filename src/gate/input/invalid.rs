@@ -6,6 +6,8 @@ use crate::compat::model::profile::{CONFLUENT_8_3, Profile};
 use crate::compat::source::path::offset_of_path;
 use crate::reconcile::common::input_error::InputError;
 use crate::reconcile::history::references::borrowed;
+use crate::reconcile::schema::evaluate::{UnusableText, unusable_text};
+use crate::registry::Stored;
 use crate::repository::formats::json_links::{Link, Links};
 use crate::repository::formats::pinpoint;
 use crate::repository::formats::position::{LineIndex, Position};
@@ -73,6 +75,17 @@ pub fn find_first_error(snapshot: &Snapshot, profile: &Profile, has_all_referenc
         },
     };
     Some(invalid(message, error_offset(snapshot, profile)))
+}
+
+/// Finds what makes a new text invalid, although registries accept it.
+pub fn find_unusable(snapshot: &Snapshot, has_all_references: bool) -> Option<SchemaError> {
+    let Stored { schema_type, text, .. } = &snapshot.stored;
+    if *schema_type == SchemaType::Json && !has_all_references {
+        return None;
+    }
+    let UnusableText { message, path } = unusable_text(*schema_type, text, &borrowed(&snapshot.references))?;
+    let offset = path.and_then(|path| offset_of_path(*schema_type, text, &path));
+    Some(SchemaError { message, offset, cause: SchemaErrorCause::Other })
 }
 
 fn missing_reference(snapshot: &Snapshot) -> Option<SchemaError> {
@@ -155,7 +168,13 @@ fn missing_document(snapshot: &Snapshot) -> Option<SchemaError> {
     let remedy = if is_plain { "add the file that it means" } else { "add it to spec.references" };
     let message = match cause {
         SchemaErrorCause::RemoteReference => format!(
-            "$ref {written} is not among the input, so the registry would fetch it and changes cannot be checked offline; {remedy}"
+            "$ref {written} is not among the input, and a registry would fetch it; {}",
+            match is_plain {
+                true => format!("add that schema as a file, with the $id {target:?}"),
+                false => format!(
+                    "register that schema, and add to spec.references: {{name: {target:?}, subject: ITS_SUBJECT}}"
+                ),
+            }
         ),
         SchemaErrorCause::OwnFileReference => {
             format!("$ref {written} means this file, which the registry does not resolve; write only the part from #")

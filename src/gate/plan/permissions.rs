@@ -8,8 +8,8 @@ pub struct Permissions {
     pub catch_up: bool,
     /// To add a version after one that is not in git history.
     pub adopt: bool,
-    /// To count a file as in sync if its text is any live version.
-    pub accepts_older_versions: bool,
+    /// To count a file as in sync if its text is any live version, and to let a loss of data pass.
+    pub is_disposable: bool,
     /// To write the global settings.
     pub global: bool,
 }

@@ -48,7 +48,7 @@ impl Planner<'_> {
         }
 
         // Any text may follow any other, so history does not matter.
-        if self.permissions.accepts_older_versions {
+        if self.permissions.is_disposable {
             return Ok((planned, Ownership::default()));
         }
 
@@ -81,7 +81,7 @@ impl Planner<'_> {
             if self.permissions.adopt {
                 schema.spec.adoption = Adoption::Update;
             }
-            if self.permissions.accepts_older_versions {
+            if self.permissions.is_disposable {
                 schema.spec.drift_policy = DriftPolicy::Ignore;
             }
         }

@@ -67,6 +67,9 @@ impl Request<'_> {
         let mut checked = check_resources(&mut Validator::new(), catalog, &catalog.resources);
         let mut manifests = valid_manifests(catalog, &checked, &remote);
         levels::add_unused_registry(&checked, &mut manifests, &remote);
+        for registry in manifests.registries.iter_mut().filter(|_| permissions.is_disposable) {
+            registry.spec.disposable = Some(true);
+        }
         let withheld =
             global::withhold_unless_asked(permissions.global, selection, &mut checked, &mut manifests, &remote).await?;
         let levels = levels::plan(permissions.global, head, selection, &mut checked, &mut manifests, &remote).await?;
@@ -108,7 +111,7 @@ impl Request<'_> {
         warnings.extend(proof.warnings());
         let mut unknown_releases = releases.gap.clone();
         // A disposable registry has no producers of earlier releases.
-        if let Some(why) = unknown_releases.take_if(|_| permissions.accepts_older_versions) {
+        if let Some(why) = unknown_releases.take_if(|_| permissions.is_disposable) {
             warnings.push(RunProblem::UnknownReleases(why).to_string());
         }
         let mut run = DryRun {
@@ -194,7 +197,7 @@ impl Request<'_> {
         let (mut planned, ownership) = planner.plan(manifests).await?;
         let Some(tags) = self.tags else { return Ok((planned, ownership, Releases::default())) };
         let working_tree = &self.unit.head;
-        let assumptions = Assumptions { level: None, profile: self.review.options.profile };
+        let assumptions = Assumptions { level: None, profile: self.review.options.profile, may_be_registered: false };
         let named_paths = self.named_paths;
         let of_releases = ReleasePlanner {
             planner: &planner,

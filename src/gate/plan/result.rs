@@ -30,7 +30,8 @@ impl Request<'_> {
             checked.iter().filter(|(resource, _)| self.selection.writes(resource)).cloned().collect();
         // A consumer causes no write, so it stops the run only if it blocks the change of a Schema.
         consumer_entries::downgrade_expected_errors(&mut selected, |_| true);
-        let judge = Judge::new(head, None, Assumptions { level: None, profile: options.profile });
+        let judge =
+            Judge::new(head, None, Assumptions { level: None, profile: options.profile, may_be_registered: false });
         let mut selected = judge.add_warnings_and_drop_unreported(selected);
         self.mark_old_advice(&mut selected);
         self.warn_of_retained_policies(&mut selected);

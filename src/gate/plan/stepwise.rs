@@ -45,7 +45,7 @@ pub fn name_first_commits(
     for (placed, line) in schemas.iter().zip(earlier.versions(&main_line, &schemas, is_enough)?) {
         let Some(entry) = rejected.get_mut(&placed.resource.id) else { continue };
         let age = age_of_registered(placed, &line);
-        let assumptions = Assumptions { level: entry.broken_level, profile };
+        let assumptions = Assumptions { level: entry.broken_level, profile, may_be_registered: false };
         let Some(age) = age else { continue };
         let mut skipped = line[..age].to_vec();
         // Applying a revert would change nothing in such a registry.

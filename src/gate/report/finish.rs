@@ -1,7 +1,10 @@
 //! The last step before a report is printed. It changes no verdict.
 
+use std::collections::HashMap;
+
 use super::Report;
 use crate::gate::verdict::change::Change;
+use crate::gate::verdict::details::is_about_a_type;
 
 /// Replacements for the spec fields in the operator's messages, for a plain schema file such as an `.avsc`, which has
 /// no spec. `spec.schemaType` must come before its prefix `spec.schema`.
@@ -34,6 +37,7 @@ const DEFAULT_REGISTRY: &str = r#"registry "default""#;
 impl Report {
     /// Rewords the operator's messages for the command line.
     pub fn finish(&mut self, is_apply: bool) {
+        offer_one_line_for_shared_losses(&mut self.entries);
         for entry in &mut self.entries {
             lead_with_override(entry);
             self.warnings.extend(warning_of_transitive_override(entry).filter(|new| !self.warnings.contains(new)));
@@ -49,6 +53,26 @@ impl Report {
                     *message = message.replace(DEFAULT_REGISTRY, "the registry");
                 }
             }
+        }
+    }
+}
+
+/// A loss in a shared type is one in each file that uses it, and one line of registrar.yaml accepts them all.
+fn offer_one_line_for_shared_losses(entries: &mut [Change]) {
+    let mut by_loss = HashMap::<_, Vec<_>>::new();
+    for entry in entries.iter_mut().filter(|entry| entry.is_plain) {
+        let own = format!("{{subject: {:?},", entry.subject.as_deref().unwrap_or_default());
+        for finding in &mut entry.findings {
+            if let (Some(path), Some(hint)) = (&finding.loss, &mut finding.hint)
+                && is_about_a_type(&finding.code, path)
+            {
+                by_loss.entry((&finding.code, path)).or_default().push((own.clone(), hint));
+            }
+        }
+    }
+    for hints in by_loss.into_values().filter(|hints| hints.iter().any(|(own, _)| *own != hints[0].0)) {
+        for (own, hint) in hints {
+            *hint = hint.replace(&own, r#"{subject: "*","#);
         }
     }
 }

@@ -163,6 +163,10 @@ impl Change {
         self.kind == "Schema" && matches!(self.action, Action::Create | Action::Update)
     }
 
+    pub fn loses_data(&self) -> bool {
+        self.findings.iter().any(|finding| finding.loss.is_some())
+    }
+
     pub fn has_error(&self) -> bool {
         self.findings.iter().any(|finding| finding.severity == Severity::Error)
     }

@@ -3,6 +3,7 @@
 //! A change is still compared with the base, unless an entry of `acknowledge` names the [suspect](suspects) commit.
 
 use std::cell::LazyCell;
+use std::collections::HashSet;
 
 use super::change::{Action, Change};
 use super::offline::{self, Assumptions, SchemaReview};
@@ -18,6 +19,7 @@ use crate::repository::past::schema_past::{EarlierSubject, SchemaPast, SuspectCo
 use crate::repository::paths;
 use crate::repository::project::FILE_NAME;
 use crate::repository::resources::catalog::Snapshot;
+use crate::repository::resources::resource::ResourceId;
 use crate::repository::tree::git;
 
 /// The length of git's shortest usual abbreviation.
@@ -30,10 +32,21 @@ pub fn rejected_commit(entry: &Acknowledgement) -> Option<&str> {
 }
 
 /// Records the suspects of each changed Schema, and leaves the acknowledged commits out of its past. Returns notes on those.
-pub fn prepare(base: &Base, head: &Revision, pasts: &mut [SchemaPast], assumptions: Assumptions) -> Vec<String> {
+///
+/// An earlier loss counts as a break only for the `losing` Schemas. It may well be registered, so keeping it is fine.
+pub fn prepare(
+    base: &Base,
+    head: &Revision,
+    pasts: &mut [SchemaPast],
+    losing: &HashSet<ResourceId>,
+    assumptions: Assumptions,
+) -> Vec<String> {
     let Some(history) = base.history() else { return Vec::new() };
+    let with_losses = head.schemas.iter().filter(|placed| losing.contains(&placed.resource.id));
+    let losing_subjects: HashSet<_> = with_losses.map(|placed| &placed.subject).collect();
     let breaks = |placed: &PlacedSchema, text: &Snapshot, versions: &[Version]| {
         offline::breaks_level(placed, text, versions, assumptions)
+            || (losing_subjects.contains(&placed.subject) && offline::loses_data(placed, text, versions, assumptions))
     };
     let is_acknowledged = |placed: &PlacedSchema, hash: &str| {
         let mut entries = head.inventory.project_of(&placed.resource).acknowledgements_of(&placed.subject);
@@ -123,6 +136,12 @@ pub fn explain(
         let offers: Vec<_> =
             past.suspects.iter().map(|suspect| offer_of_acknowledgement(suspect, placed, head)).collect();
         let mut hint = Some(offers.join("; "));
+        // The earlier loss may be registered, so the line of this one comes first.
+        if let Some(own) = entry.findings.iter_mut().find(|finding| finding.loss.is_some()) {
+            let offer = hint.filter(|_| !suspect.is_old);
+            own.hint = Some(Vec::from_iter(own.hint.take().into_iter().chain(offer)).join("; "));
+            return;
+        }
         // An override would name the rejected text.
         entry.keeps_data_valid = false;
         // The hints and the advice would all lead back to a rejected text.

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use super::change::{Action, Change};
 use super::diff;
 use crate::api::{AdviceStatus, Level, Reason, SchemaType};
-use crate::compat::advice::Code;
+use crate::compat::advice::{Code, Loss};
 use crate::compat::assess::{Assessed, Versions};
 use crate::compat::explain::locate::{Side, locate_all};
 use crate::compat::formats;
@@ -22,6 +22,7 @@ use crate::gate::input::locations::location_in_text;
 use crate::reconcile::history::references::borrowed;
 use crate::reconcile::schema::evaluate::ComparisonInput;
 use crate::reconcile::schema::observed::Explained;
+use crate::reconcile::schema::report::losses::MAX_ACKNOWLEDGED;
 use crate::repository::formats::plain::offset_of_enclosing_type;
 use crate::repository::resources::catalog::{Catalog, Snapshot};
 use crate::repository::resources::resource::Resource;
@@ -108,30 +109,63 @@ impl EntryDetails<'_> {
         assessed.into_iter().filter_map(fix).collect()
     }
 
-    /// Adds the advice as warnings, with a counterexample if a field is renamed without an alias.
-    pub fn add_advice(&mut self, all: Vec<AdviceStatus>) {
-        // An Avro union is written as a JSON array.
-        self.entry.is_union = self.work.is_some_and(|work| work.text.trim_start().starts_with('['));
-        if all.iter().any(|advice| advice.code == Code::RenameWithoutAlias.as_str())
+    /// Rejects the change, with an error for each loss. Its hint has the edit, and then the line that accepts the loss.
+    pub fn add_losses(&mut self, all: &[Loss]) {
+        (self.entry.action, self.entry.is_incompatible) = (Action::Rejected, true);
+        self.entry.summary = format!("loses data ({})", Reason::LosesData);
+        if all.len() > MAX_LISTED {
+            self.entry.summary += &format!(" (the first {MAX_LISTED} of {} losses)", all.len());
+        }
+        // The lines are the way through, unless they are too many.
+        self.entry.offer.take_if(|_| all.len() <= MAX_ACKNOWLEDGED);
+        self.add_lost_value(all.iter().map(|loss| loss.code.as_str()));
+
+        let has_new_shared_type =
+            self.work.is_some_and(|work| !work.history.changed_references(&work.references).is_empty());
+        for loss in all.iter().take(MAX_LISTED) {
+            let subject = if has_new_shared_type && is_about_a_type(loss.code.as_str(), &loss.path) {
+                Some("*")
+            } else {
+                self.entry.subject.as_deref()
+            };
+            let line = self.acknowledgement(subject, &loss.acknowledgement());
+            let hint = Some(Vec::from_iter(loss.remedy.clone().into_iter().chain(line)).join("; "));
+            let location = location_in_text(self.catalog, self.resource, self.offset_in_text(&loss.position));
+            let error = Diagnostic::error(loss.code, &loss.message, location);
+            self.entry.findings.push(Diagnostic { hint, loss: Some(loss.path.clone()), ..error });
+        }
+    }
+
+    /// Adds a counterexample if one of these codes says that a field is renamed without an alias.
+    fn add_lost_value<'c>(&mut self, mut codes: impl Iterator<Item = &'c str>) {
+        if codes.any(|code| code == Code::RenameWithoutAlias.as_str())
+            && !self.entry.loses_data()
             && let Some((old, new)) = self.decoding_sides(None)
         {
             self.entry.counterexamples.extend(self.searches.find_lost_value(&old, &new));
         }
+    }
+
+    /// Adds the advice as warnings.
+    pub fn add_advice(&mut self, all: Vec<AdviceStatus>) {
+        // An Avro union is written as a JSON array.
+        self.entry.is_union = self.work.is_some_and(|work| work.text.trim_start().starts_with('['));
+        self.add_lost_value(all.iter().map(|advice| &*advice.code));
         for AdviceStatus { code, message, path } in all.into_iter().take(MAX_LISTED) {
             let offset = path.as_ref().and_then(|path| self.offset_in_text(path));
             let location = location_in_text(self.catalog, self.resource, offset);
-            let acknowledgement = self.acknowledgement(&code, path);
+            let path = path.map(|path| format!(", path: {path:?}")).unwrap_or_default();
+            let fields = format!("code: {code}{path}, reason: intended");
+            let acknowledgement = self.acknowledgement(self.entry.subject.as_deref(), &fields);
             self.entry.findings.push(Diagnostic { acknowledgement, ..Diagnostic::warning(code, message, location) });
         }
     }
 
-    fn acknowledgement(&self, code: &str, path: Option<String>) -> Option<String> {
-        let path = path.map(|path| format!(", path: {path:?}")).unwrap_or_default();
-        let fields = format!("code: {code}{path}, reason: intended");
+    fn acknowledgement(&self, subject: Option<&str>, fields: &str) -> Option<String> {
         Some(match self.entry.is_plain {
             true => format!(
                 "if this is intended, add {{subject: {:?}, {fields}}} to the list \"acknowledge\" in registrar.yaml",
-                self.entry.subject.as_ref()?
+                subject?
             ),
             false => format!("if this is intended, add {{{fields}}} to the list spec.acknowledge"),
         })
@@ -158,6 +192,11 @@ impl EntryDetails<'_> {
         let new = DecodingSide::new("this schema", &work.text, &borrowed(&work.references));
         Some((old, new))
     }
+}
+
+/// Whether the path of a loss names a field of a named type, so that it means the same in each subject.
+pub fn is_about_a_type(code: &str, path: &str) -> bool {
+    code != Code::KeySchemaChanged.as_str() && !path.starts_with('$')
 }
 
 /// The direction in which a violation occurs, and its place.

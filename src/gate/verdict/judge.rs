@@ -68,7 +68,7 @@ pub struct Judge<'a> {
 
 /// Validates the resources of a revision, and compares them with nothing.
 pub fn validate(revision: &Revision) -> CheckedResources {
-    let assumptions = Assumptions { level: Some(Level::None), profile: &CONFLUENT_8_3 };
+    let assumptions = Assumptions { level: Some(Level::None), profile: &CONFLUENT_8_3, may_be_registered: true };
     let (checked, _notes) = Judge::new(revision, None, assumptions).check_offline();
     checked
 }
@@ -396,17 +396,22 @@ impl<'a> Judge<'a> {
             compared
         };
         let mut compared = compare_with(past);
-        if compared.is_incompatible && may_involve_revert {
+        if (compared.is_incompatible && may_involve_revert) || compared.loses_data() {
             compared = compare_with(&whole_past(base, placed, past)?);
         }
         if !compared.is_incompatible && !may_be_hidden {
             return Ok(());
         }
         let mut message = if compared.is_incompatible {
+            let problem = match compared.loses_data() {
+                true => "loses data of the base".to_owned(),
+                false => {
+                    format!("is not {} compatible with the base", compared.broken_level.unwrap_or(Level::Backward))
+                }
+            };
             format!(
-                "the registry has no subject {:?}, and the change is not {} compatible with the base; if the registry has this schema under another subject, use that one",
-                placed.subject,
-                compared.broken_level.unwrap_or(Level::Backward)
+                "the registry has no subject {:?}, and the change {problem}; if the registry has this schema under another subject, use that one",
+                placed.subject
             )
         } else {
             format!("the registry has no subject {:?}, although the base has this schema", placed.subject)

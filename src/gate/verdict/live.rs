@@ -12,8 +12,7 @@ use super::manifests::{add_registry, producer_schema, valid_manifests};
 use super::preflight::CheckedResources;
 use super::{consumer_entries, offer};
 use crate::api::{
-    AdviceStatus, DriftPolicy, EarlierVersion, LastApplied, ManagedKind, Reason, SchemaRegistrySpec, SchemaStatus,
-    ViolationStatus,
+    DriftPolicy, EarlierVersion, LastApplied, ManagedKind, Reason, SchemaRegistrySpec, SchemaStatus, ViolationStatus,
 };
 use crate::codes::{self, SUBJECT_NOT_MANAGED};
 use crate::gate::counterexample::SearchBudget;
@@ -30,9 +29,8 @@ use crate::reconcile::consumer::impact_messages;
 use crate::reconcile::dry_run::one_shot::{self, Manifests, Planned, Predictions};
 use crate::reconcile::dry_run::prediction::{ExpectedAction, Prediction};
 use crate::reconcile::env::GivenPolicies;
-use crate::reconcile::history::references::borrowed;
 use crate::reconcile::schema::observed::Explained;
-use crate::reconcile::schema::report::advice::{acknowledges, fetched_url, is_about_lookups, remote_reference};
+use crate::reconcile::schema::report::advice::is_about_lookups;
 use crate::reconcile::schema::report::policies::is_own_code;
 use crate::reconcile::schema::{references_of, with_references};
 use crate::reconcile::settings::global;
@@ -320,7 +318,7 @@ fn report_planned_outcome(prediction: Prediction, details: &mut EntryDetails<'_>
     };
     let is_blocked_by_consumers =
         action == Action::Rejected && matches!(reason, Reason::BreaksConsumers | Reason::WaitingForConsumers);
-    if !prediction.violations.is_empty() || is_blocked_by_consumers {
+    if !prediction.violations.is_empty() || !prediction.losses.is_empty() || is_blocked_by_consumers {
         report_rejection(&prediction, details);
     } else if matches!(action, Action::Rejected | Action::Unknown) && *reason != Reason::PolicyViolation {
         details.entry.reject(reason, message, location_of_reason(details.catalog, details.resource, reason.as_str()));
@@ -349,10 +347,7 @@ fn report_planned_outcome(prediction: Prediction, details: &mut EntryDetails<'_>
     details.add_advice(prediction.gaps);
     if let Some(mut advice) = prediction.advice {
         advice.retain(|advice| !has_own_report(&advice.code));
-        // The operator evaluates a first version only once it is registered.
-        if action == Action::Create {
-            advice.extend(remote_advice(details.catalog, details.resource));
-        }
+        advice.retain(|advice| !prediction.losses.iter().any(|loss| advice.path.as_ref() == Some(&loss.path)));
         details.add_changes();
         details.add_advice(advice);
     }
@@ -365,7 +360,7 @@ fn report_planned_outcome(prediction: Prediction, details: &mut EntryDetails<'_>
     }
 }
 
-/// Reports a change that its level or a consumer rejects, with the override that would permit it.
+/// Reports a change that its level, a loss or a consumer rejects, with the override that would permit it.
 fn report_rejection(prediction: &Prediction, details: &mut EntryDetails<'_>) {
     details.entry.summary.clone_from(&prediction.compatibility);
     if let (Some(offered), Some(subject)) = (&prediction.offer, &details.entry.subject) {
@@ -380,27 +375,17 @@ fn report_rejection(prediction: &Prediction, details: &mut EntryDetails<'_>) {
         message: violation.message,
         hint: violation.hint,
     };
-    details.add_violations(prediction.violations.iter().cloned().map(explained).collect());
+    if prediction.losses.is_empty() {
+        details.add_violations(prediction.violations.iter().cloned().map(explained).collect());
+    } else {
+        details.add_losses(&prediction.losses);
+    }
 }
 
 /// Whether an advice code is about consumers, policies or producers. Status lists only the first few of those, so the
 /// command line reports them from the complete findings.
 pub fn has_own_report(code: &str) -> bool {
     impact_messages::CODES.contains(&code) || is_own_code(code) || is_about_lookups(code)
-}
-
-/// Returns the advice about a reference to a URL, unless the Schema acknowledges it.
-fn remote_advice(catalog: &Catalog, resource: &Rc<Resource>) -> Option<AdviceStatus> {
-    let schema = resource.schema()?;
-    let snapshot = catalog.snapshot(resource, schema).ok()?;
-    if catalog.external_reference(&snapshot).is_some() {
-        return None;
-    }
-
-    let url = fetched_url(snapshot.stored.schema_type, &snapshot.stored.text, &borrowed(&snapshot.references))?;
-    let advice = remote_reference(&url);
-    let is_acknowledged = schema.spec.acknowledge.iter().any(|known| acknowledges(known, &advice));
-    if is_acknowledged { None } else { Some(advice) }
 }
 
 fn report_consumer(prediction: &Prediction, catalog: &Catalog, resource: &Rc<Resource>, entry: &mut Change) {

@@ -117,6 +117,7 @@ fn connected_by_flags(key: &ObjectKey, declared: &SchemaRegistrySpec, flags: &Sc
         implementation,
         headers,
         management,
+        disposable: declared.disposable,
         reset_removed_settings: declared.reset_removed_settings,
         ..flags.clone()
     };

@@ -153,7 +153,7 @@ fn project_file_name(project: &Project) -> String {
 ///
 /// An override lowers the level for a moment. After a crash, `apply` can restore only a level that is declared.
 pub fn missing_level(head: &Revision, resource: &Resource, entry: &Change, is_live: bool) -> Option<Edit> {
-    let level = entry.broken_level?;
+    let level = entry.broken_level.filter(|level| *level != Level::None)?;
     let is_declared = head.schemas_of_subject(entry.subject.as_ref()?).any(|placed| declared_level(placed).is_some());
     (!is_declared).then(|| level_to_declare(resource, is_live.then_some(level)))
 }

@@ -8,8 +8,9 @@ use super::change::{Action, Change};
 use super::details::EntryDetails;
 use super::rules::{self, EarlierVersions, Facts, NoVerdictReason, OverrideEffect, Verdict};
 use super::{consumer_impact, offer, preflight};
-use crate::api::{Level, ReadyWhen, Reason, Schema};
+use crate::api::{Level, ReadyWhen, Reason, Schema, SchemaType};
 use crate::codes;
+use crate::compat::advice::{Loss, adds_numbers};
 use crate::compat::model::profile::Profile;
 use crate::compat::verdicts::Answer;
 use crate::gate::counterexample::SearchBudget;
@@ -25,7 +26,7 @@ use crate::reconcile::schema::contract;
 use crate::reconcile::schema::evaluate::ComparisonInput;
 use crate::reconcile::schema::observed::Evaluation;
 use crate::reconcile::schema::overrides::FOREIGN_LEVEL;
-use crate::reconcile::schema::report::advice::acknowledges;
+use crate::reconcile::schema::report::advice::{acknowledges, is_accepted};
 use crate::registry::Comparison;
 use crate::repository::past::levels;
 use crate::repository::past::lineage::Version;
@@ -41,6 +42,8 @@ pub struct Assumptions {
     pub level: Option<Level>,
     /// The compatibility rules of one registry release.
     pub profile: &'static Profile,
+    /// Whether any text may be registered already, so that the rules for new ones do not apply.
+    pub may_be_registered: bool,
 }
 
 /// One Schema to evaluate. Without a base it has no earlier versions, and is only validated.
@@ -109,6 +112,15 @@ pub fn breaks_level(placed: &PlacedSchema, text: &Snapshot, versions: &[Version]
         && placed.catalog.external_reference(text).is_none()
 }
 
+/// Whether a text has a loss after `versions` that `placed` neither acknowledges nor overrides.
+pub fn loses_data(placed: &PlacedSchema, text: &Snapshot, versions: &[Version], assumptions: Assumptions) -> bool {
+    let Some(schema) = placed.resource.schema() else { return false };
+    let review = SchemaReview { placed, schema, snapshot: text.clone(), past: None, assumptions };
+    let EngineResult { latest, work, evaluation } = review.evaluate_levels(versions, review.levels_to_pass());
+    !review.losses_after(versions, &evaluation).is_empty()
+        && review.override_effect(latest, &work) == OverrideEffect::Absent
+}
+
 /// Whether a text passes after `versions`, with the settings that `placed` has.
 pub fn passes_after(placed: &PlacedSchema, text: &Snapshot, versions: &[Version], assumptions: Assumptions) -> bool {
     let Some(schema) = placed.resource.schema() else { return false };
@@ -166,7 +178,35 @@ impl<'a> SchemaReview<'a> {
 
     /// Whether git history may show that this change is a revert, or follows one.
     pub fn may_involve_revert(&self) -> bool {
-        self.schema.spec.ready_when == Some(ReadyWhen::Registered) && !self.is_unchanged()
+        let is_key = is_key(self.schema, &self.snapshot.stored.subject);
+        (self.schema.spec.ready_when == Some(ReadyWhen::Registered) || is_key) && !self.is_unchanged()
+    }
+
+    /// Whether the change adds a Protobuf number, which an earlier version may have used for something else.
+    pub fn adds_numbers(&self) -> bool {
+        let (own, latest) = (&self.snapshot.stored, self.earlier_versions().last());
+        own.schema_type == SchemaType::Protobuf
+            && latest
+                .is_some_and(|latest| !self.is_unchanged() && adds_numbers(&own.text, &latest.snapshot.stored.text))
+            && self.levels_to_pass() != [Level::None]
+    }
+
+    /// The losses that are not acknowledged. There are none if the text returns to one of the `live` versions.
+    fn losses_after(&self, live: &[Version], evaluation: &Evaluation) -> Vec<Loss> {
+        let open: Vec<_> = evaluation.open_losses(&self.schema.spec.acknowledge).cloned().collect();
+        let registry = || self.placed.catalog.registry_of(&self.placed.resource);
+        let is_excused = || {
+            live.iter().any(|version| is_same_version(&version.snapshot, &self.snapshot))
+                || registry().is_some_and(|registry| registry.spec.disposable == Some(true))
+        };
+        if open.is_empty() || is_excused() { Vec::new() } else { open }
+    }
+
+    /// Like [`losses_after`](Self::losses_after) for the texts in git history, not all of which were registered.
+    fn losses(&self, evaluation: &Evaluation) -> Vec<Loss> {
+        let open = self.losses_after(&[], evaluation);
+        let is_in_history = || self.earlier_versions().iter().any(|old| is_same_version(&old.snapshot, &self.snapshot));
+        if !open.is_empty() && is_in_history() && self.replay_history().has(&self.snapshot) { Vec::new() } else { open }
     }
 
     /// Whether this changes the one text that the base has for its subject, at a level that can reject a text.
@@ -187,8 +227,9 @@ impl<'a> SchemaReview<'a> {
         if !matches!(evaluation.answer, Answer::Compatible | Answer::Incompatible) {
             return Compatibility::Unknown;
         }
-        match evaluation.violations.into_iter().next() {
-            Some(violation) => Compatibility::Incompatible { first_violation: violation.message },
+        let loss = self.losses_after(versions, &evaluation).into_iter().next().map(|loss| loss.message);
+        match evaluation.violations.into_iter().next().map(|violation| violation.message).or(loss) {
+            Some(first_violation) => Compatibility::Incompatible { first_violation },
             None => Compatibility::Compatible,
         }
     }
@@ -215,14 +256,8 @@ impl<'a> SchemaReview<'a> {
 
         // The name of a reference whose text only the registry has.
         let external_reference = self.needed_external_reference();
-        let has_all_references = external_reference.is_none();
-        if let Some(invalid) = invalid::find_first_error(&self.snapshot, self.assumptions.profile, has_all_references) {
-            let location = location_in_text(catalog, resource, invalid.offset);
-            if invalid.cause != invalid::SchemaErrorCause::RemoteReference {
-                entry.reject(Reason::InvalidSchema, invalid.message, location);
-                return;
-            }
-            entry.warn(codes::REMOTE_REFERENCE, invalid.message, location);
+        if !self.validate(external_reference.is_none(), entry) {
+            return;
         }
 
         let mut result = self.evaluate_against_base(self.earlier_versions());
@@ -235,6 +270,7 @@ impl<'a> SchemaReview<'a> {
         let accepted = self.accepted_texts(evaluation.answer);
         let undoes_rejected_commits = accepted.as_ref().is_some_and(|accepted| accepted.ends_with(&self.snapshot));
         let reverted_to = accepted.as_ref().and_then(|accepted| accepted.readable_revert(&self.snapshot));
+        let mut losses = self.losses(&evaluation);
         let verdict = rules::decide(&Facts {
             earlier: self.earlier_version_facts(),
             level: work.level,
@@ -242,7 +278,9 @@ impl<'a> SchemaReview<'a> {
             external_reference: external_reference.as_deref(),
             permission: override_effect,
             is_accepted_revert: reverted_to.is_some(),
+            loses_data: !losses.is_empty(),
         });
+        losses.retain(|_| verdict == Verdict::LosesData);
 
         let mut details = EntryDetails { catalog, resource, work: Some(&work), entry, searches };
         if let Some(old) = latest {
@@ -252,10 +290,12 @@ impl<'a> SchemaReview<'a> {
         match verdict {
             Verdict::OverrideDenied => return,
             Verdict::Incompatible => {
-                if let Some(old) = latest {
-                    self.offer_override(old, &work, details.entry);
-                }
+                self.offer_override(latest, &work, details.entry);
                 details.add_violations(evaluation.violations);
+            }
+            Verdict::LosesData => {
+                self.offer_override(latest, &work, details.entry);
+                details.add_losses(&losses);
             }
             Verdict::EarlierVersion if !undoes_rejected_commits => {
                 self.warn_of_earlier_version(reverted_to, work.level, details.entry)
@@ -286,9 +326,28 @@ impl<'a> SchemaReview<'a> {
             return;
         }
 
-        let mut advice: Vec<_> = evaluation.advice.iter().map(advice_status).collect();
-        advice.retain(|advice| !self.schema.spec.acknowledge.iter().any(|known| acknowledges(known, advice)));
+        let acknowledged = &self.schema.spec.acknowledge;
+        let mut warnings = evaluation.advice;
+        warnings.retain(|advice| !is_accepted(advice, acknowledged) && !losses.iter().any(|loss| loss.is_from(advice)));
+        let mut advice: Vec<_> = warnings.iter().map(advice_status).collect();
+        advice.retain(|advice| !acknowledged.iter().any(|known| acknowledges(known, advice)));
         details.add_advice(advice);
+    }
+
+    /// Returns whether the text is valid, and otherwise rejects it.
+    fn validate(&self, has_all_references: bool, entry: &mut Change) -> bool {
+        let PlacedSchema { catalog, resource, .. } = self.placed;
+        let Assumptions { profile, may_be_registered, .. } = self.assumptions;
+        let invalid = invalid::find_first_error(&self.snapshot, profile, has_all_references)
+            .or_else(|| (!may_be_registered).then(|| invalid::find_unusable(&self.snapshot, has_all_references))?);
+        let Some(invalid) = invalid else { return true };
+        let location = location_in_text(catalog, resource, invalid.offset);
+        if may_be_registered && invalid.cause == invalid::SchemaErrorCause::RemoteReference {
+            entry.warn(codes::REMOTE_REFERENCE, invalid.message, location);
+            return true;
+        }
+        entry.reject(Reason::InvalidSchema, invalid.message, location);
+        false
     }
 
     /// The first reference without a text here that the comparison needs, for this text or an earlier one.
@@ -315,13 +374,14 @@ impl<'a> SchemaReview<'a> {
             is_revert()
                 || (answer == Answer::Compatible && reverts::undone_versions(history).iter().any(conflicts_with))
         };
-        if !self.may_involve_revert() || !is_needed() {
-            return None;
-        }
-        Some(AcceptedTexts::of(history, &self.snapshot, |version, before| {
+        (self.may_involve_revert() && is_needed()).then(|| self.replay_history())
+    }
+
+    fn replay_history(&self) -> AcceptedTexts {
+        AcceptedTexts::of(self.earlier_versions(), &self.snapshot, |version, before| {
             // A later commit may have changed the override, the level or the consumer that kept the text out.
             version.revisions().any(|placed| passes_after(placed, &version.snapshot, before, self.assumptions))
-        }))
+        })
     }
 
     /// The review of an earlier text, with the settings that `placed` has.
@@ -343,7 +403,9 @@ impl<'a> SchemaReview<'a> {
                 consumer_impact::judge_change_for_consumers(self.placed, None, &old.snapshot, &self.snapshot);
             verdicts.affected.iter().any(AffectedConsumer::blocks)
         };
-        (evaluation.answer == Answer::Compatible && !latest.is_some_and(is_held))
+        (evaluation.answer == Answer::Compatible
+            && self.losses_after(versions, &evaluation).is_empty()
+            && !latest.is_some_and(is_held))
             || self.override_effect(latest, &work) == OverrideEffect::Granted
     }
 
@@ -419,6 +481,7 @@ impl<'a> SchemaReview<'a> {
                 self.passing_action_and_summary(&format!("not {level} compatible, but permitted by spec.override"))
             }
             Verdict::Incompatible => (Action::Rejected, format!("not {level} compatible")),
+            Verdict::LosesData => (Action::Rejected, String::new()),
             Verdict::OverrideDenied => {
                 entry.reject(Reason::AccessDenied, FOREIGN_LEVEL, resource.document.locate_field("/spec/override"));
                 return;
@@ -432,7 +495,8 @@ impl<'a> SchemaReview<'a> {
                 (Action::Unknown, format!("not checked at {level}"))
             }
         };
-        let is_at_default = level == Level::Backward && matches!(verdict, Verdict::Compatible | Verdict::Incompatible);
+        let is_at_default = level == Level::Backward
+            && matches!(verdict, Verdict::Compatible | Verdict::Incompatible | Verdict::LosesData);
         entry.is_level_assumed =
             is_at_default && levels::is_level_assumed(self.placed, self.predecessor(), self.assumptions.level);
     }
@@ -450,7 +514,8 @@ impl<'a> SchemaReview<'a> {
         (Action::Create, summary)
     }
 
-    fn offer_override(&self, old: &Version, work: &ComparisonInput, entry: &mut Change) {
+    fn offer_override(&self, latest: Option<&Version>, work: &ComparisonInput, entry: &mut Change) {
+        let Some(old) = latest else { return };
         let fingerprints =
             offer::fingerprints_of_change(&self.snapshot, &old.snapshot, work).filter(|_| !self.lacks_fingerprints());
         entry.offer = fingerprints
@@ -479,7 +544,7 @@ impl<'a> SchemaReview<'a> {
             let is_overridden = matches!(override_effect, OverrideEffect::Granted | OverrideEffect::Denied);
             let is_blocked = details.add_consumers(&verdicts.affected, is_overridden);
             if is_blocked {
-                self.offer_override(old, work, details.entry);
+                self.offer_override(latest, work, details.entry);
             }
             details.add_unknown_consumers(&verdicts, is_overridden);
         }
@@ -499,7 +564,8 @@ impl<'a> SchemaReview<'a> {
         let mut result = self.evaluate_levels(versions, self.levels_to_pass());
         let Some(past) = self.past else { return result };
         for alternative in &past.other_latest_versions {
-            if result.evaluation.answer != Answer::Compatible {
+            if result.evaluation.answer != Answer::Compatible || !self.losses_after(&[], &result.evaluation).is_empty()
+            {
                 break;
             }
             result = self.evaluate_levels(std::slice::from_ref(alternative), self.levels_to_pass());
@@ -583,12 +649,18 @@ impl<'a> SchemaReview<'a> {
         let mut work = self.comparison_with(versions);
         // If every level is NONE, the engine still runs once, for its advice.
         let mut levels = levels.into_iter().filter(|level| *level != Level::None).peekable();
+        let mut losses = Vec::new();
         loop {
             work.level = levels.next().unwrap_or(Level::None);
-            let evaluation = work.evaluate();
+            let mut evaluation = work.evaluate();
+            if let Some(declared) = self.snapshot.resource.schema().filter(|_| work.is_key) {
+                evaluation.name_contract_of_key(&contract::declared(&declared.spec));
+            }
+            evaluation.add_losses(losses);
             if levels.peek().is_none() || evaluation.answer != Answer::Compatible {
                 return EngineResult { latest: versions.last(), work, evaluation };
             }
+            losses = evaluation.losses;
         }
     }
 

@@ -1,7 +1,7 @@
 //! Finds the earlier versions and the policies of each Schema of a unit.
 
 use std::cell::LazyCell;
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
 use super::offline::SchemaReview;
 use super::policies::{self, Policies};
@@ -15,13 +15,18 @@ use crate::repository::error::CommandError;
 use crate::repository::past::policies::DeclaredPolicies;
 use crate::repository::past::revision::{PlacedSchema, Revision};
 use crate::repository::past::schema_past::SchemaPast;
+use crate::repository::resources::resource::ResourceId;
+
+const SHALLOW_CLONE_NOTE: &str = "this shallow clone cannot show whether a new Protobuf number was used before, or whether a \
+                                  loss is a revert; check out with depth 0";
 
 impl Review<'_> {
     /// Reads the past and the policies of each Schema, in the order of `unit.head.schemas`. Without a base there are no
-    /// pasts.
+    /// pasts. The `losing` Schemas have a loss against the base, which their history may excuse.
     pub(super) fn pasts_and_policies(
         &self,
         unit: &ReviewUnit,
+        losing: &HashSet<ResourceId>,
         notes: &mut Vec<String>,
     ) -> Result<(Vec<SchemaPast>, Vec<PolicyScope>), CommandError> {
         let head = &unit.head;
@@ -41,11 +46,27 @@ impl Review<'_> {
 
             let has_full_history = LazyCell::new(|| base.has_full_history());
             let mut needs = Vec::new();
+            let mut is_too_shallow = false;
+            let mut with_new_numbers = Vec::new();
             for ((placed, past), scope) in head.schemas.iter().zip(&pasts).zip(&policy_scopes) {
-                needs.push(self.need_of(placed, past, scope, || *has_full_history));
+                let review = SchemaReview::new(placed, past, self.assumptions());
+                let mut need = self.need_of(review.as_ref(), (placed, past), scope, || *has_full_history);
+                let is_losing = losing.contains(&placed.resource.id);
+                if need != Need::All && base.history().is_some() {
+                    let adds_numbers = review.is_some_and(|review| review.adds_numbers());
+                    is_too_shallow |= (adds_numbers || is_losing) && !*has_full_history;
+                    with_new_numbers.extend((adds_numbers && *has_full_history).then_some(needs.len()));
+                    if is_losing && *has_full_history {
+                        need = Need::Reverts;
+                    }
+                }
+                needs.push(need);
             }
+            notes.extend(is_too_shallow.then(|| SHALLOW_CLONE_NOTE.to_owned()));
             notes.extend(history::pasts::extend(base, &head.schemas, &mut pasts, needs, self.disk)?);
-            notes.extend(corrections::prepare(base, head, &mut pasts, self.assumptions()));
+            notes.extend(corrections::prepare(base, head, &mut pasts, losing, self.assumptions()));
+            // Last, because the search for suspects compares each version with those before it.
+            history::pasts::add_all_versions(base, &head.schemas, &mut pasts, with_new_numbers)?;
             history::pasts::restore_former_subjects(base, &head.schemas, &mut pasts);
         }
         if let Some(deployed) = &unit.deployed {
@@ -69,12 +90,12 @@ impl Review<'_> {
     /// The versions that a Schema's level, its policies and its `readyWhen` need.
     fn need_of(
         &self,
-        placed: &PlacedSchema,
-        past: &SchemaPast,
+        review: Option<&SchemaReview<'_>>,
+        (placed, past): (&PlacedSchema, &SchemaPast),
         scope: &PolicyScope,
         has_full_history: impl Fn() -> bool,
     ) -> Need {
-        let Some(review) = SchemaReview::new(placed, past, self.assumptions()) else { return Need::Latest };
+        let Some(review) = review else { return Need::Latest };
         // History could only excuse a revert, so a shallow clone still gets a verdict.
         let may_have_precedent =
             || !review.is_unchanged() && precedents::is_needed(placed, past, scope) && has_full_history();

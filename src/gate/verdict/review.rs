@@ -99,10 +99,27 @@ impl Review<'_> {
 
     /// Like [`judge`](Self::judge), but with `given` in place of the operator's verdicts on those Schemas.
     pub fn judge_with<'a>(&self, unit: &'a ReviewUnit, given: &GivenVerdicts) -> Result<JudgedUnit<'a>, CommandError> {
+        let judged = self.judge_once(unit, given, &HashSet::new())?;
+        // Only history shows whether a loss is a revert or a correction. Losses are rare, so it is read only then.
+        let with_losses = judged.checked.iter().filter(|(_, entry)| entry.loses_data());
+        let losing: HashSet<_> = with_losses.map(|(resource, _)| resource.id).collect();
+        let has_history = unit.base.as_ref().is_some_and(|base| base.history().is_some());
+        if losing.is_empty() || self.asks_a_registry() || !has_history {
+            return Ok(judged);
+        }
+        self.judge_once(unit, given, &losing)
+    }
+
+    fn judge_once<'a>(
+        &self,
+        unit: &'a ReviewUnit,
+        given: &GivenVerdicts,
+        losing: &HashSet<ResourceId>,
+    ) -> Result<JudgedUnit<'a>, CommandError> {
         let head = &unit.head;
         let base = unit.base.as_ref();
         let mut notes = unit.notes.clone();
-        let (pasts, policy_scopes) = self.pasts_and_policies(unit, &mut notes)?;
+        let (pasts, policy_scopes) = self.pasts_and_policies(unit, losing, &mut notes)?;
 
         let base_with_pasts = base.map(|base| (base, pasts.as_slice()));
         let mut judge = Judge::new(head, base_with_pasts, self.assumptions()).with_policies(&policy_scopes);
@@ -309,7 +326,7 @@ impl Review<'_> {
     }
 
     pub(super) fn assumptions(&self) -> Assumptions {
-        Assumptions { level: self.options.level, profile: self.options.profile }
+        Assumptions { level: self.options.level, profile: self.options.profile, may_be_registered: false }
     }
 
     pub fn asks_a_registry(&self) -> bool {

@@ -18,6 +18,8 @@ pub struct Facts<'a> {
     pub permission: OverrideEffect,
     /// Whether `readyWhen: Registered` accepts the text as an earlier version.
     pub is_accepted_revert: bool,
+    /// Whether it has a loss that is not acknowledged.
+    pub loses_data: bool,
 }
 
 /// What the base has of the subject.
@@ -57,6 +59,7 @@ pub enum Verdict<'a> {
     Overridden,
     OverrideDenied,
     Incompatible,
+    LosesData,
     NotChecked(NoVerdictReason<'a>),
 }
 
@@ -72,8 +75,14 @@ pub enum NoVerdictReason<'a> {
 
 type Rule = for<'a> fn(&Facts<'a>) -> Option<Verdict<'a>>;
 
-const RULES: [Rule; 5] =
-    [nothing_to_compare, level_is_none, reference_is_external, change_is_compatible, change_is_incompatible];
+const RULES: [Rule; 6] = [
+    nothing_to_compare,
+    level_is_none,
+    reference_is_external,
+    change_loses_data,
+    change_is_compatible,
+    change_is_incompatible,
+];
 
 pub fn decide<'a>(facts: &Facts<'a>) -> Verdict<'a> {
     RULES.iter().find_map(|rule| rule(facts)).unwrap_or(Verdict::NotChecked(NoVerdictReason::UnknownRules))
@@ -98,6 +107,16 @@ fn level_is_none<'a>(facts: &Facts<'a>) -> Option<Verdict<'a>> {
 /// The engine compared an incomplete schema, so its answer does not count.
 fn reference_is_external<'a>(facts: &Facts<'a>) -> Option<Verdict<'a>> {
     facts.external_reference.map(|name| Verdict::NotChecked(NoVerdictReason::ExternalReference(name)))
+}
+
+/// A violation of the level is reported first. An override passes a loss without lowering a level, so it is not denied.
+fn change_loses_data<'a>(facts: &Facts<'a>) -> Option<Verdict<'a>> {
+    match facts.permission {
+        _ if !facts.loses_data || facts.answer == Answer::Incompatible => None,
+        OverrideEffect::Absent => Some(Verdict::LosesData),
+        OverrideEffect::Granted | OverrideEffect::Denied => None,
+        OverrideEffect::Unknown => Some(Verdict::NotChecked(NoVerdictReason::OverrideFingerprints)),
+    }
 }
 
 fn change_is_compatible<'a>(facts: &Facts<'a>) -> Option<Verdict<'a>> {
@@ -128,6 +147,7 @@ mod tests {
         external_reference: None,
         permission: OverrideEffect::Absent,
         is_accepted_revert: false,
+        loses_data: false,
     };
     const BREAK: Facts = Facts { answer: Answer::Incompatible, ..HARMLESS };
     const PINNED: Facts = Facts { external_reference: Some("Money"), ..HARMLESS };
@@ -142,6 +162,10 @@ mod tests {
     #[case::override_cannot_replace_a_reference(Facts { answer: Answer::Incompatible, permission: OverrideEffect::Granted, ..PINNED }, NotChecked(ExternalReference("Money")))]
     #[case::harmless(HARMLESS, Compatible)]
     #[case::unused_override(Facts { permission: OverrideEffect::Unknown, ..HARMLESS }, Compatible)]
+    #[case::loss(Facts { loses_data: true, ..HARMLESS }, LosesData)]
+    #[case::loss_under_unknown_rules(Facts { loses_data: true, answer: Answer::Unknown, ..HARMLESS }, LosesData)]
+    #[case::overridden_loss(Facts { loses_data: true, permission: OverrideEffect::Granted, ..HARMLESS }, Compatible)]
+    #[case::loss_and_break(Facts { loses_data: true, ..BREAK }, Incompatible)]
     #[case::breaking(BREAK, Incompatible)]
     #[case::revert(Facts { is_accepted_revert: true, ..BREAK }, EarlierVersion)]
     #[case::overridden(Facts { permission: OverrideEffect::Granted, ..BREAK }, Overridden)]

@@ -19,12 +19,15 @@ pub enum Declarer {
         registry: ObjectKey,
         index: usize,
     },
+    /// Nothing declares a level, and the registry has none.
+    Assumed,
 }
 
 impl std::fmt::Display for Declarer {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             Declarer::Schema => f.write_str("spec.compatibility"),
+            Declarer::Assumed => f.write_str("a subject for which no level is declared"),
             Declarer::Config(key) => write!(f, "SubjectConfig \"{}/{}\"", key.namespace, key.name),
             Declarer::Entry { registry, index } => write!(f, "spec.levels[{index}] of {}", registry_name(registry)),
         }

@@ -10,6 +10,7 @@ use super::assumed_versions::AssumedVersion;
 use crate::api::{Level, Mode};
 use crate::ids::set::Id;
 use crate::reconcile::{Connection, Result, context_of};
+use crate::registry::Candidate;
 use crate::registry::admin::{Section, SettingsScope, level_of, mode_of};
 use crate::registry::answers::Answers;
 use crate::registry::archive::model::{ArchivedVersion, VersionKey};
@@ -23,7 +24,8 @@ use crate::registry::{
     CallCount, Capabilities, Check, GlobalSettings, LevelInForce, LevelSource, Lookup, RegistryError, Stored,
     Submission,
 };
-use crate::schema::{Subject, Version};
+use crate::schema::remote_refs::fetched_url;
+use crate::schema::{Reference, Subject, Version};
 
 /// Values for the `inherit` argument of `read_settings`.
 const WITH_INHERITED: bool = true;
@@ -142,6 +144,22 @@ impl Connection {
     }
 
     pub(crate) async fn lookup(
+        &self,
+        subject: &Subject,
+        submission: Submission<'_>,
+        normalize: bool,
+    ) -> Result<Lookup, RegistryError> {
+        let Candidate { schema_type, text, .. } = submission.candidate;
+        let references: Vec<_> = submission.references.iter().map(|known| Reference::by_name(&known.name)).collect();
+        // The registry would fetch that URL for anyone who can propose a text. Callers compare the texts themselves too.
+        if fetched_url(*schema_type, text, &references).is_some() {
+            return Ok(Lookup::Absent);
+        }
+        self.lookup_registered(subject, submission, normalize).await
+    }
+
+    /// Like [`lookup`](Self::lookup), for a text that the registry has already.
+    pub(crate) async fn lookup_registered(
         &self,
         subject: &Subject,
         submission: Submission<'_>,

@@ -6,13 +6,14 @@ use crate::api::{
     AdviceStatus, Level, Reason, ReferenceStatus, SchemaConsumerStatus, SchemaStatus, SubjectConfigStatus,
     ViolationStatus,
 };
+use crate::compat::advice::Loss;
 use crate::policy::PolicyReview;
 use crate::reconcile::consumer::impact::AffectedConsumer;
 use crate::reconcile::producer::obstacle::LookupProblem;
 use crate::reconcile::schema::evaluate::ComparisonInput;
 use crate::reconcile::schema::report::advice::is_about_a_gap;
 use crate::reconcile::schema::report::{earlier_version, external, status, verdicts};
-use crate::reconcile::schema::{self, Answer, Change, InSync, Plan, Step};
+use crate::reconcile::schema::{self, Answer, Change, InSync, Plan, Refused, Step};
 use crate::reconcile::settings::LevelChange;
 use crate::reconcile::{ConditionStatus, Progress, Verdict, consumer, subject_config};
 use crate::registry::LevelSource;
@@ -47,6 +48,8 @@ pub struct Prediction {
     /// The writes, in one line.
     pub plan: Option<String>,
     pub violations: Vec<ViolationStatus>,
+    /// The losses for which the change is rejected.
+    pub losses: Vec<Loss>,
     /// The advice on a version that is not registered yet. None if there is no such version.
     pub advice: Option<Vec<AdviceStatus>>,
     /// Why the registry may still reject the change.
@@ -94,7 +97,7 @@ impl Prediction {
         let expected = match verdict.reason {
             _ if verdict.ready == ConditionStatus::True => ExpectedAction::Unchanged,
             Reason::Planned | Reason::SubjectMissing | Reason::AwaitingReplication => ExpectedAction::Update,
-            Reason::Incompatible | Reason::RefusedByEngine => ExpectedAction::Incompatible,
+            Reason::Incompatible | Reason::RefusedByEngine | Reason::LosesData => ExpectedAction::Incompatible,
             Reason::InvalidSchema | Reason::InvalidSubject => ExpectedAction::Invalid,
             Reason::WaitingForConsumers if verdict.progress == Progress::Stalled => ExpectedAction::Blocked,
             Reason::RegistryUnavailable
@@ -110,6 +113,7 @@ impl Prediction {
             verdict,
             plan,
             violations: Vec::new(),
+            losses: Vec::new(),
             advice: None,
             gaps: Vec::new(),
             obstacles: None,
@@ -185,6 +189,9 @@ impl Prediction {
         }
         if let Some(compatibility) = &status.compatibility {
             prediction.violations = compatibility.violations.clone();
+        }
+        if *plan == Plan::Refused(Refused::LosesData) {
+            prediction.losses = observed.losses().cloned().collect();
         }
         // The candidate is the text that would become the next version.
         if status.candidate.is_some() {

@@ -88,7 +88,10 @@ async fn look_up(
 ) -> LookupResult<Option<Version>> {
     let subject = Subject::parse(&stored.subject).map_err(|_| NoAnswerReason::NotAskable)?;
     let candidate = Candidate { schema_type: stored.schema_type, text: stored.text.clone(), normalize: None };
-    match connection.lookup(&subject, Submission { candidate: &candidate, references, contract }, normalize).await {
+    match connection
+        .lookup_registered(&subject, Submission { candidate: &candidate, references, contract }, normalize)
+        .await
+    {
         Ok(Lookup::Found(version)) => Ok(Some(version)),
         Ok(Lookup::Absent) => Ok(None),
         Ok(Lookup::Invalid(_)) => Err(NoAnswerReason::NotAskable),

@@ -236,6 +236,11 @@ impl Difference {
         Changes { added: described(&self.extra), removed: described(&self.missing), changed: described(&self.changed) }
     }
 
+    /// Whether a declared rule is not stored.
+    pub fn lacks_rules(&self) -> bool {
+        self.missing.iter().any(ContractEntry::is_rule)
+    }
+
     /// The spec fields that differ, for messages.
     pub fn fields(&self) -> &'static str {
         if !self.entries().any(ContractEntry::is_rule) {

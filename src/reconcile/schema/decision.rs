@@ -29,7 +29,7 @@ pub enum Plan {
     Normalize,
     /// Record the level in `status.override`, which must precede [`Plan::Override`].
     RecordOverride,
-    /// Record in status which blocking consumers `spec.override` bypasses. This must precede the write.
+    /// Record in status that `spec.override` passes a loss or blocking consumers. This must precede the write.
     RecordConsumers,
     /// Register an incompatible change under `spec.override`.
     Override(Change),
@@ -124,9 +124,11 @@ pub enum Refused {
     Incompatible { refusal: Rejection, compared: Vec<Version> },
     /// The registry would accept it, but the engine finds a violation.
     ByEngine,
+    /// The registry would accept it, but readers would lose or misread data.
+    LosesData,
     /// The subject name is invalid.
     Subject(String),
-    /// The text does not parse.
+    /// The text does not parse, or no client could use it.
     Text(String),
     /// The text uses an undefined name.
     Undefined(String),
@@ -181,6 +183,8 @@ pub enum Blocked {
     LevelNotHeld {
         demanded: Level,
     },
+    /// The spec is the latest version, but the registry did not store its rules.
+    RulesDropped,
     /// The registry's mode forbids writes to the subject.
     ReadOnly(String),
     /// The change violates a policy with `enforcement: Block`.
@@ -291,7 +295,7 @@ impl Blocked {
             Blocked::NotLatest { .. } => Reason::NotLatest,
             Blocked::NotAdopted { .. } => Reason::NotAdopted,
             Blocked::OverwritesForeign { .. } => Reason::OverwritesForeign,
-            Blocked::LevelNotHeld { .. } => Reason::NotHeld,
+            Blocked::LevelNotHeld { .. } | Blocked::RulesDropped => Reason::NotHeld,
             Blocked::ReadOnly(_) => Reason::RegistryReadOnly,
             Blocked::ByPolicy => Reason::PolicyViolation,
             Blocked::BreaksConsumers => Reason::BreaksConsumers,

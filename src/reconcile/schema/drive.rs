@@ -10,8 +10,8 @@ use super::report::consumers::names_consumers;
 use super::report::{status, verdicts};
 use super::state::Journal;
 use super::{
-    Blocked, Change, InSync, Observed, Plan, SchemaState, Step, Target, Update, consumers, dependents, evaluate,
-    level_alone, overrides, timeouts,
+    Blocked, Change, InSync, Observed, Plan, Refused, SchemaState, Step, Target, Update, consumers, dependents,
+    evaluate, level_alone, overrides, timeouts,
 };
 use crate::api::{Schema, SchemaStatus};
 use crate::reconcile::common::deadline::Deadline;
@@ -224,7 +224,7 @@ async fn observe_for_status(
     }
 
     if verdicts::can_be_overridden(plan) {
-        let lowers_level = !plan.is_held();
+        let lowers_level = !plan.is_held() && *plan != Plan::Refused(Refused::LosesData);
         let why = overrides::why_unavailable(schema, &target.subject, lowers_level, &target.session);
         updates.extend(why.map(Update::OverrideUnavailable));
     }

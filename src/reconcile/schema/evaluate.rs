@@ -2,29 +2,29 @@
 //!
 //! `Reading` says whether a text is parsed as a new schema or as a stored version.
 
-use super::report::advice::fetched_url;
 use super::shared_types::same_text_with_other_data;
 use super::state::{EvaluationKey, LevelToCheck};
 use super::update::Update;
 use super::{EngineAnswer, Evaluation, Explained, Observed, SchemaState, Target};
 use crate::api::{Follow, Level, LevelVerdict, SchemaType};
-use crate::compat::advice::{self, Code};
+use crate::compat::advice::{self, Code, Loss};
 use crate::compat::assess::{Assessed, Assessment, Detail, Request, Versions, assess};
 use crate::compat::formats::{self, Unreadable};
 use crate::compat::hint::model::{Candidate, Terms};
 use crate::compat::model::levels::{Violation, compared};
 use crate::compat::model::profile::{CONFLUENT_7_9, CONFLUENT_8_3, KARAPACE_6, Profile};
-use crate::reconcile::Result;
 use crate::reconcile::history::History;
 use crate::reconcile::history::references::{NamedReference, borrowed};
+use crate::reconcile::{Result, one_line};
 use crate::registry::Stored;
 use crate::schema::json::recursion::is_recursive_in_newer_draft;
-use crate::schema::{Reading, Reference, Version, is_plainly_another_type, json};
+use crate::schema::remote_refs::fetched_url;
+use crate::schema::{CanonicalForm, Reading, Reference, Version, is_plainly_another_type, json};
 
 /// The number of violations for which a hint is searched.
 const MAX_HINTS: usize = 20;
 
-/// Advice that applies under any registry's rules.
+/// Advice that applies under any registry's rules, as losses do.
 const ABOUT_DATA: [Code; 6] = [
     Code::RenameWithoutAlias,
     Code::FullNameChanged,
@@ -38,6 +38,7 @@ const ABOUT_DATA: [Code; 6] = [
 /// and then at the registry's level.
 pub async fn evaluate(observed: &Observed, target: &Target, state: &mut SchemaState) -> Result<Update> {
     let enforced = observed.known_level().unwrap_or(Level::None);
+    let mut losses = Vec::new();
     for (level, declarer) in &observed.settings.levels.required {
         if !needs_own_comparison(*level, enforced) {
             continue;
@@ -47,9 +48,11 @@ pub async fn evaluate(observed: &Observed, target: &Target, state: &mut SchemaSt
         if evaluation.answer != EngineAnswer::Compatible {
             return Ok(Update::Evaluation { evaluation, unenforced_level: Some((*level, declarer.clone())) });
         }
+        losses.extend(evaluation.losses);
     }
 
-    let evaluation = cached(effective_level(observed), observed, target, state).await?;
+    let mut evaluation = cached(effective_level(observed), observed, target, state).await?;
+    evaluation.add_losses(losses);
     Ok(Update::Evaluation { evaluation, unenforced_level: None })
 }
 
@@ -138,12 +141,20 @@ async fn compare(to_check: LevelToCheck, observed: &Observed, target: &Target, h
         target.compared.get_or_init(|| work.clone());
     }
 
-    let evaluate = move || Evaluation {
-        remote_reference: fetched_url(work.schema_type, &work.text, &borrowed(&work.references)),
-        ..work.evaluate()
+    let reverted_to = observed.provenance.accepted_earlier.and_then(|earlier| Version::new(earlier.version));
+    let evaluate = move || {
+        let mut evaluation = work.evaluate();
+        evaluation.add_losses(reverted_to.and_then(|earlier| work.numbers_reused_since(earlier)).unwrap_or_default());
+        evaluation.remote_reference = fetched_url(work.schema_type, &work.text, &borrowed(&work.references));
+        // A revert is no loss. A key that is registered again gets another id all the same.
+        if !evaluation.losses.is_empty() && !work.is_key && work.repeats_a_version() {
+            evaluation.losses.clear();
+        }
+        evaluation
     };
     let mut evaluation = target.session.blocking(evaluate).await.unwrap_or_else(unknown);
     evaluation.advice.extend(reference_advice);
+    evaluation.name_contract_of_key(&target.contract);
     Ok(evaluation)
 }
 
@@ -202,6 +213,43 @@ fn parse_error(
         Some(wrong_type) => Some(wrong_type.to_string()),
         None => Some(error.to_string()),
     }
+}
+
+/// Why the candidate must not be registered, although the registry would accept it.
+pub async fn why_unusable(target: &Target) -> Result<Option<String>> {
+    let (schema_type, text) = (target.candidate.schema_type, target.candidate.text.clone());
+    if schema_type == SchemaType::Avro {
+        return Ok(None);
+    }
+    let names: Vec<_> = target.references.iter().map(|reference| reference.name.clone()).collect();
+    let referenced = target.referenced().await?;
+    let find = move || {
+        // Without their texts, the references are known by name.
+        let by_name = || names.iter().map(|name| Reference::by_name(name)).collect();
+        let references = referenced.as_deref().map_or_else(|_| by_name(), borrowed);
+        unusable_text(schema_type, &text, &references).map(|unusable| unusable.message)
+    };
+    Ok(target.session.blocking(find).await.flatten())
+}
+
+/// What makes a text invalid, although registries accept it.
+pub struct UnusableText {
+    pub message: String,
+    /// The path in the registry's notation.
+    pub path: Option<String>,
+}
+
+pub fn unusable_text(schema_type: SchemaType, text: &str, references: &[Reference<'_>]) -> Option<UnusableText> {
+    if schema_type == SchemaType::Protobuf {
+        return advice::duplicate_member(text).map(|(message, path)| UnusableText { message, path: Some(path) });
+    }
+    let url = fetched_url(schema_type, text, references)?;
+    let name = serde_json::Value::from(one_line(json::uri::without_fragment(&url), 200));
+    let message = format!(
+        "no reference provides the $ref {name}, and a registry would fetch it; register that schema, and add to \
+         spec.references: {{name: {name}, subject: ITS_SUBJECT}}"
+    );
+    Some(UnusableText { message, path: None })
 }
 
 /// The first name that the candidate uses but does not define. A URL counts as undefined if the latest version has
@@ -274,8 +322,8 @@ impl ComparisonInput {
             }
             evaluation.order = estimate.order;
             if self.schema_type != SchemaType::Protobuf {
-                estimate.advice.retain(|advice| ABOUT_DATA.contains(&advice.code));
-                evaluation.advice = estimate.advice;
+                estimate.advice.retain(|advice| ABOUT_DATA.contains(&advice.code) || advice.misread.is_some());
+                (evaluation.advice, evaluation.losses) = (estimate.advice, estimate.losses);
             }
         } else if evaluation.answer == EngineAnswer::Incompatible
             && self.schema_type == SchemaType::Json
@@ -292,6 +340,32 @@ impl ComparisonInput {
             evaluation.advice.extend(same_text_with_other_data(&self.text, &self.references, &self.history));
         }
         evaluation
+    }
+
+    /// The Protobuf numbers that a revert to `earlier` has dropped, and that the candidate uses for something else.
+    /// Against the latest version alone, those look like renames.
+    fn numbers_reused_since(&self, earlier: Version) -> Option<Vec<Loss>> {
+        if self.schema_type != SchemaType::Protobuf || self.reading == Reading::Stored {
+            return None;
+        }
+        let read =
+            |version| Some((self.history.name(version), self.history.parse(version, &CONFLUENT_8_3)?.schema.ok()?));
+        let new = self.request(&CONFLUENT_8_3, &borrowed(&self.references)).parse(&CONFLUENT_8_3).ok()?;
+        let later = self.history.numbers().into_iter().rev().take_while(|version| *version > earlier);
+        let texts = later.filter_map(|version| Some((version, self.history.text(version)?)));
+        let mut found = Vec::new();
+        advice::review_added_numbers((&new, &read(earlier)?.1), texts, read, &mut found);
+        Some(found.iter().filter_map(|advice| Loss::of(advice, self.level)).collect())
+    }
+
+    /// Whether a version has the candidate's text, and the texts of its references.
+    fn repeats_a_version(&self) -> bool {
+        let own = CanonicalForm::content_fingerprint(self.schema_type, &self.text, &borrowed(&self.references));
+        let content = |version| {
+            let Stored { schema_type, text, .. } = self.history.stored(version)?;
+            CanonicalForm::content_fingerprint(*schema_type, text, &borrowed(self.history.references(version)))
+        };
+        own.is_some() && self.history.numbers().into_iter().rev().any(|version| content(version) == own)
     }
 
     /// Returns the message for an undefined name, or else for the first violation.
@@ -344,6 +418,7 @@ impl ComparisonInput {
             violations,
             compared: compared(level, &live),
             advice: assessment.advice,
+            losses: assessment.losses,
             levels: if live.is_empty() { None } else { Some(assessment.levels.map(level_verdict).into()) },
             answer: EngineAnswer::from(&assessment.verdict),
             order: assessment.order,
@@ -362,6 +437,7 @@ fn unknown() -> Evaluation {
         order: None,
         compared: Vec::new(),
         advice: Vec::new(),
+        losses: Vec::new(),
         remote_reference: None,
         is_of_candidate: true,
     }

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
+use sha2::{Digest, Sha256};
 
 use super::contract::{ContractEntry, Difference};
 use super::references::DeclaredReference;
@@ -11,7 +12,7 @@ use crate::api::{
     EarlierVersion, Follow, Level, LevelVerdicts, Management, Mode, Override, OverrideStatus, ReadyWhen, Reason,
     ReferenceStatus, SchemaType, UnansweredWrite,
 };
-use crate::compat::advice::Advice;
+use crate::compat::advice::{Advice, Code, Loss};
 use crate::compat::diff::Changes;
 use crate::compat::model::direction::UpgradeOrder;
 use crate::policy::{PolicyReview, Violation};
@@ -26,10 +27,14 @@ use crate::reconcile::settings::LevelChange;
 use crate::reconcile::settings::task::RetainedSetting;
 use crate::reconcile::unanswered::{Content, is_awaited};
 use crate::reconcile::{Claim, FailedWrite, InputError, RegistryFailure, Timings};
+use crate::registry::contract::Contract;
 use crate::registry::{LevelInForce, LevelSource, Rejection};
 use crate::schema::{Fingerprint, SchemaId, Subject, SubjectError, TextError, Version};
 
 pub use crate::compat::verdicts::Answer as EngineAnswer;
+
+pub(super) const UNDECLARED_LEVEL: &str = "an override lowers the level for one request, and after a crash only a declared level \
+    is put back; declare this subject's compatibility";
 
 /// Everything that the planner may use.
 #[derive(Clone, Debug)]
@@ -76,7 +81,7 @@ pub struct Observed {
     pub failed: Option<FailedWrite>,
     /// The engine's result for the candidate or, when in sync, for the latest version.
     pub judged: Option<Evaluation>,
-    /// `spec.acknowledge`: the advice to leave out of status.
+    /// `spec.acknowledge`: the advice to leave out of status, and the losses to accept.
     pub acknowledged: Vec<Acknowledgement>,
     /// The consumers of the subject.
     pub consumers: Consumers,
@@ -398,6 +403,8 @@ pub struct Inputs {
     pub(crate) has_unsupported_draft: bool,
     /// Another format in which the registry already stores, or would store, the same text.
     pub(crate) type_clash: Option<SchemaType>,
+    /// Why a text that is not registered yet must not be, although the registry would accept it.
+    pub(crate) unusable: Option<String>,
     /// Set if the spec is registered, and breaks the soft-deleted version before it.
     pub(crate) deleted_version_advice: Option<AdviceStatus>,
     /// None if the dependents were not evaluated.
@@ -419,10 +426,43 @@ pub struct Evaluation {
     pub compared: Vec<Version>,
     /// Warnings about the change from the latest version.
     pub advice: Vec<Advice>,
+    /// The findings that reject the candidate, unless they are acknowledged.
+    pub losses: Vec<Loss>,
     /// The URL of a JSON `$ref` that no reference provides.
     pub remote_reference: Option<String>,
     /// False if the evaluated schema is already the latest version.
     pub is_of_candidate: bool,
+}
+
+impl Evaluation {
+    /// The losses that none of these entries passes.
+    pub fn open_losses<'a>(&'a self, acknowledged: &'a [Acknowledgement]) -> impl Iterator<Item = &'a Loss> + Clone {
+        let is_passed =
+            |loss: &Loss| acknowledged.iter().any(|entry| loss.is_passed_by(&entry.code, entry.path.as_deref()));
+        self.losses.iter().filter(move |loss| !is_passed(loss))
+    }
+
+    /// Adds a key's data contract to the path that names its text, because another contract gets another id too.
+    pub fn name_contract_of_key(&mut self, contract: &Contract) {
+        if contract.is_empty() {
+            return;
+        }
+        let digest = hex::encode(&Sha256::digest(serde_json::Value::from(contract.clone()).to_string())[..4]);
+        let of_losses =
+            self.losses.iter_mut().filter(|loss| loss.code == Code::KeySchemaChanged).map(|loss| &mut loss.path);
+        let about_key = self.advice.iter_mut().filter(|advice| advice.code == Code::KeySchemaChanged);
+        let of_advice = about_key.flat_map(|advice| &mut advice.misread).flat_map(|misread| &mut misread.fields);
+        of_losses.chain(of_advice).for_each(|path| *path += &format!("+{digest}"));
+    }
+
+    /// Adds the losses of the same change at another level.
+    pub fn add_losses(&mut self, others: Vec<Loss>) {
+        for other in others {
+            if !self.losses.iter().any(|known| (known.code, &known.path) == (other.code, &other.path)) {
+                self.losses.push(other);
+            }
+        }
+    }
 }
 
 /// A rendered violation.
@@ -448,6 +488,8 @@ pub struct Spec {
     pub adoption: Adoption,
     pub drift_policy: DriftPolicy,
     pub ready_when: ReadyWhen,
+    /// Whether it describes record keys. Their id is part of each key, so it must not change needlessly.
+    pub is_key: bool,
 }
 
 /// The version that the resource last registered or adopted.
@@ -499,7 +541,7 @@ pub struct SubjectSnapshot {
     /// Whether the registry's compatibility endpoint works for this candidate. Apicurio's fails on any reference.
     pub can_check: bool,
     pub mode: Mode,
-    /// Whether the registry can make an older version the latest.
+    /// Whether an older version can become the latest. That gives it a new id, so a key's never does.
     pub can_make_latest: bool,
     /// Whether a subject keeps the format of its first version, whatever the level.
     pub one_type_a_subject: bool,
@@ -769,6 +811,12 @@ impl Observed {
             && self.latest().is_some_and(|latest| latest.schema_type != self.spec.schema_type)
     }
 
+    /// Why `spec.override` may not be used. A level that is NONE already needs no declaration to return to.
+    pub(crate) fn override_denial(&self) -> Option<&RegistryFailure> {
+        let lowers_nothing = self.known_level() == Some(Level::None);
+        self.settings.override_denied.as_ref().filter(|denial| !(lowers_nothing && denial.message == UNDECLARED_LEVEL))
+    }
+
     /// Whether `spec.override` applies to the pending change.
     pub(crate) fn is_overridden(&self) -> bool {
         self.override_names_change() && self.consumer_beyond_override().is_none()
@@ -802,9 +850,15 @@ impl Observed {
             || former.kept.as_ref().is_some_and(|(current, old)| current.as_str() == replaced && is_named(old))
     }
 
-    /// Whether `readyWhen` accepts a version that is not the latest.
+    /// The losses of the pending change that are not acknowledged. None where the registry's data does not matter.
+    pub(crate) fn losses(&self) -> impl Iterator<Item = &Loss> + Clone {
+        let judged = self.judged.iter().filter(|_| !self.settings.is_disposable);
+        judged.flat_map(|evaluation| evaluation.open_losses(&self.acknowledged))
+    }
+
+    /// Whether the spec may be Ready at a version that is not the latest.
     pub(crate) fn accepts_earlier_versions(&self) -> bool {
-        self.spec.ready_when == ReadyWhen::Registered
+        self.spec.ready_when == ReadyWhen::Registered || self.spec.is_key
     }
 
     /// Whether the spec has the latest version's text, and references a Schema that is at an earlier version.

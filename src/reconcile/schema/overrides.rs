@@ -10,6 +10,7 @@
 use std::sync::Arc;
 
 use super::SchemaState;
+use super::observed::UNDECLARED_LEVEL;
 use super::state::Journal;
 use crate::api::{AppliedSettings, Level, OverrideStatus, Reason, Schema, SchemaStatus};
 use crate::reconcile::bindings::registries::{Access, may_override};
@@ -37,9 +38,6 @@ pub fn late_level_record(status: &SchemaStatus, tracker: &Tracker) -> Option<App
 
 pub const FOREIGN_LEVEL: &str =
     "spec.override cannot bypass a SubjectConfig in another namespace; ask its owner to change the level";
-
-const UNDECLARED_LEVEL: &str = "an override lowers the level for one request, and after a crash only a declared level \
-    is put back; declare this subject's compatibility";
 
 /// Denies an override of a level that could not be restored. Also denies one of a level that another namespace's
 /// SubjectConfig sets, unless a ClusterSchemaRegistry allows it.

@@ -15,7 +15,7 @@ use super::adoption::{check_additive, rejected_by};
 use super::decision::RevertHindrance;
 use super::observed::{Alternation, Latest, Sameness, SubjectSnapshot};
 use super::{Answer, Blocked, Change, InSync, Observed, Plan, Refused, RegistryView, Step, Wait};
-use crate::api::{Adoption, DriftPolicy, Management, Reason};
+use crate::api::{Adoption, DriftPolicy, Management, ReadyWhen, Reason};
 use crate::compat::diff::Changes;
 use crate::reconcile::Claim;
 use crate::reconcile::InputError;
@@ -78,6 +78,7 @@ const PRECONDITIONS: &[Rule] = named_rules![
 const RULES: &[Rule] = named_rules![
     in_sync,
     replica,
+    unusable,
     changed_since_plan,
     version_missing,
     drifted,
@@ -234,6 +235,9 @@ fn normalize(observed: &Observed) -> Option<Plan> {
 fn in_sync(observed: &Observed) -> Option<Plan> {
     match observed.latest()?.sameness {
         Sameness::Same => Some(Plan::InSync(InSync::Latest)),
+        Sameness::SameToRegistry if observed.contract.difference.lacks_rules() && !observed.settings.is_disposable => {
+            Some(Plan::Blocked(Blocked::RulesDropped))
+        }
         Sameness::SameToRegistry => Some(Plan::InSync(InSync::LatestToRegistry)),
         Sameness::Other => None,
     }
@@ -315,24 +319,28 @@ fn drifted(observed: &Observed) -> Option<Plan> {
     if is_java_variant {
         return Some(Plan::InSync(InSync::JavaVariant));
     }
+    let stays_ready = observed.spec.ready_when == ReadyWhen::Registered;
     let obstacle = match observed.spec.drift_policy {
         DriftPolicy::Ignore => return Some(Plan::InSync(InSync::Superseded)),
         DriftPolicy::Report => RevertHindrance::NotAsked,
         DriftPolicy::Revert if !observed.reading()?.can_make_latest => RevertHindrance::CannotMakeLatest,
         DriftPolicy::Revert if observed.reverts.len() >= REVERTS_AN_HOUR => RevertHindrance::TooOften,
         DriftPolicy::Revert => match plan_change(observed, Change::Revert(applied)) {
-            Plan::Refused(_) | Plan::Blocked(_) | Plan::Wait(Wait::Consumers)
-                if observed.accepts_earlier_versions() =>
-            {
+            Plan::Refused(_) | Plan::Blocked(_) | Plan::Wait(Wait::Consumers) if stays_ready => {
                 RevertHindrance::Rejected
             }
             revert => return Some(revert),
         },
     };
-    if observed.accepts_earlier_versions() {
+    if stays_ready {
         return Some(Plan::InSync(InSync::Drifted(obstacle)));
     }
     Some(Plan::Blocked(Blocked::Drifted { latest, revert: obstacle }))
+}
+
+/// A registry would accept the text, and harm would follow.
+fn unusable(observed: &Observed) -> Option<Plan> {
+    observed.inputs.unusable.clone().map(|why| Plan::Refused(Refused::Text(why)))
 }
 
 /// No client could use a schema with an undefined name, even if the registry accepts it.
@@ -345,7 +353,7 @@ fn type_clash(observed: &Observed) -> Option<Plan> {
     observed.inputs.type_clash.map(|other| Plan::Refused(Refused::TypeClash(other)))
 }
 
-/// `readyWhen: Registered`, and the spec is a live version that is not the latest.
+/// The spec is a key's or has `readyWhen: Registered`, and is a live version that is not the latest.
 fn accepts_earlier_version(observed: &Observed) -> Option<Plan> {
     let earlier = observed.earlier_match()?;
     if !observed.accepts_earlier_versions() {
@@ -355,7 +363,8 @@ fn accepts_earlier_version(observed: &Observed) -> Option<Plan> {
     // may be outdated.
     let is_settled = observed.spec.fingerprint.as_ref().is_ok_and(|spec| observed.provenance.settled_as.contains(spec));
     let is_requested = observed.provenance.alternation == Some(Alternation::Permitted);
-    let promotion = if (is_settled && !is_requested) || observed.only_follows_earlier_version() {
+    let promotion = if (is_settled && !is_requested) || observed.spec.is_key || observed.only_follows_earlier_version()
+    {
         not_latest(observed, Version::new(earlier.version.version)?, observed.latest()?.version)
     } else {
         plan_edit(observed).1

@@ -82,6 +82,7 @@ fn given() -> Scenario {
         adoption: Adoption::IfLatest,
         drift_policy: DriftPolicy::Report,
         ready_when: ReadyWhen::Latest,
+        is_key: false,
     };
     let observed = Observed {
         generation: 1,
@@ -120,6 +121,7 @@ fn given() -> Scenario {
 fn evaluation(answer: EngineAnswer) -> Evaluation {
     Evaluation {
         remote_reference: None,
+        losses: Vec::new(),
         answer,
         violations: Vec::new(),
         levels: Some([LevelVerdict::Compatible; 7].into()),

@@ -424,6 +424,7 @@ pub(crate) mod tests {
                 adoption: crate::api::Adoption::IfLatest,
                 drift_policy: crate::api::DriftPolicy::Report,
                 ready_when: Default::default(),
+                is_key: false,
             },
             last_applied,
             unsettled_before: false,

@@ -126,6 +126,7 @@ pub struct SubjectRead {
     pub undeclared: Vec<ContractEntry>,
     pub type_clash: Option<SchemaType>,
     pub undefined: Option<String>,
+    pub unusable: Option<String>,
     pub override_fingerprints: OverrideFingerprints,
     pub unread_write: Option<Unread>,
     pub regressed_for: Option<Duration>,
@@ -293,6 +294,7 @@ impl Observed {
         self.unread_write = read.unread_write;
         self.missing = read.missing;
         self.undefined = read.undefined;
+        self.inputs.unusable = read.unusable;
         self.inputs.type_clash = read.type_clash;
 
         self.contract.difference = read.difference;

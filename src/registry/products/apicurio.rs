@@ -17,6 +17,7 @@ pub(super) fn dialect(release: Option<Release>) -> Dialect {
         profile: ChosenProfile { profile: &APICURIO_3, is_known: matches!(release, Some(Release(3, ..))) },
         capabilities: Capabilities { enforces_mode: false, ..assumed.capabilities },
         quirks: Quirks {
+            checks_nothing_by_default: true,
             unset_level_reads_none: true,
             unknown_level_is_500: is_before(Release(3, 3, 0)),
             check_gives_no_reasons: true,

@@ -99,6 +99,8 @@ pub(crate) struct Quirks {
     pub has_settings: bool,
     /// It ignores null in a config. Only a setting that is text can be removed, with an empty text.
     pub ignores_null_settings: bool,
+    /// Its level is NONE until someone sets one.
+    pub checks_nothing_by_default: bool,
     /// `GET /config/{subject}` answers NONE for a subject without a level of its own.
     pub unset_level_reads_none: bool,
     /// An unknown level gets a plain HTTP 500.

@@ -6,7 +6,7 @@ use serde::Deserialize;
 use serde_json::Value;
 
 use crate::api::{Level, SchemaType, UnknownWord};
-use crate::compat::advice::Advice;
+use crate::compat::advice::{ANY_PATH, Advice, Loss};
 use crate::reconcile::common::naming::schema_subject;
 use crate::schema::Subject;
 use crate::schema::encoding::without_mark;
@@ -31,9 +31,19 @@ pub struct DeclaredSettings {
 
 impl DeclaredSettings {
     pub fn acknowledges(&self, advice: &Advice) -> bool {
-        self.acknowledged.iter().any(|known| {
-            known["code"] == advice.code.as_str() && (known["path"].is_null() || known["path"] == advice.path)
+        self.entries().any(|(code, path)| {
+            let has_path = path.is_none_or(|path| path == ANY_PATH || path == advice.path);
+            (code == advice.code.as_str() && has_path) || advice.is_named_by(code, path)
         })
+    }
+
+    pub fn accepts(&self, loss: &Loss) -> bool {
+        self.entries().any(|(code, path)| loss.is_passed_by(code, path))
+    }
+
+    /// The code and the path of each acknowledgement.
+    fn entries(&self) -> impl Iterator<Item = (&str, Option<&str>)> {
+        self.acknowledged.iter().filter_map(|known| Some((known["code"].as_str()?, known["path"].as_str())))
     }
 
     fn of_resource(schema: &Value, text: &str, documents: &[Value]) -> Result<DeclaredSettings, ManifestError> {

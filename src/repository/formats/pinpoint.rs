@@ -7,7 +7,6 @@ use serde::Serialize;
 use super::position::{LineIndex, Position};
 use super::source::LoadedSchema;
 use crate::api::SchemaType;
-use crate::compat::advice::Advice;
 use crate::compat::explain::locate::{Side, locate_all};
 use crate::compat::model::direction::Direction;
 use crate::compat::model::finding::Finding;
@@ -51,7 +50,10 @@ impl fmt::Display for Location {
 }
 
 /// Adds the location in the new schema to the advice whose path leads to one.
-pub fn locate_advice(source: &LoadedSchema, all: Vec<Advice>) -> Vec<(Advice, Option<Location>)> {
+pub fn locate_paths<T>(source: &LoadedSchema, all: Vec<T>, path_of: fn(&T) -> &str) -> Vec<(T, Option<Location>)> {
+    if all.is_empty() {
+        return Vec::new();
+    }
     let (json, lines) = (Json::read(&source.text).ok(), LineIndex::of(source.file_text()));
     let protobuf = (source.schema_type == SchemaType::Protobuf).then(|| outline(&source.text).ok()).flatten();
     let locate = |path: &str| {
@@ -62,9 +64,9 @@ pub fn locate_advice(source: &LoadedSchema, all: Vec<Advice>) -> Vec<(Advice, Op
             .map_or_else(|| offset_in_json(json.as_ref()?, &steps), |schema| offset_in_protobuf(schema, &steps))
     };
     all.into_iter()
-        .map(|advice| {
-            let location = locate(&advice.path).map(|at| Location::new(source, &lines, at));
-            (advice, location)
+        .map(|finding| {
+            let location = locate(path_of(&finding)).map(|at| Location::new(source, &lines, at));
+            (finding, location)
         })
         .collect()
 }

@@ -5,8 +5,8 @@
 use serde_json::Value;
 
 use crate::reconcile::history::references::borrowed;
-use crate::reconcile::schema::report::advice::fetched_url;
 use crate::repository::resources::catalog::Snapshot;
+use crate::schema::remote_refs::fetched_url;
 
 /// Repairs `earlier` with the references of `later`. None if it has no dangling `$ref`, or if that does not fix it.
 pub fn repair_references(earlier: &Snapshot, later: &Snapshot) -> Option<Snapshot> {

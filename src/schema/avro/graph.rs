@@ -100,6 +100,8 @@ pub struct Field {
     pub kind: TypeId,
     /// The default as JSON text. A default of `null` is `Some("null")`.
     pub default: Option<Box<str>>,
+    /// A hash of its `doc`, unless that is empty.
+    pub(crate) doc: Option<u64>,
     pub(super) order: Order,
     pub(super) properties: Box<[Property]>,
 }

@@ -1,6 +1,7 @@
 //! Parses the type definitions of one text, innermost first.
 
 use std::collections::HashSet;
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 
 use super::defaults::{self, Defaults};
 use super::error::ParseError;
@@ -10,6 +11,9 @@ use super::parse::Parser;
 use super::rules::Library;
 use super::{misnamed, python};
 use crate::schema::json_text::{Json, Member, Value, compact};
+
+/// It has no seed, so that the hashes of two schemas can be compared.
+const DOC_HASHER: BuildHasherDefault<DefaultHasher> = BuildHasherDefault::new();
 
 /// The keys that Avro defines for types. All others are custom properties, except `default` on an enum.
 const TYPE_KEYS: [&str; 10] =
@@ -200,6 +204,7 @@ impl Reader<'_, '_> {
             aliases: aliases.into(),
             kind,
             default: default.map(|default| in_a_line(default, self.text).into()),
+            doc: json.get_text("doc").map(str::trim).filter(|doc| !doc.is_empty()).map(|doc| DOC_HASHER.hash_one(doc)),
             order,
             properties: self.properties(json, &FIELD_KEYS),
         };

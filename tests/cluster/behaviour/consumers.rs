@@ -13,9 +13,9 @@ use crate::fixture::stage::{Stage, with_spec};
 use crate::fixture::timings::BRIEF;
 use crate::fixture::world::shared;
 
-/// Every level accepts the change from this to [`RENAMED`].
+/// Every level accepts the change from this to [`RENAMED`]. The names are not alike, so it is no loss.
 pub const ORIGINAL: &str = r#"id:string user_id:string="""#;
-pub const RENAMED: &str = r#"id:string userId:string="""#;
+pub const RENAMED: &str = r#"id:string buyerId:string="""#;
 pub const READS_USER_ID: &str = r#"user_id:string="""#;
 
 pub fn order(fields: &str) -> String {
@@ -86,7 +86,7 @@ async fn breaking_change_waits_until_its_blocking_consumer_is_updated_or_deleted
     assert!(waiting.is("Ready") && waiting.text("/status/waitingChange/fingerprint") == held.text("/status/candidate"));
 
     if how == "updated" {
-        stage.apply(&reading(&stage, "invoicing", r#"userId:string="""#, "Block")).await;
+        stage.apply(&reading(&stage, "invoicing", r#"buyerId:string="""#, "Block")).await;
     } else {
         stage.delete("SchemaConsumer", "invoicing").await;
     }
@@ -122,7 +122,7 @@ async fn change_that_breaks_a_warn_consumer_is_registered_and_reported_to_both_t
     assert!(stage.until_event("Schema", "orders", "Warning BreaksConsumer:").await.contains("invoicing"));
     assert!(stage.until_event("SchemaConsumer", "invoicing", "Warning BreakingChange").await.contains("user_id"));
 
-    stage.apply(&reading(&stage, "invoicing", r#"userId:string="""#, "Warn")).await;
+    stage.apply(&reading(&stage, "invoicing", r#"buyerId:string="""#, "Warn")).await;
     let is_clear = |it: &Snapshot| {
         it.advice("BreaksConsumer").is_none() && it.object["status"]["consumers"] == json!({"count": 1})
     };
@@ -157,7 +157,7 @@ async fn order_of_a_schema_and_its_consumer_within_one_apply_does_not_matter(
     };
 
     // Neither side works with the other's old state: the consumer needs the new field.
-    apply_both(RENAMED, reading(&stage, "invoicing", "userId:string", "Block")).await;
+    apply_both(RENAMED, reading(&stage, "invoicing", "buyerId:string", "Block")).await;
 
     stage.until_version("orders", 2).await;
     stage.until_consumer_is("invoicing", "True", "Readable").await;
@@ -165,7 +165,7 @@ async fn order_of_a_schema_and_its_consumer_within_one_apply_does_not_matter(
     assert!(stalled.is_none(), "{}", stalled.unwrap());
 
     // A consumer that is applied together with the change blocks it.
-    apply_both(r#"userId:string="""#, reading(&stage, "shipping", "id:string", "Block")).await;
+    apply_both(r#"buyerId:string="""#, reading(&stage, "shipping", "id:string", "Block")).await;
 
     assert!(until_held(&stage, "orders").await.message().contains("/shipping\""));
     stage.end().await;
@@ -173,7 +173,7 @@ async fn order_of_a_schema_and_its_consumer_within_one_apply_does_not_matter(
 
 #[rstest::rstest]
 #[case::compatible("compatible", RENAMED, "BreaksConsumers")]
-#[case::incompatible("incompatible", "id:string userId:string", "Incompatible")]
+#[case::incompatible("incompatible", "id:string buyerId:string", "Incompatible")]
 #[tokio::test]
 async fn override_bypasses_blocking_consumers_and_records_them(
     #[case] case: &str,

@@ -32,23 +32,25 @@ async fn metadata_is_written_when_set_kept_when_unset_and_cleared_when_empty() {
 }
 
 #[tokio::test]
-async fn rule_set_is_sent_once_and_reported_if_the_registry_drops_it() {
+async fn rule_set_is_sent_once_and_not_ready_if_the_registry_drops_it() {
     let stage = Stage::new("contract-rules").await;
     let rule = json!({"name": "r", "kind": "CONDITION", "mode": "WRITE", "type": "CEL", "expr": "true"});
     let fields = json!({"ruleSet": {"domainRules": [rule]}});
+    let mut is_dropped = false;
     for _ in ["created", "adopted"] {
         stage.apply_schema("orders", V1, fields.clone()).await;
-        stage.until_version("orders", 1).await;
+        stage.until_decided("Schema", "orders").await;
 
         let orders = stage.recheck("orders").await;
         let stored = stage.registry.version(&stage.subject("orders"), 1).await.unwrap();
-        let is_reported = orders.advice("RegistryIgnoredChange").is_some_and(|it| it.contains("ruleSet"));
-        assert!(orders.is("Ready") && is_reported == stored["ruleSet"].is_null(), "{orders}");
+        is_dropped = stored["ruleSet"].is_null();
+        assert_eq!(orders.reason(), if is_dropped { "NotHeld" } else { "InSync" }, "{orders}");
         stage.delete("Schema", "orders").await;
     }
     let workspace = Workspace::new();
     workspace.write("a.yaml", manifest(&stage.subject("orders"), &format!("ruleSet: {}", fields["ruleSet"]), V1));
-    workspace.expect(&format!("plan --timeout 120 --registry {}", stage.registry.url()), 0, "1 unchanged").await;
+    let (code, part) = if is_dropped { (1, "is not in force") } else { (0, "1 unchanged") };
+    workspace.expect(&format!("plan --timeout 120 --registry {}", stage.registry.url()), code, part).await;
     assert_eq!(stage.writes().await, 1);
     stage.end().await;
 }

@@ -43,7 +43,7 @@ async fn a_schema_sets_its_level_and_can_only_tighten_a_subject_config() {
     stage.apply(&stage.config("orders", "NONE")).await;
     stage.until_config_is("orders", "True", "InSync").await;
     stage.until_message("Schema", "orders", "spec.compatibility requires FULL").await;
-    apply("bytes", "FULL").await;
+    apply("string note = 2; string", "FULL").await;
     stage.until_version("orders", 3).await;
     assert_eq!(stage.registry.level(&subject).await.as_deref(), Some("NONE"));
     stage.end().await;

@@ -16,6 +16,7 @@ mod enforced_levels;
 mod equality;
 mod findable;
 mod lifecycle;
+mod losses;
 mod modes;
 mod naming;
 pub mod overrides;

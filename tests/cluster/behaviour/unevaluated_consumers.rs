@@ -38,7 +38,7 @@ async fn until_held_for(stage: &Stage<'_>, cause: &str) -> Arc<Snapshot> {
 }
 
 #[rstest::rstest]
-#[case::typo("typo", json!({"schema": order("userId:strng")}), "InvalidSchema")]
+#[case::typo("typo", json!({"schema": order("buyerId:strng")}), "InvalidSchema")]
 #[case::no_config_map("config-map", from_config_map(), "ConfigMapNotFound")]
 #[case::no_referenced_schema("reference", with_money(), "ReferenceNotFound")]
 #[case::future_version("version", json!({"version": 2}), "VersionMissing")]
@@ -73,7 +73,7 @@ async fn held_change_stays_held_until_a_faulty_edit_of_its_consumer_is_corrected
     assert!(!consumer.message().contains("recreate"), "a consumer can be edited: {consumer}");
     assert_eq!(stage.registry.versions(&stage.subject("orders")).await, [1]);
 
-    stage.apply(&reading(&stage, "invoicing", r#"userId:string="""#, "Block")).await;
+    stage.apply(&reading(&stage, "invoicing", r#"buyerId:string="""#, "Block")).await;
 
     stage.until_version("orders", 2).await;
     stage.end().await;

@@ -10,7 +10,8 @@ use crate::fixture::registries::shared_registry;
 use crate::fixture::world::World;
 
 const ORIGINAL: &str = r#"id:string user_id:string="" note:int=0"#;
-const RENAMED: &str = r#"id:string userId:string="" note:int=0"#;
+/// The names are unlike, so only a consumer stops this change.
+const RENAMED: &str = r#"id:string customer:string="" note:int=0"#;
 const SHARED: &str = "registryRef: {kind: ClusterSchemaRegistry, name: main}";
 const ROLE: &str = "schema-registrar-check";
 

@@ -61,7 +61,7 @@ async fn check_plan_and_the_operator_agree_on_the_examples() {
             .await
             .ok(),
     );
-    for name in ["contract", "deletion", "override"] {
+    for name in ["deletion", "override"] {
         it.write(
             &format!("out/{name}.yaml"),
             std::fs::read(format!("{}/examples/platform/{name}.yaml", test_support::ROOT)).unwrap(),
@@ -182,19 +182,22 @@ async fn a_new_plain_file_beside_resources_is_checked_against_the_registry_too()
 }
 
 #[rstest::rstest]
-#[case::first_version(false, 0)]
-#[case::later_version(true, 1)]
+#[case::first_version(false)]
+#[case::later_version(true)]
 #[tokio::test]
-async fn a_ref_that_the_registry_would_fetch_is_one_warning(#[case] subject_exists: bool, #[case] code: i32) {
+async fn a_ref_that_the_registry_would_fetch_is_never_sent(#[case] subject_exists: bool) {
     let (fake, it) = (Fake::start(Flavour::Confluent).await, Workspace::new());
     if subject_exists {
         fake.behind("POST", "/subjects/a/versions", json!({"schemaType": "JSON", "schema": r#"{"type":"object"}"#}));
     }
-    // The fake fetches nothing, so its compatibility check rejects the text. A first version is not sent to it.
+    fake.clear_log();
     it.write("a.yaml", manifest("a", "schemaType: JSON", &json!({"$ref": fake.url() + "/size.json"}).to_string()));
 
-    let output =
-        it.expect(&format!("check --registry {}", fake.url()), code, "/size.json\", so Confluent fetches").await;
+    for command in ["check", "plan", "apply --disposable"] {
+        let output = it.expect(&format!("{command} --registry {}", fake.url()), 1, "error[InvalidSchema]").await;
+        assert!(output.contains("add to spec.references: {name: \"http"), "{output}");
+    }
+    it.expect(&format!("lookup a.yaml --registry {}", fake.url()), 1, "").await;
 
-    assert_eq!(output.matches("warning[RemoteReference]").count(), 1, "{output}");
+    assert!(fake.routes().iter().all(|route| route.starts_with("GET ")), "{:?}", fake.routes());
 }

@@ -41,16 +41,21 @@ async fn kubectl_get_prints_the_columns_of_a_schema() {
     let rejected = "refused: field currency is new and has no default";
     let status = json!({
         "observedGeneration": 1, "subject": "orders-value", "latestVersion": 3, "compatibility": {"level": "BACKWARD"},
+        "advice": [{"code": "NotFindable", "message": "first"}, {"code": "Renamed", "message": "second"}], "ownId": 7,
         "conditions": conditions(&[("Ready", "False", "Incompatible", rejected), ("Compatible", "False", "Incompatible", rejected)]),
     });
     let spec = json!({"schema": "\"int\"", "subject": "orders-value"});
     with_status("Schema", "orders", &spec, &status).await;
     let table = lines(&kubectl(&["get", "rschema", "orders"]).await);
-    assert_eq!(table[0], "NAME READY SUBJECT TYPE LATEST LEVEL COMPATIBLE REASON AGE");
-    assert!(table[1].starts_with("orders False orders-value AVRO 3 BACKWARD False Incompatible "), "{}", table[1]);
+    assert_eq!(table[0], "NAME READY SUBJECT LATEST LEVEL COMPATIBLE REASON ADVICE AGE");
+    assert!(
+        table[1].starts_with("orders False orders-value 3 BACKWARD False Incompatible NotFindable "),
+        "{}",
+        table[1]
+    );
     let wide = lines(&kubectl(&["get", "rschema", "orders", "--output=wide"]).await);
-    assert_eq!(wide[0], "NAME READY SUBJECT TYPE LATEST LEVEL COMPATIBLE REASON AGE REGISTRY PLAN MESSAGE");
-    assert!(wide[1].ends_with(&format!("default {rejected}")), "{}", wide[1]);
+    assert_eq!(wide[0], "NAME READY SUBJECT LATEST LEVEL COMPATIBLE REASON ADVICE AGE TYPE ID REGISTRY PLAN MESSAGE");
+    assert!(wide[1].ends_with(&format!("AVRO 7 default {rejected}")), "{}", wide[1]);
 }
 
 #[tokio::test]

@@ -207,7 +207,7 @@ async fn check_fails_two_protobuf_fields_with_one_number() {
     workspace.expect("generate", 0, "").await;
 
     let (code, output) = check(&workspace).await;
-    assert!(code == 1 && output.contains("InvalidElsewhere"), "{output}");
+    assert!(code == 1 && output.contains("error[InvalidSchema]"), "{output}");
 }
 
 /// Flux leaves symbolic links out of what it deploys.

@@ -52,6 +52,12 @@ async fn edit_is_rejected_with_the_shown_event_and_its_fix_is_registered() {
     // The same text is compatible with version 2, so the verdict must not blame that one.
     apply(&stage, &broken).await;
     stage.until_message("Schema", NAME, "not BACKWARD_TRANSITIVE compatible: field").await;
+
+    let renamed = patched(&broken, diffs[1]).replace(r#""currency""#, r#""currencyCode""#);
+    apply(&stage, &renamed).await;
+    stage.until_schema_is(NAME, "False", "LosesData").await;
+    apply(&stage, &renamed.replace(r#""currencyCode""#, r#""currencyCode", "aliases": ["currency"]"#)).await;
+    stage.until_version(NAME, 3).await;
     stage.kubectl("delete rschema --all").await;
     stage.kubectl("delete rcregistry main").await;
     stage.end_without_vetting().await;

@@ -61,13 +61,17 @@ async fn weaker_level_shows_and_a_version_that_needs_it_gets_a_warning(#[values(
     assert!(harmless.advice("UndeclaredLevelNone").unwrap().ends_with("set spec.compatibility to BACKWARD"));
     let acknowledged = json!({"acknowledge": [{"code": "UndeclaredLevelNone", "reason": "known"}]});
     stage.apply_schema("orders", WITH_CURRENCY, acknowledged).await;
-    let warning = stage.until_event("Schema", "orders", WARNING).await;
+    let violations = async || {
+        let events = stage.events("Schema", "orders").await.into_iter();
+        events.filter(|event| event.starts_with(WARNING) && event.contains("violates")).collect::<Vec<_>>()
+    };
+    let warning = until("the warning", TIMEOUT, async || violations().await.pop().ok_or("there is none")).await;
     assert!(warning.contains("version 3 violates the global level BACKWARD"), "{warning}");
     until_bypasses(stage, &["UndeclaredLevel"]).await;
 
     stage.apply_schema("orders", WITH_CURRENCY, json!({"compatibility": "BACKWARD"})).await;
     until_bypasses(stage, &[]).await;
-    assert_eq!(stage.events("Schema", "orders").await.iter().filter(|event| event.starts_with(WARNING)).count(), 1);
+    assert_eq!(violations().await.len(), 1);
     levels.stage.end().await;
 }
 

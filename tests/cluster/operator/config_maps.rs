@@ -27,7 +27,7 @@ async fn schema_follows_edits_of_its_config_map() {
     stage.apply_config_map("schemas", json!({"orders": WITH_COUPON})).await;
     stage.until_version("orders", 2).await;
     stage.apply_config_map("schemas", json!({"orders": V1})).await;
-    stage.until_message("Schema", "orders", "put version 2 in the text of spec.schemaFrom").await;
+    stage.until_schema_is("orders", "False", "NotLatest").await;
     stage.kubectl("delete configmap schemas").await;
     stage.until_schema_is("orders", "False", "ConfigMapNotFound").await;
 

@@ -17,16 +17,15 @@ async fn a_registrys_rejection_is_explained_and_not_posted_again() {
     stage.apply_schema("orders", &text("string"), json!({"schemaType": "PROTOBUF"})).await;
     let rejected = stage.until_schema_is("orders", "False", "Incompatible").await;
     let (theirs, ours) = rejected.message().split_once("the operator finds: ").unwrap();
-    assert!(
-        theirs.contains("registry \"default\" reports")
-            && ["total", "int32", "string"].iter().all(|it| ours.contains(it))
-    );
+    assert!(theirs.contains(r#"registry "default""#), "{rejected}");
+    assert!(["total", "int32", "string"].iter().all(|it| ours.contains(it)), "{rejected}");
     assert_eq!(rejected.text("/status/compatibility/upgradeOrder"), "Coordinated");
 
     let reads = async || stage.world.calls("their-rules", "GET", "/subjects/{subject}/versions/latest").await;
     let before = reads().await;
     until("two more reconciles", TIMEOUT, async || (reads().await > before + 2).then_some(()).ok_or("fewer")).await;
-    assert_eq!(stage.world.calls("their-rules", "POST", "/subjects/{subject}/versions").await, 2);
+    // The change would lose data, so it is only checked.
+    assert_eq!(stage.world.calls("their-rules", "POST", "/subjects/{subject}/versions").await, 1);
     stage.registry.set_level("their-rules.orders", "NONE").await;
     stage.until_version("orders", 2).await;
     stage.end().await;

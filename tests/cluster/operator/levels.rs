@@ -11,6 +11,7 @@ use test_support::tables::{Row, rows};
 
 use crate::fixture::plain::Plain;
 use crate::fixture::registries::older_registry;
+use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::Stage;
 use crate::fixture::world::shared;
 
@@ -206,18 +207,15 @@ impl<'a> Tried<'a> {
 
     /// The operator's verdict, checked against the registry's contents.
     async fn verdict_of_resource(&self, stage: &Stage<'_>) -> Verdict {
-        let is_judged = |it: &crate::fixture::snapshot::Snapshot| it.is("Ready") || it.reason() == "Incompatible";
+        let is_judged = |it: &Snapshot| it.is("Ready") || it.reason() == "Incompatible" || it.reason() == "LosesData";
         let judged = stage.until("Schema", &self.name(), "judged", TIMEOUT, is_judged).await;
-        let verdict = if judged.is("Ready") { Accepted } else { Rejected };
+        let is_ready = judged.is("Ready");
         let versions = stage.registry.versions(&stage.subject(&self.name())).await;
-        assert_eq!(
-            versions.len(),
-            if verdict == Accepted { 2 } else { 1 },
-            "{versions:?} in the registry, but {judged}"
-        );
+        assert_eq!(versions.len(), if is_ready { 2 } else { 1 }, "{versions:?} in the registry, but {judged}");
         assert_eq!(judged.text("/status/compatibility/level"), self.level);
-        assert_eq!(judged.state("Compatible"), if verdict == Accepted { "True" } else { "False" });
-        verdict
+        assert_eq!(judged.state("Compatible"), if is_ready { "True" } else { "False" });
+        // `LosesData` is reported only for a change that the registry would accept.
+        if judged.reason() == "Incompatible" { Rejected } else { Accepted }
     }
 
     /// The registry's verdict on a direct registration.

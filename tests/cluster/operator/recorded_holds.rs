@@ -208,7 +208,7 @@ async fn soft_deleted_latest_version_still_counts_as_what_producers_write(#[valu
     let (stage, _fake) = stage(&format!("hold-deleted-latest-{is_recreated}")).await;
     stage.watch_for_drift().await;
     stage.register("orders", &order("id:string"), 1).await;
-    stage.register("orders", &order(READS_USER_ID), 2).await;
+    stage.register("orders", &order(&format!("id:string {READS_USER_ID}")), 2).await;
     stage.apply(&reading(&stage, "invoicing", READS_USER_ID, "Block")).await;
     stage.until_consumer_is("invoicing", "True", "Readable").await;
     stage.vet().await;
@@ -218,7 +218,7 @@ async fn soft_deleted_latest_version_still_counts_as_what_producers_write(#[valu
         stage.delete("Schema", "orders").await;
     }
 
-    let renamed = order(r#"id:string userId:string="""#);
+    let renamed = order(r#"id:string buyerId:string="""#);
     stage.apply_schema("orders", &renamed, json!({"adoption": "Update"})).await;
 
     assert_eq!(stage.until_decided("Schema", "orders").await.reason(), "BreaksConsumers");
@@ -240,7 +240,7 @@ async fn soft_deleted_latest_version_that_cannot_be_loaded_releases_nothing() {
     stage.apply(&reading(&stage, "invoicing", READS_USER_ID, "Block")).await;
     stage.until_consumer_is("invoicing", "True", "Readable").await;
 
-    stage.apply_schema("orders", &order(r#"id:string userId:string="""#), json!({"adoption": "Update"})).await;
+    stage.apply_schema("orders", &order(r#"id:string buyerId:string="""#), json!({"adoption": "Update"})).await;
 
     assert_eq!(stage.until_decided("Schema", "orders").await.reason(), "BreaksConsumers");
     stage.end_without_vetting().await;

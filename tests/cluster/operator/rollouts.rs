@@ -13,7 +13,7 @@ use crate::fixture::stage::pods::pods_of;
 use crate::fixture::stage::{Stage, with_spec};
 use crate::fixture::world::World;
 
-const READS_NEW_NAME: &str = r#"userId:string="""#;
+const READS_NEW_NAME: &str = r#"buyerId:string="""#;
 
 fn invoicing(stage: &Stage<'_>, fields: &str, version: &str) -> Value {
     with_spec(reading(stage, "invoicing", fields, "Block"), pods_of("invoicing", version, 0))

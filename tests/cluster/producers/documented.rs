@@ -110,7 +110,8 @@ async fn produce_with_each(project: &mut Project, schemas: &[Value]) {
     for schema in schemas {
         let name = text_at(schema, "/metadata/name");
         let mut spec = schema["spec"].as_object().expect("a spec").clone();
-        spec.retain(|field, _| field != "registryRef" && field != "schemaFrom");
+        // The community edition stores no rules.
+        spec.retain(|field, _| !["registryRef", "schemaFrom", "ruleSet"].contains(&field.as_str()));
         project.workspace.write(&format!("{name}.yaml"), resource("Schema", name, spec.into()));
     }
     project.workspace.commit();

@@ -7,6 +7,7 @@ use super::project::{LOOK_UP, NORMALIZE, OWN_ID, with_project};
 use super::recording::Build;
 use super::recording::Client::{AnnotatedPojo, AvroClass, AvroClassWithStrings, ProtobufClass};
 use super::texts::{self, AVRO_FEE, IMPORT_FEE, LABELS, resource};
+use crate::backup::support::flags;
 
 const NO_WARNINGS: &str = "; 0 warnings";
 const FEES_RULE: &str = r#"{files: "post/fee.proto", subject: fees-value}"#;
@@ -220,14 +221,18 @@ async fn normalizing_for_protobuf_also_changes_the_other_formats(
 }
 
 #[tokio::test]
-async fn apply_reports_a_rule_that_the_registry_drops() {
+async fn apply_fails_for_a_rule_that_the_registry_drops() {
     with_project("dropped-rule", async |project| {
         let rule =
             json!({"name": "hide", "kind": "TRANSFORM", "mode": "WRITEREAD", "type": "ENCRYPT", "tags": ["PII"]});
         let spec = json!({"schema": texts::avro_with_id(&[]), "ruleSet": {"domainRules": [rule]}});
         project.workspace.write("parcels.yaml", resource("Schema", "parcels-value", spec));
-        assert!(project.apply("warning[RegistryIgnoredChange]").await.contains("registered"));
-        assert!(project.apply("before this change: 1 RegistryIgnoredChange").await.contains("unchanged"));
+        project.workspace.commit();
+        let line = format!("apply --new-registry {}", flags(project.registry.url()));
+        // The second run writes nothing, and the rule is still missing.
+        for _ in 0..2 {
+            project.workspace.expect(&line, 1, "is not in force").await;
+        }
     })
     .await;
 }

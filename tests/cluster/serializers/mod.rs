@@ -34,7 +34,7 @@ async fn field_rename_loses_data_unless_a_blocking_consumer_prevents_it() {
     let Some(stage) = start("serializers-rename").await else { return };
     let script = script("produce_and_consume.py").await;
     let (old, renamed) =
-        (record("Order", r#"id:string user_id:string="""#), record("Order", r#"id:string userId:string="""#));
+        (record("Order", r#"id:string user_id:string="""#), record("Order", r#"id:string buyerId:string="""#));
     let apply = async |text: String, resource: &str, condition: &str| {
         stage.apply(&serde_saphyr::from_str(&text).expect("YAML")).await;
         stage.kubectl(&format!("wait --for=condition={condition} --timeout=150s {resource}")).await;
@@ -57,10 +57,10 @@ async fn field_rename_loses_data_unless_a_blocking_consumer_prevents_it() {
     assert_eq!(received("unguarded", &old).await, json!({"id": "id of version 2", "user_id": ""}));
     assert_eq!(received("guarded", &old).await, json!({"id": "id of version 1", "user_id": "user_id of version 1"}));
 
-    let updated = renamed.replace(r#""name":"userId""#, r#""name":"userId","aliases":["user_id"]"#);
-    assert_eq!(received("guarded", &updated).await["userId"], "user_id of version 1");
+    let updated = renamed.replace(r#""name":"buyerId""#, r#""name":"buyerId","aliases":["user_id"]"#);
+    assert_eq!(received("guarded", &updated).await["buyerId"], "user_id of version 1");
     apply(invoicing(&updated), "rschema/guarded-value", "Ready").await;
-    assert_eq!(received("guarded", &updated).await["userId"], "userId of version 2");
+    assert_eq!(received("guarded", &updated).await["buyerId"], "buyerId of version 2");
     stage.end_without_vetting().await;
 }
 

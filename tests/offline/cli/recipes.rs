@@ -100,10 +100,9 @@ async fn recommended_level_rejects_what_backward_accepts(
 }
 
 #[tokio::test]
-async fn compatible_key_change_fails_only_with_fail_on() {
+async fn compatible_key_change_is_a_loss() {
     let key = |fields: &str| manifest("customers-key", "compatibility: FULL", &record("Key", fields));
     let workspace = committed(&[("key.yaml", key("id:int").as_str())]);
     workspace.write("key.yaml", key("id:int region:int=0"));
-    workspace.expect(CHECK, 0, "KeySchemaChanged").await;
-    workspace.expect(&format!("{CHECK} --fail-on KeySchemaChanged"), 1, "KeySchemaChanged").await;
+    workspace.expect(CHECK, 1, "error[KeySchemaChanged]").await;
 }

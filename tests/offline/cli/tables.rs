@@ -107,5 +107,6 @@ async fn many_warnings_of_a_policy_do_not_displace_the_finding_of_the_flag() {
 async fn key_is_not_judged() {
     let workspace = committed(&[("registrar.yaml", POLICY), ("orders-key.avsc", r#""int""#)]);
     workspace.write("orders-key.avsc", r#""double""#);
-    workspace.expect(CHECK, 0, "1 changed").await;
+    let output = workspace.expect(CHECK, 1, "error[KeySchemaChanged]").await;
+    assert!(!output.contains("policy"), "{output}");
 }

@@ -171,7 +171,7 @@ fn each_crd_has_the_expected_group_plural_and_short_name(
 /// kubectl puts NAME first. Wide columns come after AGE.
 #[rstest]
 #[case("SchemaRegistry", "Ready Implementation Version Level Reason Intact Age", "URL Management Message")]
-#[case("Schema", "Ready Subject Type Latest Level Compatible Reason Age", "Registry Plan Message")]
+#[case("Schema", "Ready Subject Latest Level Compatible Reason Advice Age", "Type Id Registry Plan Message")]
 #[case("SubjectConfig", "Ready Subject Level In-Force Reason Age", "Registry Plan Message")]
 #[case("SchemaConsumer", "Ready Subject Versions Enforcement Holds Reason Age Rollout", "Registry Contact Message")]
 fn each_crd_has_the_expected_printer_columns(#[case] kind: &str, #[case] usual: &str, #[case] wide: &str) {

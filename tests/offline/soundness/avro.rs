@@ -114,7 +114,7 @@ pub fn has_endless_default(texts: &Texts) -> bool {
 }
 
 /// Whether a type has an alias that is the name of another one.
-fn has_alias_of_another(texts: &Texts) -> bool {
+pub fn has_alias_of_another(texts: &Texts) -> bool {
     fn look(value: &Json, names: &mut Vec<String>, aliases: &mut Vec<String>) {
         match value {
             Json::Object(node) => {

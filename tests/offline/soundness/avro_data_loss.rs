@@ -45,7 +45,7 @@ fn unknown_field_is_dropped_and_missing_field_gets_its_default() {
     assert_eq!(fields[2], ("currency".to_owned(), Value::String("RUB".to_owned())));
 }
 
-/// The stored value is silently lost; only advice reports it.
+/// The registry accepts it, and the stored value is lost.
 #[test]
 fn a_field_renamed_without_an_alias_takes_its_default() {
     let fields = read_as(CURR, CURRENCY, ("currency", "EUR"));

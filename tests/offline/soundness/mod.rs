@@ -13,6 +13,7 @@ mod json;
 mod json_advice_paths;
 mod json_instances;
 mod json_known_gaps;
+mod losses;
 mod protobuf;
 mod tally;
 mod verdict;

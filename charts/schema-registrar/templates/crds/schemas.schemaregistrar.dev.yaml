@@ -27,9 +27,6 @@ spec:
     - jsonPath: .status.subject
       name: Subject
       type: string
-    - jsonPath: .spec.schemaType
-      name: Type
-      type: string
     - jsonPath: .status.latestVersion
       name: Latest
       type: integer
@@ -42,9 +39,20 @@ spec:
     - jsonPath: .status.conditions[?(@.type=="Ready")].reason
       name: Reason
       type: string
+    - jsonPath: .status.advice[0].code
+      name: Advice
+      type: string
     - jsonPath: .metadata.creationTimestamp
       name: Age
       type: date
+    - jsonPath: .spec.schemaType
+      name: Type
+      priority: 1
+      type: string
+    - jsonPath: .status.ownId
+      name: Id
+      priority: 1
+      type: integer
     - jsonPath: .spec.registryRef.name
       name: Registry
       priority: 1
@@ -66,9 +74,11 @@ spec:
             description: The desired latest version of one subject.
             properties:
               acknowledge:
-                description: Entries of status.advice to silence.
+                description: >-
+                  Entries of status.advice to silence, and losses of data to accept. A rejection
+                  prints the entry for its loss.
                 items:
-                  description: Advice to silence.
+                  description: Advice to silence, or a loss to accept.
                   properties:
                     code:
                       description: The code of the advice, such as RenameWithoutAlias.
@@ -77,7 +87,7 @@ spec:
                       pattern: ^[A-Z][A-Za-z]*$
                       type: string
                     path:
-                      description: "The path of the advice, such as /fields/1. Unset: any path."
+                      description: "The path of the advice, such as shop.Order.user_id. An asterisk: any path. Unset: any path, but no loss."
                       maxLength: 512
                       type: string
                     reason:
@@ -598,8 +608,8 @@ spec:
             properties:
               advice:
                 description: >-
-                  Warnings about the schema or its last change. They block nothing. A long list
-                  is truncated.
+                  Warnings about the schema or its last change, the most serious first. With the
+                  reason LosesData, the losses come before them. A long list is truncated.
                 items:
                   description: A warning that blocks nothing.
                   properties:
@@ -730,7 +740,7 @@ spec:
                     - FULL_TRANSITIVE
                     type: string
                   levelSource:
-                    description: "The source of the level: Subject, Global or RegistryDefault. Planned: it would be set, but management is Observe. SubjectConfig: declared there, but not enforced by the registry. Schema: spec.compatibility is stricter than the registry. RegistryLevels: spec.levels of a registry resource. Unknown: the account may not read the level."
+                    description: "The source of the level: Subject, Global or RegistryDefault. Assumed: the registry has none. Planned: it would be set, but management is Observe. SubjectConfig: declared there, but not enforced by the registry. Schema: spec.compatibility is stricter than the registry. RegistryLevels: spec.levels of a registry resource. Unknown: the account may not read the level."
                     maxLength: 64
                     type: string
                   levels:
@@ -1202,6 +1212,12 @@ spec:
                 - reason
                 - replacesFingerprint
                 type: object
+              ownId:
+                description: >-
+                  The id of this schema's own text, which need not be the latest version. Absent
+                  while it is not registered.
+                format: int64
+                type: integer
               ownedElsewhere:
                 description: "During a SubjectConflict: whether the subject's owner is in another namespace."
                 type: boolean

@@ -1,7 +1,7 @@
 //! Assesses two schemas and locates the findings in their files. No IO.
 
 use crate::api::{Level, SchemaType};
-use crate::compat::advice::{self, Advice, Reply};
+use crate::compat::advice::{self, Advice, Loss, Reply};
 use crate::compat::assess::{Assessed, Assessment, Detail, Request, Versions, assess};
 use crate::compat::explain::locate::{Located, Side, locate_all};
 use crate::compat::formats::{self, Unreadable};
@@ -53,6 +53,8 @@ pub struct CompareResult {
     pub order: Option<UpgradeOrder>,
     /// The findings, deduplicated. BACKWARD comes first, in the registry's order.
     pub differences: Vec<ExplainedFinding>,
+    /// The losses of a change that the level accepts, unless its manifest acknowledges them.
+    pub losses: Vec<(Loss, Option<Location>)>,
     pub advice: Vec<(Advice, Option<Location>)>,
     /// Why a direction could not be compared.
     pub reason: Option<String>,
@@ -128,7 +130,9 @@ pub fn compare_schemas(
     let pair = SchemaPair { old, new, terms: &ComparisonOptions { is_key, ..*terms } };
     let assessment = pair.assess(terms.profile, MAX_HINTS)?;
     let (backward, forward) = (assessment.at(Level::Backward), assessment.at(Level::Forward));
-    let Assessment { verdict, levels, failure, findings, order, mut advice } = assessment;
+    let Assessment { verdict, levels, failure, findings, order, mut advice, mut losses } = assessment;
+    losses.retain(|loss| !matches!(verdict, Verdict::Incompatible(_)) && !new.declared.accepts(loss));
+    advice.retain(|advice| !losses.iter().any(|loss| loss.is_from(advice)));
     advice.extend(advice::reference_bump(&referred).filter(|_| is_same_text));
     advice.extend(pair.advice_for_other_registries(&verdict));
     advice.retain(|advice| !new.declared.acknowledges(advice));
@@ -145,7 +149,8 @@ pub fn compare_schemas(
         };
     let mut differences: Vec<ExplainedFinding> = findings.into_iter().map(reported).collect();
     pair.locate_findings(&mut differences);
-    let advice = pinpoint::locate_advice(new, advice);
+    let advice = pinpoint::locate_paths(new, advice, |advice| &advice.path);
+    let losses = pinpoint::locate_paths(new, losses, |loss| &loss.position);
     Ok(CompareResult {
         verdict: Answer::from(&verdict),
         backward,
@@ -153,6 +158,7 @@ pub fn compare_schemas(
         levels,
         order,
         differences,
+        losses,
         advice,
         reason: failure,
         counterexamples: Vec::new(),

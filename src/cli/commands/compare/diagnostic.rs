@@ -6,7 +6,7 @@ use super::comparison::ExplainedFinding;
 use crate::cli::output::diagnostic::DisplayedDiagnostic;
 use crate::cli::output::excerpt::{Excerpt, SourceFile};
 use crate::cli::output::{Terminal, message_line};
-use crate::compat::advice::Advice;
+use crate::compat::advice::{Advice, Loss};
 use crate::compat::explain::locate::{Located, Side};
 use crate::repository::formats::pinpoint::Location;
 use crate::repository::formats::source::LoadedSchema;
@@ -64,6 +64,13 @@ impl ExcerptRenderer {
                 now.into_iter().chain(before).collect()
             }
         }
+    }
+
+    pub fn render_loss(&self, loss: &Loss, location: Option<&Location>) -> String {
+        let shown = DisplayedDiagnostic::new(Level::ERROR, loss.code.as_str(), &loss.message);
+        let mut notes: Vec<_> = location.iter().map(|location| format!("at {location}")).collect();
+        notes.push(format!("a Schema accepts it with this entry of spec.acknowledge: {{{}}}", loss.acknowledgement()));
+        DisplayedDiagnostic { notes, hint: loss.remedy.as_deref(), ..shown }.render(self.terminal)
     }
 
     pub fn render_advice(&self, level: Level<'_>, advice: &Advice, location: Option<&Location>) -> String {

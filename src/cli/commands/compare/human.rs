@@ -39,6 +39,8 @@ impl Report<'_> {
         let paragraph = |text: String| self.terminal.paragraph(&text, "");
         let mut parts = vec![paragraph(self.verdict_line())];
         parts.extend(self.render_differences(&display));
+        let losses = self.comparison.losses.iter().take(MAX_SHOWN_LENGTH);
+        parts.extend(losses.map(|(loss, location)| display.render_loss(loss, location.as_ref())));
         parts.extend(
             self.comparison
                 .counterexamples
@@ -57,6 +59,13 @@ impl Report<'_> {
         let (old, new) = (message_line(&self.old.name), message_line(&self.new.name));
         let by = format!("{level} compatible with {old} ({})", profile.name);
         let why = || self.comparison.reason.as_deref().map(message_line).unwrap_or_default();
+        if !self.comparison.losses.is_empty() {
+            let style = self.style(Answer::Incompatible);
+            let is_compatible = self.comparison.verdict == Answer::Compatible;
+            let but =
+                if is_compatible { format!("is {by}, but readers") } else { format!("follows {old}, and readers") };
+            return format!("{style}Loses data{style:#}: {new} {but} do not get their values.");
+        }
         let (word, rest) = match self.comparison.verdict {
             Answer::Compatible => ("Compatible", format!("{new} is {by}.")),
             Answer::Incompatible => {

@@ -8,7 +8,7 @@ use super::comparison::{CompareResult, ComparisonOptions, ExplainedFinding};
 use super::verdict::{self, VerdictName};
 use crate::api::{Level, SchemaType};
 use crate::cli::output::{escape_controls_in_json, message_line};
-use crate::compat::advice::{Advice, Code};
+use crate::compat::advice::{Advice, Code, Loss};
 use crate::compat::explain::locate::Side;
 use crate::compat::model::direction::UpgradeOrder;
 use crate::repository::formats::pinpoint::Location;
@@ -59,6 +59,8 @@ struct AdviceEntry<'a> {
     message: &'a str,
     #[serde(skip_serializing_if = "Option::is_none")]
     remedy: Option<&'a str>,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    loss: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
     location: Option<Location>,
 }
@@ -70,6 +72,8 @@ pub fn render_json(
     terms: &ComparisonOptions<'_>,
 ) -> String {
     let words = comparison.levels.map(VerdictName::from);
+    // Skip the upgrade-order advice, because the report has its own field for that.
+    let warnings = comparison.advice.iter().filter(|(advice, _)| advice.code != Code::UpgradeOrder);
     let report = Report {
         old: &old.name,
         new: &new.name,
@@ -84,13 +88,7 @@ pub fn render_json(
         upgrade_order: comparison.order.map(UpgradeOrder::as_str),
         reason: comparison.reason.as_deref().map(message_line),
         differences: difference_findings(comparison, old, new),
-        // Skip the upgrade-order advice, because the report has its own field for that.
-        advice: comparison
-            .advice
-            .iter()
-            .filter(|(advice, _)| advice.code != Code::UpgradeOrder)
-            .map(advice_entry)
-            .collect(),
+        advice: comparison.losses.iter().map(loss_entry).chain(warnings.map(advice_entry)).collect(),
     };
     // Serializing strings and numbers cannot fail.
     let text = serde_json::to_string_pretty(&report).unwrap_or_default();
@@ -126,6 +124,25 @@ fn difference_findings<'a>(
 }
 
 fn advice_entry((advice, location): &(Advice, Option<Location>)) -> AdviceEntry<'_> {
-    let Advice { code, path, message, remedy } = advice;
-    AdviceEntry { code: code.as_str(), path, message, remedy: remedy.as_deref(), location: location.clone() }
+    let Advice { code, path, message, remedy, .. } = advice;
+    AdviceEntry {
+        code: code.as_str(),
+        path,
+        message,
+        remedy: remedy.as_deref(),
+        loss: false,
+        location: location.clone(),
+    }
+}
+
+fn loss_entry((loss, location): &(Loss, Option<Location>)) -> AdviceEntry<'_> {
+    let Loss { code, path, message, remedy, .. } = loss;
+    AdviceEntry {
+        code: code.as_str(),
+        path,
+        message,
+        remedy: remedy.as_deref(),
+        loss: true,
+        location: location.clone(),
+    }
 }

@@ -70,7 +70,7 @@ pub struct CompareArguments {
     /// A directory in which the imports and named types of both schemas are found.
     #[arg(long, short = 'I', value_name = "DIR", conflicts_with = "batch")]
     include: Vec<PathBuf>,
-    /// Treats the schemas as key schemas, which adds advice on partitioning and compaction.
+    /// Treats the schemas as key schemas, for which any change is a loss.
     #[arg(long)]
     key: bool,
     /// Other registry profiles to check. Warns if their verdict differs.
@@ -89,7 +89,7 @@ pub struct CompareArguments {
     batch: bool,
 }
 
-const EXIT_CODES: &str = "Exit codes: 0 compatible, 1 incompatible, 2 error or compatibility unknown.";
+const EXIT_CODES: &str = "Exit codes: 0 compatible, 1 incompatible or data is lost, 2 error or compatibility unknown.";
 
 const EXAMPLES: &str = "\
 Examples:
@@ -101,8 +101,8 @@ Examples:
 A line of --batch is {\"id\", \"schemaType\", \"old\", \"new\", \"oldReferences\": [{\"name\", \"schema\"}], \"newReferences\", \"policy\"};
 schemas are JSON strings.
 
-Exit codes: 0 compatible, 1 incompatible, 2 error or compatibility unknown (unreadable input, rules that are
-not known for the profile, or a registry error). Errors go to standard error.";
+Exit codes: 0 compatible, 1 incompatible or data is lost, 2 error or compatibility unknown (unreadable input, rules
+that are not known for the profile, or a registry error). Errors go to standard error.";
 
 /// The exit code for an error or an unknown verdict.
 const EXIT_ERROR: u8 = 2;
@@ -223,7 +223,9 @@ fn find_counterexamples(
     });
     let mut all: Vec<_> =
         broken.filter_map(|direction| search.find_undecodable_record(&old, &new, *direction)).collect();
-    if comparison.advice.iter().any(|(advice, _)| advice.code == Code::RenameWithoutAlias) {
+    let of_losses = comparison.losses.iter().map(|(loss, _)| loss.code);
+    let mut codes = of_losses.chain(comparison.advice.iter().map(|(advice, _)| advice.code));
+    if codes.any(|code| code == Code::RenameWithoutAlias) {
         all.extend(search.find_lost_value(&old, &new));
     }
     all
@@ -231,6 +233,7 @@ fn find_counterexamples(
 
 fn exit_code(comparison: &CompareResult) -> ExitCode {
     match comparison.verdict {
+        _ if !comparison.losses.is_empty() => ExitCode::FAILURE,
         Answer::Compatible => ExitCode::SUCCESS,
         Answer::Incompatible => ExitCode::FAILURE,
         Answer::RegistryError | Answer::Unknown => ExitCode::from(EXIT_ERROR),

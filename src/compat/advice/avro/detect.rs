@@ -1,19 +1,20 @@
-//! Detects risky Avro changes that the verdict does not cover. The results never affect a verdict; [`super`] renders
-//! them as advice.
+//! Detects risky Avro changes that the verdict does not cover. [`super`] renders them as advice.
 
 use std::collections::{HashMap, HashSet};
 
 use super::lint::MAX_STEPS;
+use super::misread::{self, name_at, name_of_field};
 use super::positions::{Shift, first_shift};
 use crate::compat::advice::code::Code;
 use crate::compat::advice::collector::{Collector, Measured};
+use crate::compat::advice::model::Misread;
 use crate::compat::check::avro::fast_path;
 use crate::compat::check::avro::findings::{Findings, Path, PathId, Step};
 use crate::compat::check::avro::rules::{self, Source};
 use crate::compat::decoding::avro::logical::{LogicalTypeChange, describe_logical_type, logical_type_change};
 use crate::compat::decoding::avro::promotion::{PromotionLoss, promotion_loss};
 use crate::compat::decoding::breaks::Breaks;
-use crate::compat::explain::avro::renames::{MAX_LEFT, Renamed, renamed};
+use crate::compat::explain::avro::renames::{MAX_LEFT, Renamed, evident, renamed};
 use crate::compat::explain::avro::{describe, element};
 use crate::compat::model::budget::Budget;
 use crate::compat::model::direction::Direction;
@@ -34,6 +35,7 @@ pub(super) struct Risk {
     pub(super) operands: Operands,
     /// Additional data for the message.
     pub(super) detail: RiskDetail,
+    pub(super) misread: Option<Misread>,
 }
 
 /// Extra data for a risk's message, beyond the element and its old and new values.
@@ -69,7 +71,8 @@ pub(super) enum RiskDetail {
 
 impl Measured for Risk {
     fn bytes(&self) -> usize {
-        self.path.len() + self.operands.bytes()
+        let fields: usize = self.misread.iter().flat_map(|misread| &misread.fields).map(String::len).sum();
+        self.path.len() + self.operands.bytes() + fields
     }
 }
 
@@ -229,7 +232,23 @@ impl<'s> RiskDetector<'s> {
             }
         }
         let all = renamed((self.new, new), (self.old, old), &mut self.budget);
-        let needed = if all.is_empty() { String::new() } else { self.required_record_alias(id, old_id) };
+        self.check_renames(&all, (id, new), (old_id, old), here);
+        self.check_positions(new, old, &all, here);
+    }
+
+    /// Detects `Code::RenameWithoutAlias`.
+    fn check_renames(
+        &mut self,
+        all: &[Renamed],
+        (id, new): (TypeId, &Record),
+        (old_id, old): (TypeId, &Record),
+        here: PathId,
+    ) {
+        if all.is_empty() {
+            return;
+        }
+        let evident = evident(all, new, old);
+        let needed = self.required_record_alias(id, old_id);
         let by_field = || all.chunk_by(|one, next| one.at == next.at);
         // Many guesses are one decision, such as a new suffix, so the first stands for them all.
         let guesses: Vec<_> = by_field().map(|found| found[0]).filter(|first| !first.by_name).collect();
@@ -249,9 +268,14 @@ impl<'s> RiskDetector<'s> {
                 Operand::prose(&needed),
                 Operand::of_names(&former, usize::MAX),
             );
-            self.collector.push(Risk { code: Code::RenameWithoutAlias, path, operands, detail });
+            let is_meant = |other: &Renamed| if others > 0 { !other.by_name } else { other.at == at };
+            let lost: Vec<_> = evident.iter().copied().filter(is_meant).collect();
+            let misread = misread::of_renames(&lost, new, old);
+            self.collector.push(Risk { code: Code::RenameWithoutAlias, path, operands, detail, misread });
+            if self.collector.is_full() {
+                return;
+            }
         }
-        self.check_positions(new, old, &all, here);
     }
 
     /// Detects `Code::FieldsShift`.
@@ -300,6 +324,7 @@ impl<'s> RiskDetector<'s> {
                 path,
                 operands,
                 detail: RiskDetail::NameUnknown,
+                misread: Some(Misread::of(name_of_field(old, old_field), Direction::Forward)),
             });
         }
     }
@@ -317,7 +342,7 @@ impl<'s> RiskDetector<'s> {
             let operands = Operands::new(subject, Operand::None, default.unwrap_or_default().to_owned());
             let path = describe::path(&self.paths.steps(here), None);
             let detail = RiskDetail::InvalidDefault(to);
-            self.collector.push(Risk { code: Code::AcceptedThoughUnreadable, path, operands, detail });
+            self.collector.push(Risk { code: Code::AcceptedThoughUnreadable, path, operands, detail, misread: None });
         }
     }
 
@@ -334,7 +359,7 @@ impl<'s> RiskDetector<'s> {
                     _ => RiskDetail::Plain,
                 };
                 let (path, operands) = (self.path_of_field(here, at), self.operands(field, record, new, old));
-                self.collector.push(Risk { code: Code::DefaultChanged, path, operands, detail });
+                self.collector.push(Risk { code: Code::DefaultChanged, path, operands, detail, misread: None });
             }
             (None, Some(old)) => {
                 self.report_field(Code::DefaultRemoved, here, at, self.operands(field, record, "", old))
@@ -370,7 +395,10 @@ impl<'s> RiskDetector<'s> {
         let missing = describe::listed_symbols(rules::missing_symbols(new, old));
         if let Some(default) = new.default.as_deref().filter(|_| !missing.is_none()) {
             let operands = Operands::new(element::of_type(self.new, kind), default.to_owned(), missing);
-            self.report(Code::EnumDefaultHides, here, operands);
+            let lost = rules::missing_symbols(new, old).map(|symbol| format!("{}.{symbol}", kind.branch_name()));
+            let misread = Some(Misread { fields: lost.collect(), readers: Direction::Backward.into(), effect: None });
+            let (path, detail) = (describe::path(&self.paths.steps(here), None), RiskDetail::Plain);
+            self.collector.push(Risk { code: Code::EnumDefaultHides, path, operands, detail, misread });
         }
     }
 
@@ -381,7 +409,9 @@ impl<'s> RiskDetector<'s> {
             let operands = Operands::new(element::at(self.new, &self.paths.steps(here)), reader, writer);
             let path = describe::path(&self.paths.steps(here), None);
             let detail = RiskDetail::LogicalType(relabelled);
-            self.collector.push(Risk { code: Code::LogicalTypeChanged, path, operands, detail });
+            let field = name_at(self.new, &self.paths.steps(here));
+            let misread = misread::of_logical_type(field, relabelled.effect, (self.new, new), (self.old, old));
+            self.collector.push(Risk { code: Code::LogicalTypeChanged, path, operands, detail, misread });
         }
     }
 
@@ -399,7 +429,9 @@ impl<'s> RiskDetector<'s> {
         let subject = element::at(self.new, &self.paths.steps(here));
         let operands = Operands::new(subject, new.to_string(), old.to_string());
         let path = describe::path(&self.paths.steps(here), None);
-        self.collector.push(Risk { code, path, operands, detail: RiskDetail::Loss(direction) });
+        let field = || name_at(self.new, &self.paths.steps(here));
+        let misread = (code == Code::ValuesMayNotFit).then(|| Misread::of(field(), direction));
+        self.collector.push(Risk { code, path, operands, detail: RiskDetail::Loss(direction), misread });
     }
 
     /// Queues corresponding branches for comparison and detects `Code::AmbiguousUnion`.
@@ -529,7 +561,7 @@ impl<'s> RiskDetector<'s> {
 
     fn report_field(&mut self, code: Code, here: PathId, at: usize, operands: Operands) {
         let path = self.path_of_field(here, at);
-        self.collector.push(Risk { code, path, operands, detail: RiskDetail::Plain });
+        self.collector.push(Risk { code, path, operands, detail: RiskDetail::Plain, misread: None });
     }
 
     fn path_of_field(&self, here: PathId, at: usize) -> String {
@@ -538,7 +570,7 @@ impl<'s> RiskDetector<'s> {
 
     fn report(&mut self, code: Code, here: PathId, operands: Operands) {
         let path = describe::path(&self.paths.steps(here), None);
-        self.collector.push(Risk { code, path, operands, detail: RiskDetail::Plain });
+        self.collector.push(Risk { code, path, operands, detail: RiskDetail::Plain, misread: None });
     }
 }
 

@@ -4,9 +4,10 @@
 
 use std::collections::HashSet;
 
+use super::misread::{name_at, name_of_field};
 use crate::compat::advice::code::Code;
 use crate::compat::advice::messages::advice;
-use crate::compat::advice::model::{Advice, Change};
+use crate::compat::advice::model::{Advice, Change, Misread};
 use crate::compat::check::avro::findings::{Findings, RawFinding};
 use crate::compat::decoding::avro::resolution::{ReadProblem, ReadProblemKind, Resolution, resolve};
 use crate::compat::explain::avro::{describe, element};
@@ -56,10 +57,21 @@ impl BreakReporter<'_> {
         let ReadProblem { place, reader, writer, problem: failure } = found;
         let steps = places.steps(place);
         let path = |field: Option<usize>| describe::path(&steps, field.map(|at| format!("fields/{at}")));
-        Some(match failure {
+        let mut field = match (&failure, self.record(reader)) {
+            (ReadProblemKind::FieldCaptured { at, .. } | ReadProblemKind::AliasIgnored { at, .. }, Some(record)) => {
+                name_of_field(record, &record.fields[*at])
+            }
+            _ => name_at(self.reader, &steps),
+        };
+        let advice = match failure {
             ReadProblemKind::Violation(breach) => {
                 let finding = RawFinding { breach, place, reader, writer };
                 let found = describe::difference(self.reader, self.writer, places, &finding, &mut self.budget);
+                if let (Some(name), Some(record)) = (found.facts.subject.field_name(), self.record(reader))
+                    && let Some(own) = record.field(name)
+                {
+                    field = name_of_field(record, own);
+                }
                 self.difference(found)
             }
             ReadProblemKind::FieldCaptured { at, was, by } => {
@@ -70,7 +82,8 @@ impl BreakReporter<'_> {
                 self.alias_advice(path(Some(at)), self.alias_ignored(self.record(reader)?, at, &was, written))
             }
             ReadProblemKind::TypeCaptured { by } => self.alias_advice(path(None), self.type_captured(writer, &by)?),
-        })
+        };
+        Some(advice.misreading(Misread::of(field, self.direction)))
     }
 
     fn difference(&self, found: Finding) -> Advice {
@@ -132,6 +145,12 @@ impl BreakReporter<'_> {
     /// Reports an alias conflict, which fails before any data is read.
     fn clash(&self, clash: Clash) -> Option<Advice> {
         let (writer, aliases) = (self.writer_name(), format!("aliases in {}", self.reader_name()));
+        let (Clash::Fields(id, at) | Clash::Branches(id, at) | Clash::Default(id, at)) = clash;
+        let field = match self.writer.kind(id) {
+            Kind::Record(record) => name_of_field(record, &record.fields[at]),
+            Kind::Union(branches) => self.writer.kind(*branches.get(at)?).branch_name().to_owned(),
+            _ => return None,
+        };
         let (what, remedy) = match clash {
             Clash::Fields(id, at) => {
                 let Kind::Record(record) = self.writer.kind(id) else { return None };
@@ -161,7 +180,8 @@ impl BreakReporter<'_> {
                 )
             }
         };
-        Some(self.alias_advice(String::new(), (format!("{what}, {}", self.unreadable_clause()), remedy)))
+        let advice = self.alias_advice(String::new(), (format!("{what}, {}", self.unreadable_clause()), remedy));
+        Some(advice.misreading(Misread::of(field, self.direction)))
     }
 
     fn record(&self, id: TypeId) -> Option<&Record> {

@@ -2,6 +2,7 @@
 
 mod detect;
 mod lint;
+mod misread;
 mod missed_breaks;
 mod positions;
 
@@ -21,6 +22,9 @@ use lint::lint;
 
 pub(super) use missed_breaks::find_missed_breaks;
 
+/// The maximum number of missed breaks that are reported for a direction.
+pub(super) const MAX_MISSED_BREAKS: usize = 5;
+
 const STOP_USING_LATEST: &str = "first replace that setting with use.schema.id and the id of their own version";
 
 /// Returns all advice for a change, including informational advice, and the directions that the change breaks.
@@ -34,6 +38,17 @@ pub(super) fn of_change(change: &Change<'_>, new: &Schema, old: &Schema) -> (Vec
     let is_new = |advice: &Advice| !before.iter().any(|other| other.message == advice.message);
     collected.extend(lint(new).into_iter().filter(is_new));
     (collected, breaks)
+}
+
+/// The advice that may be a loss, for a change that the registry accepts.
+pub(super) fn misreadings(change: &Change<'_>, new: &Schema, old: &Schema) -> Vec<Advice> {
+    let relevant = risks(new, old).into_iter().filter(|risk| risk.misread.is_some() && is_relevant(change, risk));
+    let mut all: Vec<_> = relevant.filter_map(|risk| render(change, risk)).collect();
+    for direction in directions(change.level) {
+        let sides = if *direction == Direction::Backward { (new, old) } else { (old, new) };
+        all.extend(find_missed_breaks(change, *direction, sides, MAX_MISSED_BREAKS));
+    }
+    all
 }
 
 /// Lints a single schema.
@@ -78,7 +93,7 @@ fn broken_directions(risk: &Risk) -> Breaks {
 }
 
 fn render(change: &Change<'_>, risk: Risk) -> Option<Advice> {
-    let Risk { code, path, operands, detail } = risk;
+    let Risk { code, path, operands, detail, misread } = risk;
     let (message, remedy) = match detail {
         RiskDetail::LogicalType(type_change) => logical_type_message(type_change.effect, &operands, change.old_name),
         RiskDetail::NameUnknown => unknown_name_message(&operands, change.old_name),
@@ -106,7 +121,7 @@ fn render(change: &Change<'_>, risk: Risk) -> Option<Advice> {
         }
         RiskDetail::Loss(_) | RiskDetail::Plain => message_and_remedy(code, &operands, change)?,
     };
-    Some(advice(code, path, message, remedy))
+    Some(advice(code, path, message, remedy).misreading(misread))
 }
 
 /// Returns the message and remedy for a risk that needs no [`RiskDetail`].

@@ -72,6 +72,15 @@ pub(super) fn of_change(
     collected
 }
 
+/// The advice that may be a loss, without the cost of a proof.
+pub(super) fn misreadings(change: &Change<'_>, new: &Schema, old: &Schema) -> Vec<Advice> {
+    let (Some(new), Some(old)) = (new.texts(), old.texts()) else { return Vec::new() };
+    let (Some(new), Some(old)) = (RawSchema::open(&new), RawSchema::open(&old)) else { return Vec::new() };
+    let mut adviser = Adviser::new(change, new, old);
+    adviser.walk();
+    adviser.collected.into_vec()
+}
+
 /// Returns the locations in the data where the registry already reports a type change.
 fn rejected(compared: &Compared) -> HashSet<(Direction, String)> {
     let is_whole = |one: &&Finding| {
@@ -109,13 +118,14 @@ impl<'v> Adviser<'_, 'v> {
         // Check the keywords beside a `$ref` first. The second call checks its target.
         self.drafts(&pair);
         let (new, old) = (self.schemas.followed(Side::New, pair.new), self.schemas.followed(Side::Old, pair.old));
+        let is_type = pair.place == 0 || !std::ptr::eq(old.value, pair.old.value);
         let pair = Pair { new, old, ..pair };
         let (Some(new), Some(old)) = (new.value.as_object(), old.value.as_object()) else { return };
         self.drafts(&pair);
         self.keywords(&pair, new, old);
         self.limits(&pair, new, old);
         self.properties(&pair, new, old);
-        self.renames(&pair, new, old);
+        self.renames(&pair, new, old, is_type);
         self.children(&pair, new, old, next);
         self.combinations(&pair, new, old, next);
     }

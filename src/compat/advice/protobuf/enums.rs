@@ -34,6 +34,8 @@ impl Adviser<'_> {
         if !self.change.promises(direction) {
             return;
         }
+        // An enum that gains a value is only a warning.
+        let misread = of.misread(names, direction.into()).filter(|_| direction == Direction::Backward);
         let (name, names, version) = (of.name, crate::compat::advice::protobuf::quoted_list(names), &self.version);
         let (code, message, remedy) = match direction {
             Direction::Backward => (
@@ -50,7 +52,7 @@ impl Adviser<'_> {
                 format!("upgrade all readers before writing {names}"),
             ),
         };
-        self.report(code, of.path.to_owned(), message, remedy);
+        self.report_misread(code, of.path.to_owned(), message, remedy, misread);
     }
 
     /// Reports numbers whose names all changed, unless a name moved to another number. The code is `Code::Renamed` if
@@ -78,6 +80,7 @@ impl Adviser<'_> {
                     (number, &format!("enum \"{}\"", of.name)),
                     [&format!("\"{is}\""), &format!("\"{was}\"")],
                     [is, was],
+                    None,
                 );
                 continue;
             }

@@ -5,6 +5,7 @@ use std::collections::{HashMap, HashSet};
 use super::{Adviser, Slot, Slots};
 use crate::compat::advice::code::Code;
 use crate::compat::advice::messages::listed;
+use crate::compat::advice::model::Misread;
 use crate::compat::decoding::breaks::Breaks;
 use crate::compat::decoding::protobuf::names::{is_similar_name, json_name};
 use crate::compat::decoding::protobuf::types::{ResolvedType, data_loss};
@@ -16,12 +17,23 @@ pub(super) struct FieldPair<'a> {
     pub path: String,
     /// The field's description, such as `field "M.x"`.
     pub element: String,
+    /// The name of its message.
+    parent: &'a str,
     pub new: &'a Field,
     pub old: &'a Field,
     new_oneof: Option<&'a Oneof>,
     old_oneof: Option<&'a Oneof>,
     /// Whether `Code::NumberReused` was already reported for the number.
     is_reused: bool,
+    /// Whether either field has another number in the other schema, which is a loss by itself.
+    is_renumbered: bool,
+}
+
+impl FieldPair<'_> {
+    pub(super) fn misread(&self, readers: impl Into<Breaks>) -> Misread {
+        let readers = if self.is_renumbered { Breaks::NOBODY } else { readers.into() };
+        Misread::of(format!("{}.{}", self.parent, self.new.name), readers)
+    }
 }
 
 impl<'a> Adviser<'a> {
@@ -40,10 +52,21 @@ impl<'a> Adviser<'a> {
                     let element = format!("field \"{message}.{}\"", field.name);
                     let (new_oneof, old_oneof) = (*oneof, *old_oneof);
                     let is_reused = false;
-                    let mut pair =
-                        FieldPair { path, element, new: field, old: before, new_oneof, old_oneof, is_reused };
+                    let is_known = names.contains(&*before.name) || old_names.contains(&*field.name);
+                    let is_renumbered = is_known && field.name != before.name;
+                    let mut pair = FieldPair {
+                        path,
+                        element,
+                        parent: message,
+                        new: field,
+                        old: before,
+                        new_oneof,
+                        old_oneof,
+                        is_reused,
+                        is_renumbered,
+                    };
                     // A name that both schemas have is either unchanged or renumbered, which is reported separately.
-                    if !names.contains(&*before.name) && !old_names.contains(&*field.name) {
+                    if !is_known {
                         pair.is_reused = !self.report_name_change(message, &pair);
                     }
                     self.json_name(&pair);
@@ -65,7 +88,7 @@ impl<'a> Adviser<'a> {
         }
         self.required(pair);
         self.compare_types(pair, &pair.element, &pair.new.field_type, &pair.old.field_type);
-        self.check_same_named_type(&pair.path, &pair.element, &pair.new.field_type, &pair.old.field_type);
+        self.check_same_named_type(&pair.path, &pair.element, [pair.new, pair.old], || pair.misread(Breaks::BOTH));
     }
 
     /// Reports a changed field name. Returns true for `Code::Renamed`: the types are compatible, and the names are
@@ -82,12 +105,16 @@ impl<'a> Adviser<'a> {
                 false => format!("{} \"{name}\"", field_type.describe()),
             };
             let (now, before) = (describe(&is, &new.name), describe(&was, &old.name));
+            // With the same type, it is most often only a rename.
+            let has_scalar = [is, was].iter().any(|resolved| matches!(resolved, ResolvedType::Scalar(_)));
+            let misread = (has_scalar && !has_same_type).then(|| pair.misread(Breaks::BOTH));
             if is.is_wire_compatible(&was) {
                 self.report_number_reused(
                     path.clone(),
                     (new.number, &format!("message \"{message}\"")),
                     [&now, &before],
                     [&new.name, &old.name],
+                    misread,
                 );
                 return false;
             }
@@ -98,7 +125,7 @@ impl<'a> Adviser<'a> {
             );
             let remedy =
                 format!("give \"{}\" an unused number, and reserve {} and \"{}\"", new.name, new.number, old.name);
-            self.report(Code::NumberReused, path.clone(), text, remedy);
+            self.report_misread(Code::NumberReused, path.clone(), text, remedy, misread);
             return false;
         }
         let (json, set) = match keeps_json {
@@ -122,6 +149,7 @@ impl<'a> Adviser<'a> {
         (number, inside): (i32, &str),
         [is, was]: [&str; 2],
         [name, old_name]: [&str; 2],
+        misread: Option<Misread>,
     ) {
         let message = format!(
             "number {number} of {inside} changed from {was} to {is} since {}, and each side reads the other's values",
@@ -134,7 +162,7 @@ impl<'a> Adviser<'a> {
             format!("reserve {number} and \"{old_name}\"")
         };
         let remedy = format!("unless this is only a rename, give \"{name}\" an unused number and {rest}");
-        self.report(Code::NumberReused, path, message, remedy);
+        self.report_misread(Code::NumberReused, path, message, remedy, misread);
     }
 
     /// Reports a changed JSON name on a field that was not renamed. JSON parsers also accept the field name.
@@ -173,7 +201,13 @@ impl<'a> Adviser<'a> {
             return;
         }
         let (message, remedy) = self.cardinality_message(element, new, old);
-        self.report(Code::CardinalityChanged, path.clone(), message, remedy);
+        self.report_misread(
+            Code::CardinalityChanged,
+            path.clone(),
+            message,
+            remedy,
+            Some(pair.misread(singular_readers(is))),
+        );
     }
 
     /// Returns the message and remedy for a change between singular and repeated, and records the broken direction.
@@ -226,7 +260,13 @@ impl<'a> Adviser<'a> {
                 "keep writing it until all readers are upgraded",
             )
         };
-        self.report(Code::RequiredChanged, path.clone(), message, remedy.to_owned());
+        self.report_misread(
+            Code::RequiredChanged,
+            path.clone(),
+            message,
+            remedy.to_owned(),
+            Some(pair.misread(direction)),
+        );
     }
 
     /// Records a field that no longer distinguishes unset from zero.
@@ -286,7 +326,8 @@ impl<'a> Adviser<'a> {
         let path = &pair.path;
         let (new_type, old_type, version) = (is.describe(), was.describe(), self.version.clone());
         let (backward, forward) = (self.cached_data_loss(&was, &is), self.cached_data_loss(&is, &was));
-        self.breaks.add(Breaks { backward: backward.is_some(), forward: forward.is_some() });
+        let readers = Breaks { backward: backward.is_some(), forward: forward.is_some() };
+        self.breaks.add(readers);
         let backward = backward.filter(|_| self.change.promises(Direction::Backward));
         let forward = forward.filter(|_| self.change.promises(Direction::Forward));
         let text = match (backward, forward) {
@@ -297,7 +338,11 @@ impl<'a> Adviser<'a> {
         if let Some(text) = text {
             let message = format!("{element} changed from {old_type} to {new_type}; {text}");
             let remedy = format!("keep type {old_type} and add a new field for {new_type}");
-            self.report(Code::ValuesMayNotFit, path.clone(), message, remedy);
+            // An enum keeps the numbers that it has no name for.
+            let is_enum =
+                |resolved: &ResolvedType<'_>| matches!(resolved, ResolvedType::Enum(..)) && !renumbers(&is, &was);
+            let readers = readers.without(Breaks { backward: is_enum(&is), forward: is_enum(&was) });
+            self.report_misread(Code::ValuesMayNotFit, path.clone(), message, remedy, Some(pair.misread(readers)));
         }
         if pair.is_reused {
             return;
@@ -330,6 +375,18 @@ impl<'a> Adviser<'a> {
             self.report(Code::Renamed, format!("{path}/{}", after.name), text, remedy);
         }
     }
+}
+
+/// Whether two enums have one name under different numbers.
+fn renumbers(one: &ResolvedType<'_>, other: &ResolvedType<'_>) -> bool {
+    let (ResolvedType::Enum(_, one), ResolvedType::Enum(_, other)) = (one, other) else { return false };
+    let numbers: HashMap<_, _> = one.constants.iter().map(|constant| (&constant.name, constant.number)).collect();
+    other.constants.iter().any(|constant| numbers.get(&constant.name).is_some_and(|number| *number != constant.number))
+}
+
+/// The readers that have the singular form of a field whose cardinality changed.
+pub(super) fn singular_readers(is_now_repeated: bool) -> Direction {
+    if is_now_repeated { Direction::Forward } else { Direction::Backward }
 }
 
 /// Finds the old oneof whose fields are all in `after`, provided that `after` has none from another oneof.

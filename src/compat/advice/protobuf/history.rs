@@ -1,75 +1,170 @@
-//! Detects a field number that the previous version lacks, and that an earlier one used for something else.
+//! Detects a number that the previous version lacks, and that an earlier one used for something else.
 
 use std::collections::BTreeMap;
 
 use crate::compat::advice::code::Code;
 use crate::compat::advice::messages::advice;
-use crate::compat::advice::model::Advice;
+use crate::compat::advice::model::{Advice, Misread};
+use crate::compat::decoding::breaks::Breaks;
 use crate::compat::decoding::protobuf::names::is_similar_name;
-use crate::compat::decoding::protobuf::types::ResolvedType;
+use crate::compat::decoding::protobuf::types::{ResolvedType, data_loss};
 use crate::compat::formats::Parsed;
 use crate::schema::Version;
-use crate::schema::protobuf::{Body, Field, Message, Schema, outline};
+use crate::schema::protobuf::{Body, FieldType, Reserved, Schema, outline};
 
-const MAX_REPORTED: usize = 10;
+const MAX_REPORTED: usize = 100;
 
+/// The name of a message or an enum, and a number.
+type Number<'a> = (&'a str, i32);
+
+/// A field, or a value of an enum, which has no type.
+#[derive(Clone, Copy)]
+struct Member<'a> {
+    name: &'a str,
+    field_type: Option<&'a FieldType>,
+}
+
+/// Whether a text has a number that the previous one lacks, so that its history matters.
+pub(crate) fn adds_numbers(new: &str, previous: &str) -> bool {
+    matches!((outline(new), outline(previous)), (Ok(new), Ok(previous)) if !added(&new, &previous).is_empty())
+}
+
+/// Adds advice for each added number that meant something else before. A reserved number that gets its old meaning back
+/// loses nothing, so its advice in `all` becomes a warning.
+///
 /// `earlier` has the versions before `previous` with their texts, newest first. `read` gives the name of one, and parses
 /// it with its imports.
-pub(crate) fn reused_numbers<'a>(
-    new: &Parsed,
-    previous: &Parsed,
+pub(crate) fn review_added_numbers<'a>(
+    (new, previous): (&Parsed, &Parsed),
     mut earlier: impl Iterator<Item = (Version, &'a str)>,
     read: impl Fn(Version) -> Option<(String, Parsed)>,
-) -> Vec<Advice> {
-    let (Parsed::Protobuf(new), Parsed::Protobuf(previous)) = (new, previous) else { return Vec::new() };
-    let mut added: BTreeMap<_, _> = fields(new).collect();
-    fields(previous).for_each(|(key, _)| _ = added.remove(&key));
-    // `ReservedReused` reports those.
-    let messages: BTreeMap<_, _> = messages(previous).collect();
-    added
-        .retain(|(name, number), _| !messages.get(&**name).is_some_and(|message| message.reserved.has_number(*number)));
-
-    let mut all = Vec::new();
+    all: &mut Vec<Advice>,
+) {
+    let (Parsed::Protobuf(new), Parsed::Protobuf(previous)) = (new, previous) else { return };
+    let mut added = added(new, previous);
+    let reserved_now = reservations(previous);
+    // The newest reservation of each number whose use has not been found.
+    let mut reserved_in = BTreeMap::new();
+    let mut found = Vec::new();
     while !added.is_empty()
         && let Some((version, text)) = earlier.next()
     {
         // The imports may be large, and only a version that has one of the numbers needs them.
-        if outline(text).is_ok_and(|own| fields(&own).all(|(key, _)| !added.contains_key(&key))) {
+        let has_a_number = |own: &Schema| {
+            let (used, reserved) = (members(own), reservations(own));
+            added.keys().any(|number| used.contains_key(number) || reserves(&reserved, *number))
+        };
+        if outline(text).is_ok_and(|own| !has_a_number(&own)) {
             continue;
         }
         let Some((version, Parsed::Protobuf(old))) = read(version) else { continue };
-        for ((message, number), before) in fields(&old) {
-            let Some(now) = added.remove(&(message.clone(), number)) else { continue };
-            let (is, was) = (ResolvedType::of(&now.field_type, new), ResolvedType::of(&before.field_type, &old));
-            if is.is_readable_as(&was) && (now.name == before.name || is_similar_name(&now.name, &before.name)) {
-                continue;
+        let (used, reserved) = (members(&old), reservations(&old));
+        added.retain(|number, now| {
+            let Some(before) = used.get(number) else {
+                if reserves(&reserved, *number) && !reserves(&reserved_now, *number) {
+                    reserved_in.entry(*number).or_insert_with(|| version.clone());
+                }
+                return true;
+            };
+            match reuse(*number, (*now, new), (*before, &old), &version) {
+                // `ReservedReused` reports it already.
+                Some(_) if reserves(&reserved_now, *number) => {}
+                Some(reuse) => found.push(reuse),
+                None => {
+                    let path = path_of(*number);
+                    let about_it = all.iter_mut().filter(|one| one.code == Code::ReservedReused && one.path == path);
+                    about_it.for_each(|advice| advice.misread = None);
+                }
             }
-            let text = format!(
-                "number {number} of message \"{message}\" was {} \"{}\" in {version}, and is now {} \"{}\", so data of \
-                 that version is misread",
-                was.describe(),
-                before.name,
-                is.describe(),
-                now.name
-            );
-            let remedy = format!("give \"{}\" an unused number, and reserve {number}", now.name);
-            all.push(advice(Code::NumberReused, format!("#/{}/{number}", message.replace('.', "/")), text, remedy));
+            false
+        });
+    }
+    for (number, now) in added {
+        found.extend(reserved_in.get(&number).map(|version| use_of_reserved(number, now, version)));
+    }
+    all.extend(found.into_iter().take(MAX_REPORTED));
+}
+
+/// None if the number means what it meant before.
+fn reuse(
+    number: Number<'_>,
+    (now, new): (Member<'_>, &Schema),
+    (before, old): (Member<'_>, &Schema),
+    version: &str,
+) -> Option<Advice> {
+    let is = now.field_type.map(|field_type| ResolvedType::of(field_type, new));
+    let was = before.field_type.map(|field_type| ResolvedType::of(field_type, old));
+    let keeps_values = is
+        .zip(was)
+        .is_none_or(|(is, was)| is.is_same(&was) || (is.is_readable_as(&was) && data_loss(&was, &is).is_none()));
+    if keeps_values && is_similar_name(now.name, before.name) {
+        return None;
+    }
+    let describe = |member: Member<'_>, resolved: Option<ResolvedType<'_>>| match resolved {
+        Some(resolved) => format!("{} \"{}\"", resolved.describe(), member.name),
+        None => format!("\"{}\"", member.name),
+    };
+    let keyword = if is.is_some() { "message" } else { "enum" };
+    let message = format!(
+        "number {} of {keyword} \"{}\" was {} in {version}, and is now {}, so data of that version is misread",
+        number.1,
+        number.0,
+        describe(before, was),
+        describe(now, is)
+    );
+    Some(on_number(Code::NumberReused, number, now, message))
+}
+
+fn use_of_reserved(number: Number<'_>, now: Member<'_>, version: &str) -> Advice {
+    let (parent, name) = (number.0, now.name);
+    let message =
+        format!("\"{parent}.{name}\" uses number {}, which {version} reserved; older data may be misread", number.1);
+    on_number(Code::ReservedReused, number, now, message)
+}
+
+fn on_number(code: Code, number: Number<'_>, now: Member<'_>, message: String) -> Advice {
+    let remedy = format!("give \"{}\" an unused number, and reserve {}", now.name, number.1);
+    let misread = Misread::of(format!("{}.{}", number.0, now.name), Breaks::BOTH);
+    advice(code, path_of(number), message, remedy).misreading(misread)
+}
+
+fn path_of((parent, number): Number<'_>) -> String {
+    format!("#/{}/{number}", parent.replace('.', "/"))
+}
+
+fn added<'a>(new: &'a Schema, previous: &Schema) -> BTreeMap<Number<'a>, Member<'a>> {
+    let (mut added, known) = (members(new), members(previous));
+    added.retain(|number, _| !known.contains_key(number));
+    added
+}
+
+/// The fields and enum values of a file's own types.
+fn members(schema: &Schema) -> BTreeMap<Number<'_>, Member<'_>> {
+    let mut all = BTreeMap::new();
+    for definition in schema.definitions().filter(|definition| schema.declares(definition)) {
+        let mut add = |number, name, field_type| {
+            all.entry((&*definition.local_name, number)).or_insert(Member { name, field_type });
+        };
+        match &definition.body {
+            Body::Message(message) => {
+                message.all_fields().for_each(|field| add(field.number, &*field.name, Some(&field.field_type)));
+            }
+            Body::Enum(of) => of.constants.iter().for_each(|constant| add(constant.number, &*constant.name, None)),
         }
     }
-    all.truncate(MAX_REPORTED);
     all
 }
 
-/// A file's own messages by name.
-fn messages(schema: &Schema) -> impl Iterator<Item = (&str, &Message)> {
-    schema.definitions().filter_map(|definition| match &definition.body {
-        Body::Message(message) if schema.declares(definition) => Some((&*definition.local_name, message)),
-        _ => None,
+/// The reservations of a file's own types, by their names.
+fn reservations(schema: &Schema) -> BTreeMap<&str, &Reserved> {
+    let own = schema.definitions().filter(|definition| schema.declares(definition));
+    own.map(|definition| match &definition.body {
+        Body::Message(message) => (&*definition.local_name, &message.reserved),
+        Body::Enum(of) => (&*definition.local_name, &of.reserved),
     })
+    .collect()
 }
 
-/// Their fields, by message and number.
-fn fields(schema: &Schema) -> impl Iterator<Item = ((String, i32), &Field)> {
-    messages(schema)
-        .flat_map(|(name, message)| message.all_fields().map(move |field| ((name.to_owned(), field.number), field)))
+fn reserves(all: &BTreeMap<&str, &Reserved>, (parent, number): Number<'_>) -> bool {
+    all.get(parent).is_some_and(|reserved| reserved.has_number(number))
 }

@@ -4,6 +4,7 @@
 //! pair is visited once, including types from changed references.
 
 mod defaults;
+mod duplicates;
 mod enums;
 mod fields;
 mod history;
@@ -24,7 +25,7 @@ use super::code::Code;
 use super::collector::Collector;
 use super::comparison::Compared;
 use super::messages::{advice, listed};
-use super::model::{Advice, Change};
+use super::model::{Advice, Change, Misread};
 use crate::compat::decoding::breaks::Breaks;
 use crate::compat::decoding::protobuf::types::ResolvedType;
 use crate::compat::model::direction::Direction;
@@ -32,7 +33,8 @@ use crate::compat::model::rule::protobuf::Rule;
 use crate::schema::protobuf::{Body, Definition, Field, FieldType, Group, Message, Oneof, Schema, Target, TypeId};
 use moved_types::{DeclaredType, TargetPair};
 
-pub(crate) use history::reused_numbers;
+pub(crate) use duplicates::duplicate_member;
+pub(crate) use history::{adds_numbers, review_added_numbers};
 pub(super) use lint::of_schema;
 
 /// Limit on the total bytes of paths and message names, which are built for every field, changed or not.
@@ -48,6 +50,13 @@ pub(super) fn of_change(change: &Change<'_>, compared: &mut Compared, new: &Sche
     let before = of_schema(old);
     collector.extend(of_schema(new).into_iter().filter(|one| !before.iter().any(|other| other.message == one.message)));
     collector
+}
+
+/// The advice that may be a loss. [`review_added_numbers`] finds the reused numbers of all versions at once.
+pub(super) fn misreadings(change: &Change<'_>, new: &Schema, old: &Schema) -> Vec<Advice> {
+    let mut all = Adviser::run(change, new, old).collector.into_vec();
+    all.retain(|advice| !matches!(advice.code, Code::NumberReused | Code::ReservedReused));
+    all
 }
 
 /// Returns the standing (informational) advice for two schemas.
@@ -164,7 +173,13 @@ impl<'a> Adviser<'a> {
     }
 
     fn compare_messages(&mut self, path: &str, name: &str, new: &'a Message, old: &'a Message) {
-        let (after, before) = (slots(new), slots(old));
+        let (after, mut before) = (slots(new), slots(old));
+        // A number that two fields had belongs to neither, so its correction loses nothing.
+        for field in old.all_fields() {
+            if before.get(&field.number).is_some_and(|slot| slot.name() != &*field.name) {
+                before.remove(&field.number);
+            }
+        }
         self.compare_fields(path, name, &after, &before);
         self.compare_oneofs(path, name, new, old);
         let names = |message: &'a Message, slots: &Slots<'a>| {
@@ -187,6 +202,11 @@ impl<'a> Adviser<'a> {
     fn report(&mut self, code: Code, path: String, message: String, remedy: String) {
         let collector = if code.is_standing() { &mut self.standing } else { &mut self.collector };
         collector.push(advice(code, path, message, remedy));
+    }
+
+    /// Reports advice about values that some readers do not get, if there are any.
+    fn report_misread(&mut self, code: Code, path: String, message: String, remedy: String, misread: Option<Misread>) {
+        self.collector.push(advice(code, path, message, remedy).misreading(misread));
     }
 
     /// Counts a path and a name towards the limit. Returns true if the traversal should stop.

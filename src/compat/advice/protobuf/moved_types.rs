@@ -7,6 +7,7 @@ use std::collections::{HashMap, HashSet};
 
 use super::Adviser;
 use crate::compat::advice::code::Code;
+use crate::compat::advice::model::Misread;
 use crate::compat::decoding::breaks::Breaks;
 use crate::compat::decoding::protobuf::names::normalize_name;
 use crate::schema::protobuf::{Body, Definition, Field, FieldType, Message, Schema, Target};
@@ -45,7 +46,14 @@ impl<'a> DeclaredType<'a> {
 
 impl<'a> Adviser<'a> {
     /// Reports `Code::NumberReused` if a field's type was replaced by an unrelated type of the same name.
-    pub(super) fn check_same_named_type(&mut self, path: &str, subject: &str, new: &FieldType, old: &FieldType) {
+    pub(super) fn check_same_named_type(
+        &mut self,
+        path: &str,
+        subject: &str,
+        fields: [&Field; 2],
+        misread: impl FnOnce() -> Misread,
+    ) {
+        let [new, old] = fields.map(|field| &field.field_type);
         let (Some(is), Some(was)) = (DeclaredType::of(new, self.new), DeclaredType::of(old, self.old)) else { return };
         let both_local = is.is_local && was.is_local; // the main traversal compares these
         if both_local || is.definition.local_name != was.definition.local_name {
@@ -74,7 +82,7 @@ impl<'a> Adviser<'a> {
             self.version
         );
         let remedy = format!("keep type \"{was}\" and add a field with an unused number for \"{is}\"");
-        self.report(Code::NumberReused, path.to_owned(), message, remedy);
+        self.report_misread(Code::NumberReused, path.to_owned(), message, remedy, Some(misread()));
     }
 
     /// Compares the types that moved, and the types that they use.

@@ -5,7 +5,9 @@ use std::collections::{HashMap, HashSet};
 use super::Adviser;
 use crate::compat::advice::code::Code;
 use crate::compat::advice::messages::{ACKNOWLEDGE, listed};
+use crate::compat::advice::model::Misread;
 use crate::compat::decoding::breaks::Breaks;
+use crate::compat::decoding::protobuf::names::normalize_name;
 use crate::schema::protobuf::Reserved;
 
 /// The used and reserved numbers and names of a message or enum.
@@ -66,6 +68,12 @@ impl ParentType<'_> {
         if self.is_enum { format!("enum \"{}\"", self.name) } else { format!("message \"{}\"", self.name) }
     }
 
+    /// The values of these members are lost for these readers.
+    pub(super) fn misread(&self, members: &[&str], readers: Breaks) -> Option<Misread> {
+        let fields = members.iter().map(|member| format!("{}.{member}", self.name)).collect();
+        Some(Misread { fields, readers, effect: None })
+    }
+
     fn member_path(&self, number: i32) -> String {
         format!("{}/{number}", self.path)
     }
@@ -84,11 +92,13 @@ impl Adviser<'_> {
     ) {
         let mut changed = Vec::new();
         let new_one = new.sole_addition(old);
+        let added = new.all.iter().filter(|(_, name)| old.number(name).is_none());
+        let respelled: HashMap<_, _> = added.map(|(number, name)| (normalize_name(name), *number)).collect();
         for &(number, name) in &old.all {
             if self.charge_name(of.path, of.name) {
                 return;
             }
-            match new.number(name) {
+            match new.number(name).or_else(|| respelled.get(&normalize_name(name)).copied()) {
                 Some(now) if now != number && old.by_name.get(name) == Some(&number) => {
                     changed.push((name, (number, now)));
                 }
@@ -149,17 +159,24 @@ impl Adviser<'_> {
         if misread.is_some() || removed.is_some() || is_read(is, was) {
             self.breaks = Breaks::BOTH;
         }
-        self.report(Code::NumberChanged, of.member_path(is), message, remedy);
+        self.report_misread(
+            Code::NumberChanged,
+            of.member_path(is),
+            message,
+            remedy,
+            of.misread(&[name], Breaks::BOTH),
+        );
     }
 
     /// Reports several renumbered members at once, typically all those after an inserted one.
     fn numbers_changed(&mut self, of: &ParentType<'_>, names: &[&str]) {
+        let misread = of.misread(names, Breaks::BOTH);
         let (names, owner, old) = (crate::compat::advice::protobuf::quoted_list(names), of.describe(), &self.version);
         let message =
             format!("{names} of {owner} were renumbered; their values written with {old} are misread or lost");
         let remedy = format!("keep the numbers from {old} and give additions unused numbers");
         self.breaks = Breaks::BOTH;
-        self.report(Code::NumberChanged, of.path.to_owned(), message, remedy);
+        self.report_misread(Code::NumberChanged, of.path.to_owned(), message, remedy, misread);
     }
 
     /// Reports a removed member whose number is not reserved. `new_one` is an added member that may be its rename.
@@ -196,7 +213,8 @@ impl Adviser<'_> {
         } else {
             return;
         };
-        self.report(Code::ReservedReused, of.member_path(number), message, remedy);
+        let misread = of.misread(&[name], Breaks::BOTH).filter(|_| old.reserved.has(number));
+        self.report_misread(Code::ReservedReused, of.member_path(number), message, remedy, misread);
     }
 
     /// Reports numbers and names that are no longer reserved but still unused.

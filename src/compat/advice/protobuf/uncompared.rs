@@ -2,11 +2,12 @@
 
 use std::collections::HashMap;
 
+use super::fields::singular_readers;
 use super::{Adviser, Slot};
 use crate::compat::advice::code::Code;
+use crate::compat::advice::model::Misread;
 use crate::compat::decoding::breaks::Breaks;
 use crate::compat::decoding::protobuf::types::ResolvedType;
-use crate::compat::model::direction::Direction;
 use crate::schema::protobuf::{Field, Group, Label};
 
 impl Adviser<'_> {
@@ -22,10 +23,12 @@ impl Adviser<'_> {
                         return;
                     }
                     let subject = format!("field \"{}\" of group \"{message}.{}\"", field.name, after.name);
-                    self.compare_unchecked_field(format!("{path}/{}", field.number), &subject, field, before);
+                    let parent = format!("{message}.{}", after.name);
+                    self.compare_unchecked_field(format!("{path}/{}", field.number), &subject, &parent, field, before);
                 }
             }
             _ => {
+                let misread = Some(Misread::of(format!("{message}.{}", new.name()), Breaks::BOTH));
                 let describe = |slot: &Slot<'_>| match slot {
                     Slot::Group(group) => format!("group \"{}\"", group.name),
                     Slot::Field { field, .. } => format!("field \"{}\"", field.name),
@@ -40,7 +43,7 @@ impl Adviser<'_> {
                 );
                 let remedy = format!("give \"{}\" an unused number", new.name());
                 self.breaks = Breaks::BOTH;
-                self.report(Code::NotCompared, path.to_owned(), message, remedy);
+                self.report_misread(Code::NotCompared, path.to_owned(), message, remedy, misread);
             }
         }
     }
@@ -51,7 +54,8 @@ impl Adviser<'_> {
             return;
         }
         let word = |group: &Group| if is_repeated(group) { "repeated" } else { "singular" };
-        let direction = if is_repeated(new) { Direction::Forward } else { Direction::Backward };
+        let direction = singular_readers(is_repeated(new));
+        let misread = Some(Misread::of(format!("{message}.{}", new.name), direction));
         self.breaks.add(direction.into());
         let message = format!(
             "group \"{message}.{}\" changed from {} to {} since {}, which the registry does not check",
@@ -60,7 +64,7 @@ impl Adviser<'_> {
             word(new),
             self.version
         );
-        self.report(Code::NotCompared, path.to_owned(), message, format!("keep it {}", word(old)));
+        self.report_misread(Code::NotCompared, path.to_owned(), message, format!("keep it {}", word(old)), misread);
     }
 
     /// Compares extension fields with the same number and extended message.
@@ -80,6 +84,7 @@ impl Adviser<'_> {
             self.compare_unchecked_field(
                 format!("#/{}/{}", strip_leading_dot(&one.extended), one.field.number),
                 &subject,
+                strip_leading_dot(&one.extended),
                 &one.field,
                 before,
             );
@@ -87,7 +92,8 @@ impl Adviser<'_> {
     }
 
     /// Reports a change of type or cardinality in a field that the registry skips.
-    fn compare_unchecked_field(&mut self, path: String, subject: &str, new: &Field, old: &Field) {
+    fn compare_unchecked_field(&mut self, path: String, subject: &str, parent: &str, new: &Field, old: &Field) {
+        let misread = |readers: Breaks| Misread::of(format!("{parent}.{}", new.name), readers);
         let (is, was) = (ResolvedType::of(&new.field_type, self.new), ResolvedType::of(&old.field_type, self.old));
         let is_repeated = |field: &Field| field.label == Some(Label::Repeated);
         // Messages are compared by name, and unresolved types by spelling.
@@ -99,7 +105,8 @@ impl Adviser<'_> {
         if same_type {
             if is_repeated(new) != is_repeated(old) {
                 let (message, remedy) = self.cardinality_message(subject, new, old);
-                self.report(Code::NotCompared, path, message, remedy);
+                let misread = misread(singular_readers(is_repeated(new)).into());
+                self.report_misread(Code::NotCompared, path, message, remedy, Some(misread));
             }
             return;
         }
@@ -108,8 +115,8 @@ impl Adviser<'_> {
             format!("{}{}", if is_repeated(field) { "repeated " } else { "" }, resolved.describe())
         };
         // Differently named messages may still have the same fields.
-        let verb =
-            if matches!((&is, &was), (ResolvedType::Message(_), ResolvedType::Message(_))) { "may be" } else { "is" };
+        let is_certain = !matches!((&is, &was), (ResolvedType::Message(_), ResolvedType::Message(_)));
+        let verb = if is_certain { "is" } else { "may be" };
         let message = format!(
             "{subject} changed from {} to {}, which the registry does not check; data written with {} {verb} \
              misread",
@@ -119,7 +126,7 @@ impl Adviser<'_> {
         );
         let remedy =
             format!("keep type {} and add a field with an unused number for the new type", describe(old, &was));
-        self.report(Code::NotCompared, path, message, remedy);
+        self.report_misread(Code::NotCompared, path, message, remedy, is_certain.then(|| misread(Breaks::BOTH)));
     }
 }
 

@@ -1,13 +1,13 @@
 //! Detects fields that were renamed without an alias.
 //!
-//! Names that differ only in style are a certain rename. Shared words or an equal position make it a guess.
+//! Names that differ only in style are a certain rename. An equal doc, shared words or an equal position make it a guess.
 
 use std::collections::{HashMap, HashSet};
 
 use crate::compat::check::avro::fast_path;
 use crate::compat::check::avro::rules::{self, Source};
 use crate::compat::model::budget::Budget;
-use crate::compat::model::names::{describe, likeness};
+use crate::compat::model::names::{MAX_PAIRS, are_alike, describe, likeness};
 use crate::schema::avro::{Record, Schema, TypeId};
 
 /// An unmatched reader field, and one candidate for its old name.
@@ -23,7 +23,7 @@ pub(crate) struct Renamed {
     pub(crate) is_readable: bool,
 }
 
-/// With more unmatched fields than this, they are not compared in pairs, and only a changed prefix or suffix is found.
+/// With more unmatched fields than this, their positions are not compared, and only similar names are found.
 pub(crate) const MAX_LEFT: usize = 8;
 
 /// Returns the renames in field order. A guess also requires compatible types, ignoring type names.
@@ -52,6 +52,14 @@ pub(crate) fn renamed(reader: (&Schema, &Record), writer: (&Schema, &Record), bu
             None => new_left.push(new),
         }
     }
+    let by_doc = same_docs((reader.1, &new_left), (writer.1, &removed));
+    for (new, removed) in by_doc {
+        if found.iter().all(|renamed| renamed.was != removed.at) {
+            let is_readable = reads(&new, &removed, fast_path::reads_type);
+            found.push(Renamed { at: new.at, was: removed.at, by_name: false, is_readable });
+            new_left.retain(|left| left.at != new.at);
+        }
+    }
     let taken: HashSet<usize> = found.iter().map(|renamed| renamed.was).collect();
     let gone_left: Vec<Loose> = removed.into_iter().filter(|removed| !taken.contains(&removed.at)).collect();
     if new_left.len().max(gone_left.len()) <= MAX_LEFT {
@@ -62,7 +70,8 @@ pub(crate) fn renamed(reader: (&Schema, &Record), writer: (&Schema, &Record), bu
             for (removed, gone_words) in gone_left.iter().zip(&gone_words) {
                 let is_readable = reads(new, removed, fast_path::reads_type);
                 if is_readable || reads(new, removed, fast_path::reads_under_other_names) {
-                    let likeness = likeness(&new_words, gone_words);
+                    let is_alike = are_alike(&fields[new.at].name, &written[removed.at].name);
+                    let likeness = likeness(&new_words, gone_words).max(usize::from(is_alike));
                     pairs.push(Pair { new: *new, removed: *removed, likeness, is_readable });
                 }
             }
@@ -82,8 +91,59 @@ pub(crate) fn renamed(reader: (&Schema, &Record), writer: (&Schema, &Record), bu
             found.extend(pairs.iter().map(renamed));
         }
     }
+    if new_left.len() * gone_left.len() <= MAX_PAIRS {
+        new_left.retain(|new| found.iter().all(|renamed| renamed.at != new.at));
+        for removed in &gone_left {
+            let was = &*written[removed.at].name;
+            if found.iter().any(|renamed| renamed.was == removed.at) {
+                continue;
+            }
+            let alike = new_left.iter().filter(|new| are_alike(&fields[new.at].name, was));
+            // `temp` has become `temperature` rather than `temp_unit`, but `name` is neither `first_name` nor `last_name`.
+            let distance = |new: &&Loose| describe(&fields[new.at].name).len().abs_diff(describe(was).len());
+            let is_alone = |best: &&Loose| alike.clone().filter(|new| distance(new) == distance(best)).count() == 1;
+            let closest = alike.clone().min_by_key(distance).filter(is_alone);
+            if let Some(new) = closest.copied().filter(|new| reads(new, removed, fast_path::reads_type)) {
+                found.push(Renamed { at: new.at, was: removed.at, by_name: false, is_readable: true });
+                new_left.retain(|left| left.at != new.at);
+            }
+        }
+    }
     found.sort_unstable_by_key(|renamed| (renamed.at, renamed.was));
     found
+}
+
+/// Pairs the fields that have the same doc.
+fn same_docs(new: (&Record, &[Loose]), removed: (&Record, &[Loose])) -> Vec<(Loose, Loose)> {
+    let (new_docs, old_docs) = (unique_docs(new.0), unique_docs(removed.0));
+    let gone: HashMap<_, _> = removed.1.iter().map(|field| (field.at, *field)).collect();
+    let pair = |field: &Loose| {
+        let doc = new.0.fields[field.at].doc.filter(|doc| new_docs.contains_key(doc))?;
+        Some((*field, *gone.get(old_docs.get(&doc)?)?))
+    };
+    new.1.iter().filter_map(pair).take(MAX_BY_DOC).collect()
+}
+
+const MAX_BY_DOC: usize = 100;
+
+/// The position of each doc that only one field has. One that several share, such as "TODO", says nothing.
+fn unique_docs(record: &Record) -> HashMap<u64, usize> {
+    let mut all = HashMap::new();
+    for (at, doc) in record.fields.iter().enumerate().filter_map(|(at, field)| Some((at, field.doc?))) {
+        all.entry(doc).and_modify(|only| *only = None).or_insert(Some(at));
+    }
+    all.into_iter().filter_map(|(doc, only)| Some((doc, only?))).collect()
+}
+
+/// The renames that are more than a guess: their names are alike, or their docs are equal.
+pub(crate) fn evident(all: &[Renamed], reader: &Record, writer: &Record) -> Vec<Renamed> {
+    let (new_docs, old_docs) = (unique_docs(reader), unique_docs(writer));
+    let is_evident = |renamed: &&Renamed| {
+        let (field, before) = (&reader.fields[renamed.at], &writer.fields[renamed.was]);
+        let has_same_doc = |doc| new_docs.contains_key(&doc) && old_docs.get(&doc) == Some(&renamed.was);
+        are_alike(&field.name, &before.name) || field.doc.is_some_and(has_same_doc)
+    };
+    all.iter().filter(is_evident).copied().collect()
 }
 
 /// Pairs the fields whose names differ only in their first or last word.

@@ -104,7 +104,7 @@ impl ReleasePlanner<'_> {
 
         let ReleasePlanner { planner, working_tree, named_paths, .. } = *self;
         let connection = &planner.remote.session.connection;
-        let counts_unpushed = planner.permissions.accepts_older_versions;
+        let counts_unpushed = planner.permissions.is_disposable;
         let (mut ledger, graph) =
             TextReader { ancestry, working_tree, named_paths, connection }.ledger(self.tags, counts_unpushed).await?;
         let graph = &graph;

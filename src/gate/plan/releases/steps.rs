@@ -264,12 +264,14 @@ impl StepBuilder<'_> {
     }
 }
 
-/// Today's Schema with the text, the references, the contract and the override of an earlier commit.
+/// Today's Schema with the text, the references, the contract, the override and the acknowledgements of an earlier commit.
 fn earlier_schema(today: &Schema, timeline: &Timeline<'_>, text: usize) -> Option<Schema> {
     let version = &timeline.texts[text];
     let old = &version.placed.resource.schema()?.spec;
     // A version that git does not have may be newer than this text, unless the text only adds to it.
     let may_be_older = today.spec.adoption == Adoption::Update && timeline.history.latest.is_none() && text != HEAD;
+    let of_commits =
+        version.revisions().filter_map(|placed| placed.resource.schema()).flat_map(|old| &old.spec.acknowledge);
     let spec = SchemaSpec {
         subject: Some(timeline.head.subject.clone()),
         subject_naming: None,
@@ -280,6 +282,7 @@ fn earlier_schema(today: &Schema, timeline: &Timeline<'_>, text: usize) -> Optio
         metadata: old.metadata.clone(),
         rule_set: old.rule_set.clone(),
         breaking_change: timeline.override_of(text),
+        acknowledge: of_commits.chain(&today.spec.acknowledge).cloned().collect(),
         adoption: if may_be_older { Adoption::IfAdditive } else { today.spec.adoption },
         drift_policy: DriftPolicy::Report,
         ready_when: None,

@@ -14,6 +14,7 @@ use crate::api::{
     find_condition,
 };
 use crate::ids::known::Annotations;
+use crate::reconcile::common::naming::is_key;
 use crate::reconcile::common::naming::{NamingError, schema_subject};
 use crate::reconcile::common::{deadline, missing_registry};
 use crate::reconcile::index::ownership::claimant;
@@ -138,6 +139,7 @@ pub async fn observe(
     };
     let SchemaSpec { schema_type, adoption, drift_policy, .. } = *spec;
     let ready_when = spec.ready_when.unwrap_or_default();
+    let is_key = subject.as_ref().is_ok_and(|subject| is_key(schema, subject.as_str()));
     let other_registries = missing_registry::alternatives(&key.namespace, &spec.registry_ref, env);
     let timings = Timings::of(&schema.metadata);
     let observed = Observed {
@@ -146,7 +148,7 @@ pub async fn observe(
         timings,
         paused_by,
         claim,
-        spec: Spec { subject, schema_type, fingerprint, adoption, drift_policy, ready_when },
+        spec: Spec { subject, schema_type, fingerprint, adoption, drift_policy, ready_when, is_key },
         last_applied,
         unsettled_before: provenance.is_restored || is_unsettled(before) || is_edited,
         reverts: within_the_hour(before.reverts.iter().chain(&state.own.reverts), &env.now()),

@@ -141,6 +141,16 @@ pub async fn observe(
         (written, None) => levels.owner = written.map(|(_, config)| config),
     }
 
+    let is_declared = levels.owner.is_some() || levels.due.is_some() || !levels.required.is_empty() || global.is_some();
+    let is_unset = |in_force: LevelInForce| in_force.level == Level::None && in_force.source == LevelSource::Global;
+    if target.session.quirks().checks_nothing_by_default
+        && !is_declared
+        && entry.is_none()
+        && level.is_some_and(is_unset)
+    {
+        levels.required.push((Level::Backward, Declarer::Assumed));
+    }
+
     levels.bypassed_global = level
         .filter(|in_force| in_force.source == LevelSource::Subject)
         .and_then(|in_force| bypassed_global(schema, target.subject, in_force.level, env));

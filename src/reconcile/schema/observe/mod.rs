@@ -35,7 +35,6 @@ use self::inputs::ValidSpec;
 use super::update::SessionFacts;
 use super::{Observed, SchemaState, Target, Update, consumers, contract, overrides, timeouts};
 use crate::api::{ManagedKind, Reason, Schema, SchemaStatus};
-use crate::reconcile::common::naming::is_key;
 use crate::reconcile::common::object::key_of;
 use crate::reconcile::connection::id_check::evidence::is_disposable;
 use crate::reconcile::connection::session;
@@ -79,11 +78,10 @@ pub async fn observe(
     state.override_pause.take_if(|pause| is_requested || pause.is_over(observed.generation));
 
     let (times_out, timeout_pause) = timeouts::observe(&observed, session.quirks(), state);
-    let is_key = is_key(schema, subject.as_str());
     let mut target = Target {
         session,
         contract: contract::declared(&schema.spec),
-        is_key,
+        is_key: observed.spec.is_key,
         is_assumed_owner: env.assumed_owners.contains(&(ManagedKind::Schema, key_of(schema))),
         planned: Settings::new(),
         subject,

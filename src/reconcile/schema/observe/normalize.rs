@@ -30,7 +30,8 @@ pub async fn observe(observed: &Observed, target: &Target, was_edited: bool) -> 
             }
             Ok(Update::Normalization { advice: vec![plain(NORMALIZE_IGNORED, IGNORED.to_owned())], is_due: false })
         }
-        Some(true) if was_edited && target.candidate.schema_type != SchemaType::Avro => {
+        // A key would get another id. It is normalized with its next change.
+        Some(true) if was_edited && !target.is_key && target.candidate.schema_type != SchemaType::Avro => {
             // If a normalizing lookup misses, the latest version was stored without normalization.
             let normalize = true;
             let result = connection.lookup(&target.subject, target.submission(), normalize).await;

@@ -7,6 +7,7 @@
 
 use crate::api::{Follow, ReadyWhen, Reason, RegistryRef, Schema, SchemaReference, condition, find_condition};
 use crate::reconcile::common::deadline::is_waiting;
+use crate::reconcile::common::naming::is_key;
 use crate::reconcile::index::dependencies::config_map_of;
 use crate::reconcile::schema::references::{AvailableVersion, DeclaredReference, find_path, pinned_version};
 use crate::reconcile::schema::report::consumers::is_held;
@@ -20,6 +21,7 @@ pub fn declared(schema: &Schema, subject: &Subject, env: &Env) -> Result<Vec<Dec
         return Err(InputError::Cycle(cycle));
     }
 
+    let is_key = is_key(schema, subject.as_str());
     let mut all = Vec::new();
     for reference in &schema.spec.references {
         let (subject, available) = match &reference.schema_ref {
@@ -34,7 +36,7 @@ pub fn declared(schema: &Schema, subject: &Subject, env: &Env) -> Result<Vec<Dec
             available,
             lookup_version,
             // Without `readyWhen`, the return to its own earlier version would stall this Schema.
-            follows_revert: schema.spec.ready_when == Some(ReadyWhen::Registered)
+            follows_revert: (schema.spec.ready_when == Some(ReadyWhen::Registered) || is_key)
                 && is_reverted(schema, reference, env),
         });
     }

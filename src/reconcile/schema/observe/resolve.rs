@@ -6,6 +6,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::earlier::has_same_content;
 use super::equality::is_same_schema;
 use crate::api::{Follow, ReferenceStatus, SchemaType};
 use crate::reconcile::history::references::NamedReference;
@@ -144,6 +145,14 @@ async fn choose_versions(
         target.references.push(status);
     }
     spell_imports(target, registered);
+    if target.is_key && !is_pending && target.references != applied && keeps_applied_content(observed, target).await? {
+        target.references = applied.to_vec();
+        for reference in declared.iter_mut().filter(|reference| !reference.is_pinned()) {
+            let used = applied.iter().find(|used| used.name == reference.name);
+            reference.available =
+                used.map_or(reference.available.clone(), |used| AvailableVersion::Current(used.version));
+        }
+    }
 
     target.form = Arc::new(with_references((*target.form).clone(), &target.subject, &target.references));
     let fingerprint = target.form.fingerprint();
@@ -163,6 +172,16 @@ async fn choose_versions(
         reject_mixed_texts(target, all_references(target, &referenced)).await?;
     }
     Ok(())
+}
+
+/// Whether the chosen references have the texts of the last applied ones, as after the revert of a shared type. Following
+/// them would give a key another id for nothing.
+async fn keeps_applied_content(observed: &Observed, target: &Target) -> Result<bool> {
+    let Some(applied) = &observed.last_applied else { return Ok(false) };
+    match target.version(applied.version).await? {
+        Some(stored) => has_same_content(target, &stored).await,
+        None => Ok(false),
+    }
 }
 
 /// Returns a reference as the adopted version has it. `follow: Always` applies from the next reconcile on.

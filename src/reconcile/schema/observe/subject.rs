@@ -116,7 +116,7 @@ pub async fn read(
         level_is_known: level.is_some(),
         can_check: !check_would_fail && !target.has_planned_reference() && !target.follows_assumed_version(),
         mode,
-        can_make_latest: connection.capabilities().make_latest,
+        can_make_latest: connection.capabilities().make_latest && !target.is_key,
         one_type_a_subject: connection.quirks().one_type_a_subject,
         engine_binds: session.profile().binds(session.verdict),
         from_latest: review.from_latest,
@@ -128,6 +128,7 @@ pub async fn read(
     let is_candidate = is_new_text && baseline.is_pending() && !snapshot.latest.as_ref().is_some_and(Latest::is_spec);
     let type_clash = if is_candidate { type_clash::find(target, stored.as_ref()).await } else { None };
     let undefined = if is_candidate { undefined(snapshot.latest.as_ref(), target).await? } else { None };
+    let unusable = if is_candidate { evaluate::why_unusable(target).await? } else { None };
     let override_fingerprints = migrate::for_override(observed, target, stored.as_ref(), form.as_ref()).await?;
 
     let now = Instant::now();
@@ -150,6 +151,7 @@ pub async fn read(
         snapshot,
         type_clash,
         undefined,
+        unusable,
     })))
 }
 

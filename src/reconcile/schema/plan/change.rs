@@ -23,8 +23,8 @@ const CHANGE_RULES: &[(&str, ChangeRule)] = named_rules![
     evaluate_first,
     level_not_held,
     check_if_engine_rejects,
-    check_before_consumers,
-    held_by_consumers,
+    check_before_hold,
+    held,
     observed_only,
     grace,
     verdict,
@@ -67,7 +67,7 @@ fn overridden(observed: &Observed, change: Change) -> Option<Plan> {
     if !applies {
         return None;
     }
-    Some(match (&observed.settings.override_denied, reading.management) {
+    Some(match (observed.override_denial(), reading.management) {
         (Some(denied), _) => Plan::Blocked(Blocked::RegistryTrouble(denied.clone())),
         (None, Management::Observe) => Plan::Planned(Step::Register(change)),
         // Status must record the current level before it is lowered, so that it can be restored after a crash.
@@ -203,26 +203,33 @@ fn passes_so_far(observed: &Observed) -> bool {
     !observed.engine_refuses() && observed.answer.as_ref().is_none_or(|answer| matches!(answer, Answer::WouldTake))
 }
 
-/// Consumers hold the change, and the engine cannot confirm that it is compatible: ask the registry first. Status will
-/// offer an override for the consumers, which would also bypass a violation of the level that nobody has seen.
-fn check_before_consumers(observed: &Observed, change: Change) -> Option<Plan> {
+/// Whether an edit that writes a new text has a loss that is not acknowledged. A return to a live version has none.
+fn loses_data(observed: &Observed, change: Change) -> bool {
+    change == Change::Next && observed.is_pending() && observed.losses().next().is_some()
+}
+
+/// A loss or a consumer holds the change, and the engine cannot confirm that it is compatible: ask the registry first.
+/// Status may offer an override, which would also bypass a violation of the level that nobody has seen.
+fn check_before_hold(observed: &Observed, change: Change) -> Option<Plan> {
     // `Gap::OF_CHANGE` means that the change itself could not be analysed.
     let is_unanalysed = observed.consumers.blocking().any(|affected| affected.gap() == Some(Gap::OF_CHANGE));
     let is_undecided = is_unanalysed || observed.judged.as_ref()?.answer != EngineAnswer::Compatible;
-    let needs_check =
-        observed.consumers.holds_change() && is_undecided && observed.answer.is_none() && !observed.has_planned_level();
+    let is_held = observed.consumers.holds_change() || loses_data(observed, change);
+    let needs_check = is_held && is_undecided && observed.answer.is_none() && !observed.has_planned_level();
     needs_check.then_some(Plan::Act(Step::Check(change)))
 }
 
-/// The change breaks a blocking consumer, or may break one that is not evaluated. `spec.override` bypasses both, once
-/// status records that.
-fn held_by_consumers(observed: &Observed, _: Change) -> Option<Plan> {
-    if !(observed.consumers.holds_change() && passes_so_far(observed)) {
+/// The change loses data, breaks a blocking consumer, or may break one that is not evaluated. `spec.override` bypasses
+/// all three, once status records that.
+fn held(observed: &Observed, change: Change) -> Option<Plan> {
+    let loses_data = loses_data(observed, change);
+    if !((loses_data || observed.consumers.holds_change()) && passes_so_far(observed)) {
         return None;
     }
     if !(observed.is_overridden() && observed.is_pending()) {
-        // The same apply may update the consumer.
-        return Some(after_grace(observed, hold(observed)));
+        // The same apply may update the consumer, or change the level.
+        let obstacle = if loses_data { Plan::Refused(Refused::LosesData) } else { hold(observed) };
+        return Some(after_grace(observed, obstacle));
     }
     // A record with a version is from an earlier use of the override.
     let is_recorded = observed.settings.override_record.as_ref().is_some_and(|record| {

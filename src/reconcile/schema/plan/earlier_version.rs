@@ -117,5 +117,5 @@ fn breaks_consumers(observed: &Observed, _: Change) -> Option<Plan> {
 
 /// Nothing is registered, so the override needs no lower level. It needs the same right, though.
 fn is_overridden(observed: &Observed) -> bool {
-    observed.is_overridden() && observed.settings.override_denied.is_none()
+    observed.is_overridden() && observed.override_denial().is_none()
 }

@@ -6,22 +6,22 @@ use std::collections::HashSet;
 
 use super::external::ignored_change;
 use super::verdicts::disagreement;
-use super::{consumers, policies};
-use crate::api::{Acknowledgement, AdviceStatus, Follow, Level, ReferenceStatus, SchemaStatus, SchemaType};
-use crate::codes::{self, Reporter};
+use super::{consumers, losses, policies};
+use crate::api::{Acknowledgement, AdviceStatus, Follow, Level, ReferenceStatus, SchemaStatus};
+use crate::codes::{self, Audience, Reporter};
 use crate::codes::{
     BREAKS_DELETED_VERSION, LEVEL_NOT_REPLICATED, LEVEL_NOT_SET, MORE_ADVICE, NORMALIZE_IGNORED, NOT_FINDABLE,
     NOT_NORMALIZED, REFERENCE_BEHIND, REGISTRY_IGNORED_CHANGE, REMOTE_REFERENCE, UNDECLARED_LEVEL_NONE, UNKNOWN_CODE,
     UNSUPPORTED_DRAFT, VERDICTS_DIFFER,
 };
-use crate::compat::advice::{Code, pinned_reference};
+use crate::compat::advice::{ANY_PATH, Advice, Code, Loss, pinned_reference};
 use crate::reconcile::common::messages::advice_status;
 use crate::reconcile::one_line;
 use crate::reconcile::producer::obstacle::LookupProblem;
 use crate::reconcile::schema::references::DeclaredReference;
-use crate::reconcile::schema::{Declarer, InSync, Observed, Plan};
+use crate::reconcile::schema::{Declarer, InSync, Observed, Plan, Refused};
 use crate::reconcile::settings::record::is_about_retained;
-use crate::schema::{Reading, Reference, Version, json};
+use crate::schema::Version;
 
 /// The end of each message of [`REFERENCE_BEHIND`].
 pub const BEHIND_EFFECT: &str = "producers that use the newer one may not find this schema (40403) until the reference \
@@ -45,9 +45,12 @@ pub fn advice(
     };
     let mut all = consumers::advice(observed, plan, still_valid, is_unacknowledged);
 
-    let mut on_change = policies::advice(observed, before, is_unacknowledged);
+    let is_lossy = *plan == Plan::Refused(Refused::LosesData);
+    let mut on_change: Vec<_> = observed.losses().filter(|_| is_lossy).map(losses::status_of).collect();
+    on_change.extend(policies::advice(observed, before, is_unacknowledged));
     on_change.extend(change_advice(observed, plan, still_valid).into_iter().filter(is_unacknowledged));
-    all.extend(truncated(on_change));
+    let at = if is_lossy { 0 } else { all.len() };
+    all.splice(at..at, truncated(on_change));
 
     all.extend(settings_advice(observed).into_iter().filter(is_unacknowledged));
     all.extend(lookup_advice(observed, still_valid).into_iter().filter(is_unacknowledged).take(MAX_LOOKUP_ADVICE));
@@ -60,15 +63,23 @@ pub fn advice(
     let mut seen_codes = HashSet::new();
     let acknowledged = observed.acknowledged.iter().filter(|acknowledgement| seen_codes.insert(&acknowledgement.code));
     all.extend(acknowledged.filter_map(unknown).take(MAX_UNKNOWN_CODES));
+    // `kubectl get` shows only the first.
+    all.sort_by_key(|advice| codes::find(&advice.code).map_or(Audience::Author, |row| row.audience));
     all
 }
 
 /// Returns the advice that comes from comparing the spec with the registered versions.
 fn change_advice(observed: &Observed, plan: &Plan, still_valid: Option<&SchemaStatus>) -> Vec<AdviceStatus> {
     let mut all = Vec::new();
-    // No version is registered, so nothing changes for the clients of the latest one.
+    // No version is registered. But readers that return to this one may misread the data of the latest.
     if *plan == Plan::InSync(InSync::EarlierVersion) {
-        return all;
+        let misreads = |advice: &&Advice| {
+            advice.code != Code::KeySchemaChanged
+                && Loss::of(advice, Level::Backward).is_some()
+                && !is_accepted(advice, &observed.acknowledged)
+        };
+        let advice = observed.judged.iter().flat_map(|evaluation| &evaluation.advice);
+        return advice.filter(misreads).map(advice_status).collect();
     }
     // The registry takes the spec for its latest version, although the two differ.
     if *plan == Plan::InSync(InSync::LatestToRegistry) {
@@ -78,7 +89,11 @@ fn change_advice(observed: &Observed, plan: &Plan, still_valid: Option<&SchemaSt
         all.extend(observed.inputs.deleted_version_advice.clone());
         all.extend(disagreement(observed, plan).map(|message| plain(VERDICTS_DIFFER, message)));
         all.extend(evaluation.remote_reference.as_deref().map(remote_reference));
-        all.extend(evaluation.advice.iter().map(advice_status));
+        let is_listed = |advice: &Advice| {
+            *plan == Plan::Refused(Refused::LosesData) && observed.losses().any(|loss| loss.is_from(advice))
+        };
+        let warnings = evaluation.advice.iter().filter(|advice| !is_listed(advice));
+        all.extend(warnings.filter(|advice| !is_accepted(advice, &observed.acknowledged)).map(advice_status));
     } else if let Some(still_valid) = still_valid {
         // No new comparison ran, so the previous advice still applies.
         all.extend(still_valid.advice.iter().filter(|advice| is_of_change(&advice.code)).cloned());
@@ -173,7 +188,21 @@ fn reference_behind(declared: &DeclaredReference, used: &ReferenceStatus) -> Opt
 }
 
 pub(crate) fn acknowledges(acknowledgement: &Acknowledgement, advice: &AdviceStatus) -> bool {
-    acknowledgement.code == advice.code && (acknowledgement.path.is_none() || acknowledgement.path == advice.path)
+    let has_path =
+        matches!(acknowledgement.path.as_deref(), None | Some(ANY_PATH)) || acknowledgement.path == advice.path;
+    acknowledgement.code == advice.code && has_path
+}
+
+/// Whether an entry accepts the finding as a loss, which also silences it as a warning.
+pub(crate) fn is_accepted(advice: &Advice, acknowledged: &[Acknowledgement]) -> bool {
+    acknowledged.iter().any(|entry| advice.is_named_by(&entry.code, entry.path.as_deref()))
+}
+
+/// Whether advice is about data, a producer's lookup or an undeclared NONE, so that it deserves an event.
+pub(crate) fn deserves_event(code: &str) -> bool {
+    let is_about_data =
+        |code: Code| code.finding().audience == Audience::Author && code != Code::PinnedReferenceNotPortable;
+    code.parse().is_ok_and(is_about_data) || is_about_lookups(code) || code == UNDECLARED_LEVEL_NONE
 }
 
 /// Reports a misspelt code, which would otherwise silently have no effect.
@@ -186,17 +215,8 @@ fn unknown(acknowledgement: &Acknowledgement) -> Option<AdviceStatus> {
     Some(plain(UNKNOWN_CODE, message))
 }
 
-/// The first URL that Confluent would fetch to parse a schema. It has the JSON Schema drafts built in.
-pub fn fetched_url(schema_type: SchemaType, text: &str, references: &[Reference<'_>]) -> Option<String> {
-    if schema_type != SchemaType::Json {
-        return None;
-    }
-    let Err(json::ParseError::Elsewhere(url)) = json::parse(text, references, Reading::New) else { return None };
-    let is_fetched = matches!(json::uri::scheme(&url), Some("http" | "https")) && !url.contains("//json-schema.org/");
-    is_fetched.then_some(url)
-}
-
-pub fn remote_reference(url: &str) -> AdviceStatus {
+/// The advice on a registered text. A new one with such a `$ref` is invalid.
+fn remote_reference(url: &str) -> AdviceStatus {
     let message = format!(
         "no reference provides the $ref {:?}, so Confluent fetches that URL and its content can change without a new \
          version; register it as a schema, and add it to spec.references",
@@ -306,24 +326,5 @@ mod tests {
         {
             assert_eq!(unknown(&acknowledgement(known, None)), None);
         }
-    }
-
-    #[rstest::rstest]
-    #[case::absolute(r#"{"$ref": "https://a.test/b.json"}"#, "other.json", Some("https://a.test/b.json"))]
-    #[case::relative_to_the_id(
-        r#"{"$id": "http://a.test/a.json", "items": {"$ref": "b.json"}}"#,
-        "other.json",
-        Some("http://a.test/b.json")
-    )]
-    #[case::provided(r#"{"$ref": "https://a.test/b.json"}"#, "https://a.test/b.json", None)]
-    #[case::not_a_url(r#"{"$ref": "b.json"}"#, "other.json", None)]
-    #[case::built_in_draft(r#"{"$ref": "http://json-schema.org/draft-07/schema#"}"#, "other.json", None)]
-    #[case::data(r#"{"const": {"$ref": "https://a.test/b.json"}}"#, "other.json", None)]
-    fn a_url_is_fetched_unless_a_reference_provides_it(
-        #[case] text: &str,
-        #[case] name: &str,
-        #[case] url: Option<&str>,
-    ) {
-        assert_eq!(fetched_url(SchemaType::Json, text, &[Reference { name, text: "{}" }]).as_deref(), url);
     }
 }

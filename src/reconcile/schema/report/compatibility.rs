@@ -59,6 +59,7 @@ pub fn compatibility(
             status.summary = Some(by_engine(observed));
             status.violations = violations(engine_violations(observed), &[]);
         }
+        Plan::Refused(Refused::LosesData) => status.compatible = Some(false),
         _ => {}
     }
     Some(status)
@@ -77,6 +78,7 @@ fn level_and_source(
         // The engine rejected the change at a declared level that the registry does not enforce.
         let declarer = match observed.settings.required_by {
             Some(Declarer::Schema) => "Schema",
+            Some(Declarer::Assumed) => "Assumed",
             Some(Declarer::Entry { .. }) => REGISTRY_LEVELS,
             Some(Declarer::Config(_)) | None => "SubjectConfig",
         };

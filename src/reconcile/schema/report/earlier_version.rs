@@ -2,8 +2,8 @@
 
 use super::names::MessageNames;
 use crate::api::{EarlierVersion, Level, RECONCILE_ANNOTATION, SchemaStatus};
-use crate::reconcile::schema::Observed;
 use crate::reconcile::schema::plan::earlier_version::{LevelResult, level_result};
+use crate::reconcile::schema::{Blocked, Observed, Plan};
 use crate::reconcile::settings::LevelChange;
 
 /// The end of a message about drift, under `readyWhen: Latest`.
@@ -25,6 +25,8 @@ pub fn accepted(observed: &Observed, names: &MessageNames) -> String {
         "a new resource never rolls a subject back".to_owned()
     } else if observed.has_external_version() {
         "another client registered it".to_owned()
+    } else if observed.spec.is_key {
+        "a key would get another id as a new version".to_owned()
     } else if is_rejected {
         format!("going back is not {engine_level} compatible")
     } else if observed.only_follows_earlier_version() {
@@ -54,6 +56,18 @@ pub fn alternates(observed: &Observed, names: &MessageNames, version: i64) -> Op
         "this schema is version {version} of subject {subject}, and version {latest} stays the latest, because the last \
          three versions only repeat earlier ones; if two deployers apply this Schema, give them the same text; to make \
          this text the latest once more, set the annotation {RECONCILE_ANNOTATION}"
+    ))
+}
+
+/// The whole message for the revert of an own version that the registry cannot make the latest, if `readyWhen` is all that
+/// it needs.
+pub fn revert_that_stays(observed: &Observed, plan: &Plan) -> Option<String> {
+    let Plan::Blocked(Blocked::NotLatest { spec_at, can_make_latest: false, .. }) = plan else { return None };
+    let MessageNames { registry, subject, latest, .. } = MessageNames::of(observed);
+    let offer = Some(offer(observed)).filter(|offer| !offer.is_empty() && observed.has_applied_latest())?;
+    Some(format!(
+        "this schema is version {spec_at} of subject {subject}, and version {latest} is the latest; registry {registry} \
+         cannot make an older version the latest again{offer}"
     ))
 }
 

@@ -170,6 +170,10 @@ pub fn drifted(
                 how_to_copy(observed, "it")
             )
         }
+        RevertHindrance::CannotMakeLatest if observed.spec.is_key => format!(
+            "{what}, and a revert would give the key yet another id; {} to adopt it",
+            how_to_copy(observed, &format!("version {latest}"))
+        ),
         RevertHindrance::CannotMakeLatest => format!(
             "{what}, and registry {registry} cannot make an older version the latest again; {} to adopt it",
             how_to_copy(observed, &format!("version {latest}"))
@@ -204,12 +208,25 @@ pub fn not_latest(observed: &Observed, names: &MessageNames, spec_at: Version, c
     let put_latest = how_to_copy(observed, &format!("version {latest}"));
     match observed.last_applied {
         None => format!("{what}; a new resource never rolls a subject back, so {put_latest}"),
+        Some(_) if observed.spec.is_key => {
+            format!("{what}; a key would get another id as a new version, so {put_latest}")
+        }
         Some(_) if can_make_latest => format!("{what}; another client registered both, so {put_latest}"),
         Some(_) => format!(
             "{what}; registry {registry} cannot make an older version the latest again, so {put_latest}, or a schema \
              that differs from version {spec_at} in more than docs, aliases and enum defaults"
         ),
     }
+}
+
+/// The message for a latest version that lacks declared rules.
+pub fn dropped_rules(observed: &Observed, MessageNames { registry, latest, .. }: &MessageNames) -> String {
+    let missing = observed.contract.difference.missing.iter().filter(|entry| entry.is_rule());
+    let rules = listed(&missing.map(ContractEntry::describe).collect::<Vec<_>>());
+    format!(
+        "registry {registry} has version {latest} without {rules}, so that is not in force; rules need Confluent \
+         Enterprise or Cloud; if the data may do without it, remove spec.ruleSet"
+    )
 }
 
 /// Advice for an edit that the registry did not store.

@@ -5,7 +5,7 @@
 
 use super::names::MessageNames;
 use super::verdicts::{by_engine, incompatible, is_known_to_pass};
-use super::{consumers, earlier_version, external, policies};
+use super::{consumers, earlier_version, external, losses, policies};
 use crate::api::{Level, ManagedKind, Mode, Reason, SchemaType};
 use crate::reconcile::common::messages::{paused_message, subject_conflict_message};
 use crate::reconcile::common::missing_registry;
@@ -19,8 +19,10 @@ const OBSERVE: &str = "management is Observe, nothing was written";
 
 /// The message of Ready.
 pub fn message(observed: &Observed, plan: &Plan) -> String {
-    let explanation = explanation(observed, plan) + external::note_on_generated(observed, plan);
-    let message = external::with_command(observed, plan, explanation);
+    let message = earlier_version::revert_that_stays(observed, plan).unwrap_or_else(|| {
+        let explanation = explanation(observed, plan) + external::note_on_generated(observed, plan);
+        external::with_command(observed, plan, explanation)
+    });
     match observed.provenance.deleted_in_use {
         // This comes first, because an event shows only the start of a long message.
         Some(version) => {
@@ -51,7 +53,9 @@ fn explanation(observed: &Observed, plan: &Plan) -> String {
             format!("registering an incompatible change to subject {subject} under spec.override")
         }
         Plan::RecordConsumers => {
-            format!("registering a change to subject {subject} that breaks consumers, under spec.override")
+            format!(
+                "registering a change to subject {subject} that loses data or breaks consumers, under spec.override"
+            )
         }
         Plan::Normalize => format!("registering a normalized version of subject {subject}"),
         Plan::Wait(wait) => waiting(observed, names, wait),
@@ -221,6 +225,7 @@ fn refused(observed: &Observed, names: &MessageNames, refused: &Refused) -> Stri
             "rejected, although registry {registry} would accept it: {finding}; set verdict: Registry on \
              SchemaRegistry {registry} to let the registry decide alone"
         ),
+        Refused::LosesData => losses::rejection(observed),
         Refused::Subject(why) | Refused::Text(why) => why.clone(),
         Refused::Undefined(why) => {
             let mut message = format!("{}; define it in the schema, or add it to spec.references", one_line(why, 400));
@@ -280,6 +285,7 @@ fn blocked(observed: &Observed, names: &MessageNames, blocked: &Blocked) -> Stri
         }
         Blocked::NotAdopted { .. } => external::not_adopted(observed, names),
         Blocked::OverwritesForeign { .. } => external::overwritten(observed, names) + earlier_version::offer(observed),
+        Blocked::RulesDropped => external::dropped_rules(observed, names),
         Blocked::ByPolicy => policies::rejection(observed),
         Blocked::BreaksConsumers | Blocked::UnevaluatedConsumers => {
             consumers::first_of(observed.consumers.blocking(), /* is_registered */ false).unwrap_or_default()

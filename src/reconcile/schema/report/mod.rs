@@ -5,6 +5,7 @@ pub mod compatibility;
 pub mod consumers;
 pub mod earlier_version;
 pub mod external;
+pub mod losses;
 pub mod messages;
 pub mod names;
 pub mod policies;

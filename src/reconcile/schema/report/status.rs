@@ -138,6 +138,10 @@ fn new_status(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> Schema
             None => None,
         },
         id,
+        own_id: match plan {
+            Plan::InSync(InSync::EarlierVersion) => earlier_version.map(|earlier| earlier.id),
+            _ => applied.as_ref().filter(|_| is_spec_applied).map(|applied| applied.id.0),
+        },
         last_override: override_record(observed, plan, applied.as_ref()),
         last_applied,
         earlier_version,
@@ -426,8 +430,10 @@ pub fn verdict(observed: &Observed, plan: &Plan) -> Verdict {
             LevelResult::Rejects(rejection) => (ConditionStatus::False, refused_reason(&rejection)),
             LevelResult::Unknown => (ConditionStatus::Unknown, reason),
         },
-        Plan::InSync(_) => (ConditionStatus::True, reason),
-        Plan::Refused(Refused::Incompatible { .. } | Refused::ByEngine) => (ConditionStatus::False, reason),
+        Plan::InSync(_) | Plan::Blocked(Blocked::RulesDropped) => (ConditionStatus::True, reason),
+        Plan::Refused(Refused::Incompatible { .. } | Refused::ByEngine | Refused::LosesData) => {
+            (ConditionStatus::False, reason)
+        }
         _ => (ConditionStatus::Unknown, reason),
     };
     let drifted = match plan {
@@ -479,6 +485,7 @@ fn refused_reason(refused: &Refused) -> Reason {
     match refused {
         Refused::Incompatible { .. } => Reason::Incompatible,
         Refused::ByEngine => Reason::RefusedByEngine,
+        Refused::LosesData => Reason::LosesData,
         Refused::Subject(_) => Reason::InvalidSubject,
         Refused::Text(_)
         | Refused::Undefined(_)

@@ -59,6 +59,8 @@ pub fn compatible_with_offer(observed: &Observed, plan: &Plan, offer: &str) -> S
         Plan::Refused(Refused::ByEngine) => {
             format!("not {engine_level} compatible, according to the operator's check{also}{offer}")
         }
+        Plan::Refused(Refused::LosesData) => format!("the change loses data{also}"),
+        Plan::Blocked(Blocked::RulesDropped) => "this schema is the latest version".to_owned(),
         Plan::Blocked(Blocked::BreaksConsumers) if breaks_consumers => {
             format!("no known violation of {level}, but the change breaks consumers{offer}")
         }
@@ -82,7 +84,7 @@ pub fn can_be_overridden(plan: &Plan) -> bool {
         Plan::Refused(Refused::Incompatible { refusal, .. }) => {
             !is_about_reserved_fields(refusal) && refusal.logical_invalidity().is_none()
         }
-        Plan::Refused(Refused::ByEngine) => true,
+        Plan::Refused(Refused::ByEngine | Refused::LosesData) => true,
         _ => plan.is_held(),
     }
 }
@@ -93,7 +95,7 @@ fn is_about_reserved_fields(rejection: &Rejection) -> bool {
 }
 
 /// Returns the end of the Compatible message: the `spec.override` block for this change, or why none would help.
-fn how_to_override(observed: &Observed) -> String {
+pub fn how_to_override(observed: &Observed) -> String {
     if observed.changes_fixed_type() {
         return "; this registry keeps one type for a subject at every level, so register it as another subject".into();
     }

@@ -1,11 +1,12 @@
 //! Everything in `examples/` and every manifest in the docs becomes Ready, as written except for its connection.
 
 use serde_json::{Value, json};
-use test_support::harness::docs;
 use test_support::harness::workspace::{Workspace, record};
+use test_support::harness::{TIMEOUT, docs};
 
 use crate::fixture::backend::{Backend, Extent};
 use crate::fixture::features::Feature;
+use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::Stage;
 use crate::fixture::world::World;
 
@@ -27,14 +28,19 @@ async fn become_ready(stage: &Stage<'_>, yaml: &str) {
     for resource in &resources {
         let name = resource["metadata"]["name"].as_str().expect("a name");
         let ready = match resource["kind"].as_str() {
+            // Only the commercial editions store rules.
+            Some("Schema") if resource["spec"]["ruleSet"].is_object() => {
+                let is_settled = |it: &Snapshot| it.is("Ready") || it.reason() == "NotHeld";
+                stage.until("Schema", name, "settled", TIMEOUT, is_settled).await;
+                continue;
+            }
             Some("Schema") => stage.until_schema_is(name, "True", "InSync").await,
             Some("SubjectConfig") => stage.until_config_is(name, "True", "InSync").await,
             Some("SchemaConsumer") => stage.until_consumer_is(name, "True", "Readable").await,
             Some("SchemaRegistry") => stage.until_registry_is(name, "True", "Connected").await,
             _ => continue,
         };
-        let ignored = ready.advice("RegistryIgnoredChange");
-        assert!(ignored.is_none_or(|it| it.contains("spec.ruleSet") && !it.contains("spec.metadata")), "{ready}");
+        assert_eq!(ready.advice("RegistryIgnoredChange"), None, "{ready}");
     }
 }
 

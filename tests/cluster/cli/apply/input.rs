@@ -165,7 +165,7 @@ async fn file_name_that_init_left_as_a_subject_is_pointed_out() {
 async fn plan_and_apply_do_not_read_fail_on() {
     let setting = Setting::with_history(&["id:string note:int=0"]).await;
     setting.workspace.write("registrar.yaml", "include: [schemas]\nfailOn: [advice, CodeOfANewerRelease]\n");
-    setting.commit_orders("id:string notes:int=0");
+    setting.commit_orders("id:string remark:int=0");
 
     let plan = format!("plan --against-git HEAD~1 {}", super::flags(&setting.fake.url()));
     setting.workspace.expect(&plan, 3, "RenameWithoutAlias").await;

@@ -9,6 +9,7 @@ mod inlined_types;
 mod input;
 mod level_entries;
 mod levels;
+mod losses;
 mod new_registry;
 mod other_versions;
 mod output;

@@ -40,10 +40,10 @@ async fn an_upgrade_writes_nothing(#[case] name: &str, #[case] flavour: Flavour,
     for old in &resources {
         let (kind, name) = names(old);
         // After a start, a pending change first waits for `spec.global`.
-        let reason = &old["status"]["conditions"][0]["reason"];
+        let reason = reason_today(old);
         let now = until(&format!("the reason {reason}"), TIMEOUT, async || {
             let now = stage.record.newest(kind, name).expect("it was created");
-            if now.object["status"]["conditions"][0]["reason"] == *reason { Ok(now) } else { Err(now.to_string()) }
+            if now.object["status"]["conditions"][0]["reason"] == reason { Ok(now) } else { Err(now.to_string()) }
         })
         .await;
         assert_eq!(now.object["status"]["candidate"].is_null(), old["status"]["candidate"].is_null(), "{now}");
@@ -66,10 +66,50 @@ async fn an_upgrade_writes_nothing(#[case] name: &str, #[case] flavour: Flavour,
     stage.end_without_vetting().await;
 }
 
+/// The recorded reason, apart from what those releases only warned about: a dropped rule, and a pending loss.
+fn reason_today(old: &Value) -> &str {
+    let recorded = old["status"]["conditions"][0]["reason"].as_str().unwrap();
+    match recorded {
+        "InSync" if old["spec"]["ruleSet"].is_object() => "NotHeld",
+        "BreaksConsumers" if old["status"]["advice"][0]["code"] == "RenameWithoutAlias" => "LosesData",
+        _ => recorded,
+    }
+}
+
+/// That release has registered each kind of loss, at transitive levels.
+#[tokio::test]
+async fn registered_losses_stay_ready_and_do_not_stop_the_next_edit() {
+    let (world, fake) = (World::lease("upgrade").await, Fake::start(Flavour::Confluent).await);
+    let (stage, resources) = upgrade(&world, &fake, "0d5abb22-losses", include_str!("0d5abb22-losses.json")).await;
+    let schemas: Vec<_> = resources.iter().filter(|old| old["kind"] == "Schema").collect();
+    for old in &schemas {
+        assert_eq!(stage.recheck(names(old).1).await.reason(), "InSync");
+    }
+    assert_eq!(fake.log().iter().find(|it| it.request.is_write()).map(|it| &it.request.path), None);
+
+    // No edit of a key is harmless.
+    for old in schemas.iter().filter(|old| old["name"] != "orders-key") {
+        let text = old["spec"]["schema"].as_str().unwrap();
+        let edited = match old["spec"]["schemaType"].as_str().unwrap() {
+            "AVRO" => text.replace(r#""fields":["#, r#""fields":[{"name":"extra","type":"int","default":0},"#),
+            "JSON" => text.replace(r#""properties":{"#, r#""properties":{"extra":{"type":"string"},"#),
+            _ => text.replace("\n}", " string extra = 9;\n}"),
+        };
+        stage.patch("Schema", names(old).1, json!({"spec": {"schema": edited}})).await;
+        stage.until_version(names(old).1, old["status"]["latestVersion"].as_i64().unwrap() + 1).await;
+    }
+    stage.end_without_vetting().await;
+}
+
 /// That release was killed after it had lowered the level, and before it registered the version.
 #[tokio::test]
 async fn interrupted_override_of_an_earlier_release_ends_at_its_level() {
     let (world, fake) = (World::lease("upgrade").await, Fake::start(Flavour::Confluent).await);
+    // The recorded registry had given its first 20 ids to other subjects.
+    for size in 1..=20 {
+        let schema = json!({"type": "fixed", "name": "Other", "size": size}).to_string();
+        fake.behind("POST", &format!("/subjects/other-{size}/versions"), json!({"schema": schema}));
+    }
     fake.judge(engine(Flavour::Confluent));
     let (stage, _) = upgrade(&world, &fake, "0d5abb22-override", include_str!("0d5abb22-override.json")).await;
 

@@ -82,7 +82,7 @@ pub fn row_of(reason: Reason) -> Option<Reason> {
     match reason {
         InSync | EarlierVersion | Superseded | Drifted | Incompatible | BreaksConsumers | InvalidSchema
         | ConfigMapNotFound | ReferenceNotFound | VersionMissing | OverwritesForeign => Some(reason),
-        RefusedByEngine | PolicyViolation | NotLatest => Some(Incompatible),
+        RefusedByEngine | LosesData | PolicyViolation | NotLatest => Some(Incompatible),
         WaitingForConsumers => Some(BreaksConsumers),
         DependencyNotReady | ReferenceCycle => Some(ReferenceNotFound),
         // The Schema may not write.

@@ -7,7 +7,7 @@ use test_support::harness::workspace::{Workspace, consumer, manifest, record};
 use crate::cli::repository::{CHECK, VERBOSE, avro, committed, resource};
 
 const ORIGINAL: &str = r#"id:string user_id:string="" note:int=0"#;
-const RENAMED: &str = r#"id:string userId:string="" note:int=0"#;
+const RENAMED: &str = r#"id:string buyerId:string="" note:int=0"#;
 const READS_USER_ID: &str = r#"user_id:string="""#;
 const BLOCK: &str = r##"enforcement: Block, contact: "#team-billing""##;
 
@@ -54,7 +54,7 @@ async fn blocking_consumer_permits_changes_to_fields_that_it_does_not_read(#[cas
 }
 
 #[rstest]
-#[case::updated(Some(r#"userId:string="""#))]
+#[case::updated(Some(r#"buyerId:string="""#))]
 #[case::deleted(None)]
 #[tokio::test]
 async fn rename_passes_if_the_same_change_updates_or_deletes_the_consumer(#[case] fields: Option<&str>) {

@@ -8,7 +8,7 @@ use crate::cli::repository::{CHECK, avro, committed};
 /// Each folder is a project whose change gets the warning RenameWithoutAlias.
 fn renamed_field(projects: &[(&str, &str)]) -> Workspace {
     let workspace = Workspace::new();
-    for fields in ["id:int note:int=0", "id:int notes:int=0"] {
+    for fields in ["id:int note:int=0", "id:int remark:int=0"] {
         workspace.commit();
         for (folder, fail_on) in projects {
             workspace.write(&format!("{folder}/registrar.yaml"), format!("include: [.]\nfailOn: {fail_on}\n"));

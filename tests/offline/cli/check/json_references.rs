@@ -70,7 +70,7 @@ async fn break_in_an_indirect_reference_with_the_same_file_name_rejects_its_refe
 #[case::typo_in_a_url("http://127.0.0.1:9/szie.json", 1, "matches no file")]
 #[case::missing_file("file:///nowhere/size.json", 1, "matches no file")]
 #[case::own_file("./#/properties", 1, "means this file")]
-#[case::another_host("http://localhost:9/size.json", 0, "warning[RemoteReference]")]
+#[case::another_host("http://localhost:9/size.json", 1, "a registry would fetch it; add that schema as a file")]
 #[case::map_of_definitions("types.json#/grams", 0, "3 valid")]
 #[tokio::test]
 async fn json_ref_is_resolved_or_reported_with_its_cause(#[case] to: &str, #[case] code: i32, #[case] part: &str) {

@@ -14,6 +14,7 @@ mod hidden_breaks;
 mod json_references;
 mod lenient;
 mod levels;
+mod losses;
 mod moved_files;
 mod numbered_files;
 mod output;

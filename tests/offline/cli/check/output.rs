@@ -73,15 +73,15 @@ async fn a_subject_config_that_loosens_its_level_is_a_warning(#[case] level: &st
 }
 
 #[rstest]
-#[case::selected("NumberChanged", 1, "selected by --fail-on")]
-#[case::in_a_list("EnumGrew,numberchanged", 1, "selected by --fail-on")]
-#[case::another_code("EnumGrew", 0, "warning[NumberChanged]")]
+#[case::selected("NumberReused", 1, "selected by --fail-on")]
+#[case::in_a_list("EnumGrew,numberreused", 1, "selected by --fail-on")]
+#[case::another_code("EnumGrew", 0, "warning[NumberReused]")]
 #[case::misspelt("NumberChange", 2, "did you mean NumberChanged?")]
 #[tokio::test]
 async fn fail_on_selects_advice_codes(#[case] value: &str, #[case] code: i32, #[case] part: &str) {
-    let text = |number| format!("syntax = \"proto3\"; message A {{ string id = {number}; }}");
-    let it = committed(&[("a.proto", &text(1))]);
-    it.write("a.proto", text(2));
+    let text = |name| format!("syntax = \"proto3\"; message A {{ string {name} = 1; }}");
+    let it = committed(&[("a.proto", &text("id"))]);
+    it.write("a.proto", text("note"));
     it.expect(&format!("{CHECK} --fail-on {value}"), code, part).await;
 }
 

@@ -130,7 +130,9 @@ async fn acknowledgement_silences_advice_and_is_copied_into_the_generated_resour
     it.expect(&format!("{CHECK} --fail-on advice"), 1, "RenameWithoutAlias").await;
     it.write(
         "registrar.yaml",
-        format!("{PROJECT}acknowledge: [{{subject: 'a-*', code: RenameWithoutAlias, reason: never filled}}]"),
+        format!(
+            "{PROJECT}acknowledge: [{{subject: 'a-*', code: RenameWithoutAlias, path: Order.id, reason: never filled}}]"
+        ),
     );
     it.expect(&format!("{CHECK} --fail-on advice"), 0, "0 warnings").await;
     it.expect("generate", 0, "").await;

@@ -18,7 +18,7 @@ fn golden(name: &str) -> PathBuf {
 #[case::avro_all("avro-all.txt", "--all --level FULL orders-1.avsc orders-3.avsc", 1)]
 #[case::avro_compatible("avro-compatible.txt", "orders-1.avsc orders-3.avsc", 0)]
 #[case::avro_none("avro-none.txt", "--level none orders-1.avsc orders-2.avsc", 0)]
-#[case::avro_key("avro-key.txt", "--key --level FORWARD orders-1.avsc orders-2.avsc", 0)]
+#[case::avro_key("avro-key.txt", "--key --level FORWARD orders-1.avsc orders-2.avsc", 1)]
 #[case::json("json.txt", "customers-1.json customers-2.json", 1)]
 #[case::json_json("json.json", "-o json customers-1.json customers-2.json", 1)]
 #[case::json_lenient("json-lenient.txt", "--policy LENIENT customers-1.json customers-2.json", 1)]

@@ -12,7 +12,8 @@ fn exit_code_matches_the_textbook_compatibility_tables() {
         let (old, new) = (scratch.file("old", &row.old), scratch.file("new", &row.new));
         for (level, passes) in ["BACKWARD", "FORWARD", "FULL"].into_iter().zip(row.passes) {
             let ran = compare_with(&["--type", row.schema_type, "--level", level, &old, &new], b"");
-            if ran.code != i32::from(!passes) {
+            let loses_data = ran.stdout.starts_with("Loses data");
+            if ran.code != i32::from(!passes || loses_data) || (loses_data && !passes) {
                 wrong.push(format!("{} under {level}: exit code {}: {}{}", row.name, ran.code, ran.stdout, ran.stderr));
             }
         }

@@ -19,16 +19,17 @@ fn registry_error_in_one_direction_gives_no_verdict_under_full() {
 }
 
 #[test]
-fn key_schema_warning_is_given_for_a_change_but_not_for_reformatting() {
+fn change_of_a_key_is_a_loss_but_reformatting_is_none() {
     let scratch = Scratch::new();
-    let warns = |old: &str, new: &str| {
+    let is_loss = |old: &str, new: &str| {
         let (old, new) = (scratch.file("old.avsc", old), scratch.file("new.avsc", new));
         let ran = compare_with(&["--key", &old, &new], b"");
-        assert_eq!(ran.code, 0, "{}{}", ran.stdout, ran.stderr);
-        ran.stdout.contains("KeySchemaChanged")
+        let is_lost = ran.stdout.contains("error[KeySchemaChanged]");
+        assert_eq!(ran.code, i32::from(is_lost), "{}{}", ran.stdout, ran.stderr);
+        is_lost
     };
-    assert!(!warns(r#"{"type":"int"}"#, r#"{ "type" : "int" }"#), "formatting makes no version");
-    assert!(warns(r#"{"type":"int"}"#, r#"{"type":"long"}"#));
+    assert!(!is_loss(r#"{"type":"int"}"#, r#"{ "type" : "int" }"#), "formatting makes no version");
+    assert!(is_loss(r#"{"type":"int"}"#, r#"{"type":"long"}"#));
 }
 
 #[test]
@@ -48,5 +49,6 @@ fn also_flag_warns_about_profiles_with_a_different_verdict() {
     let reported: Vec<&str> = ran.stdout.lines().filter(|line| line.contains("RegistriesDiffer")).collect();
     let next = "warning[RegistriesDiffer]: confluent-8.3 accepts this change under BACKWARD, and confluent-next would reject it (FIELD_MOVED_TO_EXISTING_ONEOF)";
     let redpanda = "warning[RegistriesDiffer]: redpanda-25 may give a different verdict: the PROTOBUF rules of redpanda-25 are not known; they are known for confluent-8.3, confluent-7.9, confluent-next";
-    assert_eq!((ran.code, reported), (0, vec![next, redpanda]));
+    // The merged oneofs lose one of their values.
+    assert_eq!((ran.code, reported), (1, vec![next, redpanda]));
 }

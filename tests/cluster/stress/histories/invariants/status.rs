@@ -160,7 +160,7 @@ impl Case<'_> {
         let is_explained = match reason {
             "InSync" => return self.in_sync(subject, latest),
             "EarlierVersion" => return self.earlier_version(subject, latest),
-            "Incompatible" | "RefusedByEngine" => return self.rejected(subject, latest),
+            "Incompatible" | "RefusedByEngine" | "LosesData" => return self.rejected(subject, latest),
             "BreaksConsumers" | "WaitingForConsumers" => {
                 self.schema_level(subject)?;
                 return consumers::explain_hold(subject, self.status, fleet);
@@ -235,8 +235,8 @@ impl Case<'_> {
         require!(levels.contains(&Some(reported)), "it reports the level {reported:?}, which is none of {levels:?}");
         let entries = latest.entries.clone().into_iter().chain(self.declared.entries()).collect();
         let candidate = Version { number: 0, text, referent: fleet.version_to_reference(subject), entries };
-        let violates =
-            levels.iter().flatten().any(|it| levels::violated(fleet.state, subject, &candidate, it).is_some());
+        let cause = if self.status.reason() == "LosesData" { levels::truncated } else { levels::violated };
+        let violates = levels.iter().flatten().any(|it| cause(fleet.state, subject, &candidate, it).is_some());
         require!(violates, "{candidate:?} passes {levels:?} after {latest:?}");
         Ok(())
     }
