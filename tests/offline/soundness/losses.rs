@@ -66,7 +66,8 @@ fn symbols(symbols: &str) -> String {
 
 /// What a reader of `new` makes of the only field of a record of `old`.
 fn read_avro(old: &str, new: &str, value: Value) -> Result<Value, String> {
-    let name = serde_json::from_str::<serde_json::Value>(old).unwrap()["name"].as_str().unwrap().to_owned();
+    let name =
+        serde_json::from_str::<serde_json::Value>(old).expect("JSON")["name"].as_str().expect("a name").to_owned();
     let [old, new] = [old, new].map(|field| Side::read(&text(avro(field))).expect("Avro"));
     match decoded(&new, &old, &written(&old, Value::Record(vec![(name, value)]))?)? {
         Value::Record(mut fields) => Ok(fields.remove(0).1),
@@ -185,7 +186,8 @@ fn proto(body: &str) -> String {
 
 /// Whether some generated message of `old` has other named values for a reader of `new`.
 fn misreads_proto(old: &str, new: &str) -> bool {
-    let [old, new] = [old, new].map(|text_of| declared(&compiled(&text(text_of.to_owned())).unwrap()).remove(0));
+    let [old, new] =
+        [old, new].map(|text_of| declared(&compiled(&text(text_of.to_owned())).expect("it compiles")).remove(0));
     let named = |message: &DynamicMessage| {
         let name = |field: &prost_reflect::FieldDescriptor, value: &prost_reflect::Value| {
             Some(field.kind().as_enum()?.get_value(value.as_enum_number()?)?.name().to_owned())

@@ -68,7 +68,7 @@ async fn an_upgrade_writes_nothing(#[case] name: &str, #[case] flavour: Flavour,
 
 /// The recorded reason, apart from what those releases only warned about: a dropped rule, and a pending loss.
 fn reason_today(old: &Value) -> &str {
-    let recorded = old["status"]["conditions"][0]["reason"].as_str().unwrap();
+    let recorded = old["status"]["conditions"][0]["reason"].as_str().expect("a reason");
     match recorded {
         "InSync" if old["spec"]["ruleSet"].is_object() => "NotHeld",
         "BreaksConsumers" if old["status"]["advice"][0]["code"] == "RenameWithoutAlias" => "LosesData",
@@ -123,12 +123,16 @@ async fn interrupted_override_of_an_earlier_release_ends_at_its_level() {
 /// Starts the operator on a fixture's registry and resources, and returns those resources.
 async fn upgrade<'w>(world: &'w World, fake: &Fake, name: &str, fixture: &str) -> (Stage<'w>, Vec<Value>) {
     world.kill_operator().await;
-    let recorded: Value = serde_json::from_str(&fixture.replace("http://registry", &fake.url())).unwrap();
-    for write in recorded["writes"].as_array().unwrap() {
-        assert_eq!(fake.behind(write[0].as_str().unwrap(), write[1].as_str().unwrap(), write[2].clone()).status, 200);
+    let recorded: Value = serde_json::from_str(&fixture.replace("http://registry", &fake.url())).expect("JSON");
+    for write in recorded["writes"].as_array().expect("writes") {
+        assert_eq!(
+            fake.behind(write[0].as_str().expect("a method"), write[1].as_str().expect("a path"), write[2].clone())
+                .status,
+            200
+        );
     }
     let stage = Stage::bare(world, &format!("upgrade-{name}"), &fake.url()).await;
-    let resources = recorded["resources"].as_array().unwrap().clone();
+    let resources = recorded["resources"].as_array().expect("resources").clone();
     for old in &resources {
         restore(&stage, old).await;
     }
