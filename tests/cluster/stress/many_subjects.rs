@@ -49,7 +49,8 @@ async fn two_hundred_proto_files_become_ready() {
     file(1, "  string note = 20;\n");
     it.expect(&format!("plan p {}", flags(&stage)), 3, "22 changed, 178 unchanged").await;
     it.write("p/many/m1.proto", it.read("p/many/m1.proto").replace("string id", "double id"));
-    it.expect(&format!("check p {}", flags(&stage)), 1, "p/many/m1.proto:5:3: error[FIELD_SCALAR_KIND_CHANGED]").await;
+    // Apicurio cannot check a text with references, so the loss is reported.
+    it.expect(&format!("check p {}", flags(&stage)), 1, "p/many/m1.proto:5:3: error[ValuesMayNotFit]").await;
     stage.end_without_vetting().await;
 }
 
