@@ -29,7 +29,7 @@ use crate::reconcile::consumer::impact_messages;
 use crate::reconcile::dry_run::one_shot::{self, Manifests, Planned, Predictions};
 use crate::reconcile::dry_run::prediction::{ExpectedAction, Prediction};
 use crate::reconcile::env::GivenPolicies;
-use crate::reconcile::schema::observed::Explained;
+use crate::reconcile::schema::Explained;
 use crate::reconcile::schema::report::advice::is_about_lookups;
 use crate::reconcile::schema::report::policies::is_own_code;
 use crate::reconcile::schema::{references_of, with_references};
