@@ -20,13 +20,12 @@ const KEYS_OF_FIELDS: [(&str, &str); 8] = [
 ];
 
 /// Replacements for the words that mean nothing without a cluster.
-const WITHOUT_OPERATOR: [(&str, &str); 8] = [
+const WITHOUT_OPERATOR: [(&str, &str); 7] = [
     ("set spec.auth on the SchemaRegistry", "give credentials, as --help describes"),
     ("the operator's check", "schema-registrar's own check"),
     ("the operator finds", "schema-registrar finds"),
     ("the operator cannot check", "schema-registrar cannot check"),
     ("to become Ready", "to be registered"),
-    ("to stay Ready meanwhile", "to pass meanwhile"),
     ("not checked; see Ready", "not checked"),
     ("; retrying", ""),
 ];

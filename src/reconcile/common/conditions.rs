@@ -9,6 +9,12 @@ use crate::schema::sanitize::{self, Limit};
 /// The maximum length of a condition's message, in bytes.
 pub(crate) const MAX_MESSAGE: usize = 1024;
 
+/// The limit on a Schema's message, without a line to paste. `explain` has the other remedies.
+pub(crate) const MAX_CAUSE_AND_REMEDY: usize = 300;
+
+/// A cause gets this much room even beside a long remedy, such as one with a piece of schema to paste.
+const MIN_CAUSE: usize = 150;
+
 /// The inputs from which Ready and the other conditions are built.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Verdict {
@@ -149,6 +155,11 @@ pub fn frozen(verdict: &Verdict, before: &[Condition], observed: Option<i64>, no
         condition.observed_generation = observed;
     }
     all
+}
+
+/// Joins a cause and the rest of its message. If they are too long, the cause is cut, because half a remedy is unsafe.
+pub fn brief(cause: &str, rest: &str) -> String {
+    one_line(cause, MAX_CAUSE_AND_REMEDY.saturating_sub(rest.len()).max(MIN_CAUSE)) + rest
 }
 
 /// Removes line breaks and invisible characters, and truncates to `limit` bytes.

@@ -1031,6 +1031,12 @@ fn assert_conditions_follow_flux_rules(plan: &Plan, status: &SchemaStatus) {
     let is_of_observed = |c: &Condition| c.observed_generation == status.observed_generation;
     assert!(status.conditions.iter().all(is_of_observed), "all of one generation");
     assert!(status.conditions.iter().all(|c| !c.message.is_empty() && !c.message.contains('\n')), "one line each");
+    for Condition { message, .. } in &status.conditions {
+        let lines_to_paste =
+            ["; to register it anyway", "; to print version", "; to see the plan", "; spec.override is for"];
+        let end = lines_to_paste.iter().filter_map(|start| message.find(start)).min().unwrap_or(message.len());
+        assert!(end <= 300, "{end} characters: {message}");
+    }
     assert_eq!(ready.status == "True", matches!(plan, Plan::InSync(_)), "ready only in sync");
     let needs_a_person = matches!(plan, Plan::Refused(_) | Plan::Blocked(_));
     assert_eq!(stalled, needs_a_person, "stalled whenever only a person can help");

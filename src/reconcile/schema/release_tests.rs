@@ -148,7 +148,6 @@ fn earlier_version_keeps_the_verdict_and_the_record_of_the_higher_version() {
 #[rstest]
 #[case::not_latest(given().history([A, B]).applied(B, 2).cannot_make_latest().observed(), "set spec.readyWhen: Registered", true)]
 #[case::rejected_revert(given().history([A, B]).applied(B, 2).rejected().observed(), "set spec.readyWhen: Registered", true)]
-#[case::drift(given().history([A, B]).applied(A, 1).observed(), "set spec.readyWhen: Registered", true)]
 #[case::it_would_not_help(given().history([A, B]).applied(B, 2).rejected().unreadable(), "readyWhen", false)]
 #[case::new_text(changed().rejected().observed(), "readyWhen", false)]
 #[case::edit_after_a_revert(reverted().accepted().spec(C).rejected().observed(), "version 2 was reverted in git", true)]

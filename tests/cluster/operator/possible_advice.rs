@@ -66,7 +66,7 @@ async fn advice_to_edit_the_spec_names_the_source_of_a_generated_manifest() {
 
     for (name, reason) in [("orders", "Drifted"), ("taken", "NotAdopted")] {
         let seen = stage.until_schema_is(name, "False", reason).await;
-        assert!(seen.message().contains("edit its schema file or registrar.yaml instead, and run generate"), "{seen}");
+        assert!(seen.message().contains("if this manifest is generated, edit its source"), "{seen}");
     }
     stage.end().await;
 }

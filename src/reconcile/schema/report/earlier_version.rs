@@ -6,9 +6,6 @@ use crate::reconcile::schema::plan::earlier_version::{LevelResult, level_result}
 use crate::reconcile::schema::{Blocked, Observed, Plan};
 use crate::reconcile::settings::LevelChange;
 
-/// The end of a message about drift, under `readyWhen: Latest`.
-pub const STAY_READY: &str = "; to stay Ready meanwhile, set spec.readyWhen: Registered";
-
 /// The message of Ready for an earlier version.
 pub fn accepted(observed: &Observed, names: &MessageNames) -> String {
     let MessageNames { registry, subject, latest, engine_level, .. } = names;
@@ -53,9 +50,9 @@ pub fn alternates(observed: &Observed, names: &MessageNames, version: i64) -> Op
     }
     let MessageNames { subject, latest, .. } = names;
     Some(format!(
-        "this schema is version {version} of subject {subject}, and version {latest} stays the latest, because the last \
-         three versions only repeat earlier ones; if two deployers apply this Schema, give them the same text; to make \
-         this text the latest once more, set the annotation {RECONCILE_ANNOTATION}"
+        "this schema is version {version} of subject {subject}; version {latest} stays the latest, because the last \
+         three versions only repeat earlier ones; give each deployer the same text, or set the annotation \
+         {RECONCILE_ANNOTATION} for one more version"
     ))
 }
 
@@ -72,7 +69,7 @@ pub fn revert_that_stays(observed: &Observed, plan: &Plan) -> Option<String> {
 }
 
 /// Names `readyWhen` at the end of a message, if that would accept the spec.
-pub fn offer(observed: &Observed) -> &'static str {
+fn offer(observed: &Observed) -> &'static str {
     let Some(found) = observed.earlier_match() else { return "" };
     let passes = found.is_readable_by_latest || observed.judged_level() == Some(Level::None);
     if passes && !observed.accepts_earlier_versions() && !observed.consumers.holds_change() {

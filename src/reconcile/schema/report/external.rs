@@ -3,11 +3,11 @@
 use super::names::MessageNames;
 use crate::api::{Adoption, DriftPolicy};
 use crate::compat::diff::listed;
-use crate::reconcile::common::conditions::{MAX_MESSAGE, one_line};
+use crate::reconcile::common::conditions::{MAX_MESSAGE, brief, one_line};
 use crate::reconcile::schema::adoption::{check_additive, rejected_by};
 use crate::reconcile::schema::contract::{ContractEntry, Difference};
 use crate::reconcile::schema::decision::RevertHindrance;
-use crate::reconcile::schema::{Blocked, InSync, Observed, Plan};
+use crate::reconcile::schema::{Blocked, Observed, Plan};
 use crate::schema::Version;
 
 /// Why a Schema may not write to a subject whose versions it did not register, without the remedy.
@@ -71,24 +71,12 @@ pub fn with_command(observed: &Observed, plan: &Plan, message: String) -> String
     }
 }
 
-/// Follows advice to edit the spec. A resource does not show whether `generate` wrote it, which would undo such an edit.
-pub fn note_on_generated(observed: &Observed, plan: &Plan) -> &'static str {
-    let advises_edit = matches!(
-        plan,
-        Plan::InSync(InSync::Drifted(_))
-            | Plan::Blocked(
-                Blocked::Drifted { .. }
-                    | Blocked::NotAdopted { .. }
-                    | Blocked::NotLatest { .. }
-                    | Blocked::OverwritesForeign { .. }
-            )
-    );
+/// A message whose remedy edits the spec. A resource does not show whether `generate` wrote it, which would undo that edit.
+fn advise_edit(observed: &Observed, cause: &str, remedy: &str) -> String {
     // `generate` never writes spec.schemaFrom.
-    if advises_edit && observed.inputs.config_map_version.is_none() {
-        "; if this manifest is generated, edit its schema file or registrar.yaml instead, and run generate"
-    } else {
-        ""
-    }
+    let may_be_generated = observed.inputs.config_map_version.is_none();
+    let note = if may_be_generated { "; if this manifest is generated, edit its source" } else { "" };
+    brief(cause, &format!("; {remedy}{note}"))
 }
 
 /// [`difference_of_latest`] in parentheses, or nothing.
@@ -121,7 +109,7 @@ pub fn not_adopted(observed: &Observed, names: &MessageNames) -> String {
         }
         None => "set adoption: IfAdditive to register it, unless the registry was rolled back".to_owned(),
     };
-    format!("{what}; {step}")
+    advise_edit(observed, &what, &step)
 }
 
 /// Why `adoption: IfAdditive` would not register the spec.
@@ -139,13 +127,13 @@ pub fn overwritten(observed: &Observed, MessageNames { subject, latest, .. }: &M
     let fields = fields_to_merge(observed);
     let what = if observed.has_only_earlier_version() {
         format!(
-            "this resource was created at an earlier version of subject {subject}, so version {latest} may be a \
-             reverted release or someone else's"
+            "this resource was created at an earlier version, so version {latest} of subject {subject} may be someone else's"
         )
     } else {
         format!("another client registered version {latest} of subject {subject}{own}")
     };
-    format!("{what}{lost}; merge its changes into {fields}, or set adoption: Update to overwrite them")
+    let remedy = format!("merge its changes into {fields}, or set adoption: Update to overwrite them");
+    advise_edit(observed, &format!("{what}{lost}"), &remedy)
 }
 
 /// The message for another client's version after the last applied one. `revert` says why it is not reverted.
@@ -158,35 +146,24 @@ pub fn drifted(
         observed.last_applied.as_ref().map(|applied| format!(" after version {}", applied.version)).unwrap_or_default();
     let what = format!(
         "another client registered version {latest} of subject {subject}{ours}{}{}",
-        how_latest_differs(observed),
-        own_edit_note(observed)
+        own_edit_note(observed),
+        how_latest_differs(observed)
     );
-    let can_revert = observed.reading().is_some_and(|reading| reading.can_make_latest);
-    let undo = if can_revert { "Revert to undo it if the level allows that, or to " } else { "" };
-    match revert {
-        RevertHindrance::NotAsked => {
-            format!(
-                "{what}; {} to adopt it, or set driftPolicy to {undo}Ignore to accept it",
-                how_to_copy(observed, "it")
-            )
+    let adopt = format!("{} to adopt it", how_to_copy(observed, "it"));
+    let remedy = match revert {
+        RevertHindrance::NotAsked => adopt,
+        RevertHindrance::CannotMakeLatest if observed.spec.is_key => {
+            format!("a revert would give the key yet another id, so {adopt}")
         }
-        RevertHindrance::CannotMakeLatest if observed.spec.is_key => format!(
-            "{what}, and a revert would give the key yet another id; {} to adopt it",
-            how_to_copy(observed, &format!("version {latest}"))
-        ),
-        RevertHindrance::CannotMakeLatest => format!(
-            "{what}, and registry {registry} cannot make an older version the latest again; {} to adopt it",
-            how_to_copy(observed, &format!("version {latest}"))
-        ),
-        RevertHindrance::Rejected => format!(
-            "{what}, and a level, a consumer or the registry's mode does not allow reverting it; {} to adopt it",
-            how_to_copy(observed, &format!("version {latest}"))
-        ),
-        RevertHindrance::TooOften => format!(
-            "{what}, and it was already reverted 3 times within an hour; stop that client, or set driftPolicy to \
-             Ignore to accept it"
-        ),
-    }
+        RevertHindrance::CannotMakeLatest => {
+            format!("registry {registry} cannot make an older version the latest again, so {adopt}")
+        }
+        RevertHindrance::Rejected => {
+            format!("a level, a consumer or the mode does not allow reverting it, so {adopt}")
+        }
+        RevertHindrance::TooOften => "it was already reverted 3 times within an hour, so stop that client".to_owned(),
+    };
+    advise_edit(observed, &what, &remedy)
 }
 
 /// The end of the message about a rejection that no edit has caused, but `driftPolicy: Revert`.
@@ -194,8 +171,7 @@ pub fn note_on_rejected_revert(observed: &Observed, MessageNames { latest, .. }:
     let is_revert = observed.spec.drift_policy == DriftPolicy::Revert && !observed.is_pending();
     (is_revert && observed.has_external_version()).then(|| {
         format!(
-            "; another client registered version {latest}, and driftPolicy: Revert cannot undo it; {} to adopt it, or \
-             set driftPolicy to Ignore",
+            "; another client registered version {latest}, and driftPolicy: Revert cannot undo it; {} to adopt it",
             how_to_copy(observed, "it")
         )
     })
@@ -206,17 +182,13 @@ pub fn not_latest(observed: &Observed, names: &MessageNames, spec_at: Version, c
     let MessageNames { registry, latest, .. } = names;
     let what = older_version(observed, names, spec_at);
     let put_latest = how_to_copy(observed, &format!("version {latest}"));
-    match observed.last_applied {
-        None => format!("{what}; a new resource never rolls a subject back, so {put_latest}"),
-        Some(_) if observed.spec.is_key => {
-            format!("{what}; a key would get another id as a new version, so {put_latest}")
-        }
-        Some(_) if can_make_latest => format!("{what}; another client registered both, so {put_latest}"),
-        Some(_) => format!(
-            "{what}; registry {registry} cannot make an older version the latest again, so {put_latest}, or a schema \
-             that differs from version {spec_at} in more than docs, aliases and enum defaults"
-        ),
-    }
+    let why = match observed.last_applied {
+        None => "a new resource never rolls a subject back".to_owned(),
+        Some(_) if observed.spec.is_key => "a key would get another id as a new version".to_owned(),
+        Some(_) if can_make_latest => "another client registered both".to_owned(),
+        Some(_) => format!("registry {registry} cannot make an older version the latest again"),
+    };
+    advise_edit(observed, &what, &format!("{why}, so {put_latest}"))
 }
 
 /// The message for a latest version that lacks declared rules.
@@ -328,6 +300,6 @@ fn own_edit_note(observed: &Observed) -> &'static str {
     let is_next = observed.latest().is_some_and(|latest| latest.version.number() == applied.version.number() + 1);
     // Generation 1 is the creation. Edits of a ConfigMap are not counted, so any number is possible.
     let had_two_edits = observed.generation > 2 || observed.inputs.config_map_version.is_some();
-    let aside = " (or it is this resource's own earlier edit, if the operator restarted then)";
+    let aside = " (or it is this resource's own earlier edit)";
     if is_next && had_two_edits { aside } else { "" }
 }

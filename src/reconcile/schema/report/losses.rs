@@ -3,12 +3,9 @@
 use super::verdicts::how_to_override;
 use crate::api::AdviceStatus;
 use crate::compat::advice::Loss;
-use crate::reconcile::common::conditions::MAX_MESSAGE;
+use crate::reconcile::common::conditions::{MAX_CAUSE_AND_REMEDY, MAX_MESSAGE, brief};
 use crate::reconcile::one_line;
 use crate::reconcile::schema::Observed;
-
-/// The limit on a message, without its line to paste.
-const MAX_CAUSE_AND_REMEDY: usize = 300;
 
 /// With more losses than this, one override is offered for all of them.
 pub const MAX_ACKNOWLEDGED: usize = 5;
@@ -22,9 +19,7 @@ pub fn rejection(observed: &Observed) -> String {
         0 => String::new(),
         count => format!(" (and {count} more in status.advice)"),
     };
-    let end = remedy.unwrap_or_default() + &more;
-    let cause = one_line(&format!("rejected: {}", first.message), MAX_CAUSE_AND_REMEDY - end.len());
-    format!("{cause}{end}{}", way_through(observed))
+    brief(&format!("rejected: {}", first.message), &(remedy.unwrap_or_default() + &more)) + &way_through(observed)
 }
 
 fn way_through(observed: &Observed) -> String {

@@ -19,10 +19,8 @@ const OBSERVE: &str = "management is Observe, nothing was written";
 
 /// The message of Ready.
 pub fn message(observed: &Observed, plan: &Plan) -> String {
-    let message = earlier_version::revert_that_stays(observed, plan).unwrap_or_else(|| {
-        let explanation = explanation(observed, plan) + external::note_on_generated(observed, plan);
-        external::with_command(observed, plan, explanation)
-    });
+    let message = earlier_version::revert_that_stays(observed, plan)
+        .unwrap_or_else(|| external::with_command(observed, plan, explanation(observed, plan)));
     match observed.provenance.deleted_in_use {
         // This comes first, because an event shows only the start of a long message.
         Some(version) => {
@@ -211,9 +209,7 @@ fn refused(observed: &Observed, names: &MessageNames, refused: &Refused) -> Stri
     let finding = by_engine(observed);
     let format = observed.spec.schema_type;
     match refused {
-        Refused::Incompatible { refusal, compared } => {
-            format!("rejected: {}", incompatible(observed, refusal, compared))
-        }
+        Refused::Incompatible { refusal, compared } => incompatible(observed, refusal, compared),
         Refused::ByEngine if !declarer.is_empty() => format!("rejected: {finding}; {declarer} requires {engine_level}"),
         Refused::ByEngine if observed.has_planned_level() => {
             format!("would be rejected: {finding}; the level would be set to {level} first ({OBSERVE})")
@@ -272,11 +268,10 @@ fn blocked(observed: &Observed, names: &MessageNames, blocked: &Blocked) -> Stri
         Blocked::Input(error) => error.to_string(),
         Blocked::RegistryTrouble(failure) => failure.message.clone(),
         Blocked::VersionMissing { applied } => version_missing(observed, names, *applied),
-        Blocked::Drifted { revert, .. } => external::drifted(observed, names, *revert) + earlier_version::STAY_READY,
+        Blocked::Drifted { revert, .. } => external::drifted(observed, names, *revert),
         Blocked::NotLatest { spec_at, can_make_latest, .. } => {
-            earlier_version::alternates(observed, names, spec_at.number()).unwrap_or_else(|| {
-                external::not_latest(observed, names, *spec_at, *can_make_latest) + earlier_version::offer(observed)
-            })
+            earlier_version::alternates(observed, names, spec_at.number())
+                .unwrap_or_else(|| external::not_latest(observed, names, *spec_at, *can_make_latest))
         }
         Blocked::ChangedSincePlan { .. } => {
             format!(
@@ -284,7 +279,7 @@ fn blocked(observed: &Observed, names: &MessageNames, blocked: &Blocked) -> Stri
             )
         }
         Blocked::NotAdopted { .. } => external::not_adopted(observed, names),
-        Blocked::OverwritesForeign { .. } => external::overwritten(observed, names) + earlier_version::offer(observed),
+        Blocked::OverwritesForeign { .. } => external::overwritten(observed, names),
         Blocked::RulesDropped => external::dropped_rules(observed, names),
         Blocked::ByPolicy => policies::rejection(observed),
         Blocked::BreaksConsumers | Blocked::UnevaluatedConsumers => {
@@ -332,14 +327,14 @@ fn version_missing(
         if observed.is_pending() && !is_earlier_version { "the earlier text of this resource" } else { "this schema" };
     const IF_ACCIDENT: &str = "if it was deleted by accident, set driftPolicy: Revert until it is registered again";
     let step = if !observed.is_applied_version_soft_deleted() {
-        "its id may be lost, so restore it before you revert or edit this schema; only if it was deleted permanently on \
-         purpose, revert or remove this schema in git, and give up the id as kubectl describe of the registry resource says"
+        "its id may be lost, so restore it before you revert or edit this schema; if it was deleted on purpose, see \
+         kubectl describe of the registry resource"
             .to_owned()
     } else if latest.is_empty() {
         format!("{IF_ACCIDENT}; if on purpose, correct this schema in git, or remove it")
     } else if is_earlier_version {
         let adopt = external::how_to_copy(observed, &format!("version {latest}"));
-        let revert = ", or set driftPolicy: Revert to register this schema after it, if the level allows that";
+        let revert = ", or set driftPolicy: Revert to register this schema after it";
         format!("{adopt}{}", if observed.has_applied_latest() { revert } else { " to adopt it, and then edit it" })
     } else if observed.latest().is_some_and(|latest| latest.version > applied) {
         // Registering this schema again would undo that version.

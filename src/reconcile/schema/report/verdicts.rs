@@ -4,6 +4,7 @@
 
 use super::names::MessageNames;
 use crate::api::Level;
+use crate::reconcile::common::conditions::{MAX_CAUSE_AND_REMEDY, brief};
 use crate::reconcile::consumer::impact::AffectedConsumer;
 use crate::reconcile::one_line;
 use crate::reconcile::schema::plan::earlier_version::{LevelResult, level_result};
@@ -126,22 +127,23 @@ pub fn how_to_override(observed: &Observed) -> String {
 /// The verdict in one line: the level, the versions, and the first violation with its hint.
 pub fn incompatible(observed: &Observed, rejection: &Rejection, compared: &[Version]) -> String {
     if let Some(reason) = rejection.logical_invalidity() {
-        return format!("{LOGICALLY_INVALID}: {reason}");
+        return brief(&format!("rejected: {LOGICALLY_INVALID}: {reason}"), "");
     }
     let level = MessageNames::of(observed).level;
     let against = against(compared);
     let violations = explained(observed, rejection);
-    let line = match violations.as_slice() {
+    let verdict = format!("rejected: not {level} compatible{against}");
+    match violations.as_slice() {
         // In this case, `explained` puts the registry's first violation before the engine's.
         [theirs, ours, ..] if has_estimate(observed) => {
             let hint = ours.hint.as_ref().map(|hint| format!("; {hint}")).unwrap_or_default();
-            format!("not {level} compatible{against}: {}; {}{hint}", one_line(&theirs.message, 250), ours.message)
+            let ours = one_line(&ours.message, MAX_CAUSE_AND_REMEDY / 2);
+            brief(&format!("{verdict}: {}", theirs.message), &format!("; {ours}{hint}"))
         }
-        [] if rejection.message.is_empty() => format!("not {level} compatible{against}; the registry gives no reason"),
-        [] => format!("not {level} compatible{against}: {}", rejection.message),
-        all => format!("not {level} compatible{against}{}", first_violation(all)),
-    };
-    one_line(&line, 700)
+        [] if rejection.message.is_empty() => format!("{verdict}; the registry gives no reason"),
+        [] => brief(&format!("{verdict}: {}", rejection.message), ""),
+        all => with_first_violation(&verdict, all),
+    }
 }
 
 /// Whether the operator has findings, but by rules that may not be this registry's.
@@ -213,8 +215,7 @@ pub fn engine_compared_versions(observed: &Observed) -> &[Version] {
 pub fn by_engine(observed: &Observed) -> String {
     let level = MessageNames::of(observed).engine_level;
     let against = against(engine_compared_versions(observed));
-    let violation = first_violation(engine_violations(observed));
-    one_line(&format!("not {level} compatible{against}{violation}"), 700)
+    with_first_violation(&format!("not {level} compatible{against}"), engine_violations(observed))
 }
 
 /// Reports that the registry decided alone, and the engine disagrees.
@@ -234,12 +235,12 @@ pub fn disagreement(observed: &Observed, plan: &Plan) -> Option<String> {
     }
 }
 
-/// The first violation with its hint, and the number of others.
-fn first_violation(all: &[Explained]) -> String {
-    let Some(first) = all.first() else { return String::new() };
+/// Adds the first violation with its hint, and the number of others. `status.compatibility` has them in full.
+fn with_first_violation(verdict: &str, all: &[Explained]) -> String {
+    let Some(first) = all.first() else { return verdict.to_owned() };
     let hint = first.hint.as_ref().map(|hint| format!("; {hint}")).unwrap_or_default();
     let more = if all.len() > 1 { format!(" (and {} more)", all.len() - 1) } else { String::new() };
-    format!(": {}{hint}{more}", first.message)
+    brief(&format!("{verdict}: {}", first.message), &format!("{hint}{more}"))
 }
 
 /// Several versions are not named, because the schema may be compatible with some. Each violation names its own.
