@@ -69,7 +69,8 @@ impl<'a> VersionComparison<'a> {
         self.past.gap.clone().map_or(Ok(Vec::new()), Err)
     }
 
-    /// All advice on the change. `level` adds the advice about its forward direction.
+    /// All advice on the change. `level` adds the advice about its forward direction, and a transitive one the losses
+    /// since older versions.
     pub fn advice(&self, level: Option<Level>, scope: &PolicyScope) -> Result<Vec<(Code, Problem)>, String> {
         let codes: HashSet<_> = scope.fail_on_codes().collect();
         let adviser =
@@ -81,6 +82,10 @@ impl<'a> VersionComparison<'a> {
         };
         for rival in &self.past.rivals {
             add_new(&mut all, self.advice_since(rival, adviser)?.into_iter());
+        }
+        for older in self.past.older.iter().filter(|_| level.is_some_and(Level::is_transitive)) {
+            let found = self.advice_since(older, adviser)?;
+            add_new(&mut all, found.into_iter().filter(|advice| advice.misread.is_some()));
         }
         let has_numbers = self.candidate.schema_type == SchemaType::Protobuf;
         for older in self.past.older.iter().filter(|_| has_numbers && codes.contains(&Code::NumberReused)) {

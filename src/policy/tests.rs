@@ -278,6 +278,15 @@ fn number_of_an_older_version_is_not_reused(#[case] field: &str, #[case] count: 
     assert_eq!(paths(json!({"failOn": ["NumberReused"]}), &message(field), &past).len(), count);
 }
 
+#[rstest]
+#[case::transitive("BACKWARD_TRANSITIVE", 1)]
+#[case::latest_only("BACKWARD", 0)]
+fn loss_since_an_older_version_counts_at_a_transitive_level(#[case] level: &str, #[case] count: usize) {
+    let past = history(named(&["id"]), named(&["id", "user_id"]));
+    let policy = json!({"minimumLevel": level, "failOn": ["RenameWithoutAlias"]});
+    assert_eq!(paths(policy, &named(&["id", "userId"]), &past).len(), count);
+}
+
 #[test]
 fn advice_beyond_the_limit_is_not_passed() {
     let message = |prefix: &str, count| {
