@@ -9,6 +9,5 @@ registryRef: {kind: ClusterSchemaRegistry, name: main}
 subject: "{default}"
 rules:
   - {files: "schemas/Receipt.avsc", subject: "shop.receipts-value"}
-readyWhen: Registered
 adoption: IfAdditive
-failOn: [StaleOutput, NotDeployed, SubjectChanged, InvalidElsewhere, BreaksRevertedVersion, NumberReused]
+failOn: [StaleOutput, NotDeployed, SubjectChanged, InvalidElsewhere, BreaksRevertedVersion]

@@ -113,7 +113,7 @@ pub enum Reason {
     NoPods,
     /// The consumer's pods cannot be listed.
     PodsUnknown,
-    /// The spec is a live version that is not the latest (`readyWhen: Registered`).
+    /// The spec is a live version that is not the latest.
     EarlierVersion,
 }
 

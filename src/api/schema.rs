@@ -116,9 +116,8 @@ pub struct SchemaSpec {
     #[serde(default)]
     pub drift_policy: DriftPolicy,
 
-    /// When the Schema is Ready. Latest (default): while this schema is the latest version. Registered: also while it is
-    /// an earlier version, as after a git revert or another client's version. Use Registered for a Schema that is
-    /// deployed with its producer.
+    /// When the Schema is Ready. Unset: while this schema is the latest version, or an earlier one as after a git revert.
+    /// Registered: also after another client has registered a newer version. Latest: only while it is the latest.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ready_when: Option<ReadyWhen>,
 
@@ -192,14 +191,21 @@ pub enum DriftPolicy {
 }
 
 /// What the registry must have for a Schema to be Ready.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(transform = crate::api::vocabulary::leave_the_description_to_the_field)]
 pub enum ReadyWhen {
     /// The schema is the latest version.
-    #[default]
     Latest,
     /// The schema is any live version.
     Registered,
+}
+
+impl ReadyWhen {
+    /// Whether a Schema with this setting may be Ready at a version that is not the latest. A key always may, because
+    /// it would get another id as a new version.
+    pub(crate) fn accepts_earlier_versions(setting: Option<ReadyWhen>, is_key: bool) -> bool {
+        setting != Some(ReadyWhen::Latest) || is_key
+    }
 }
 
 /// The observed state of the subject, and the verdict on the schema.
@@ -268,7 +274,7 @@ pub struct SchemaStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_applied: Option<LastApplied>,
 
-    /// The earlier version that readyWhen: Registered accepted. It is the one that schema-registrar lookup returns,
+    /// The earlier version at which the Schema is Ready. It is the one that schema-registrar lookup returns,
     /// and is kept while a later edit is not registered.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub earlier_version: Option<EarlierVersion>,

@@ -605,13 +605,13 @@ other_findings! {
         reporter: CommandLine, audience: Author,
         remedy: "follow the message. To stop such a run before it writes, add `--fail-on ReleaseSkipped`",
     }
-    /// With [`readyWhen: Registered`](schema.md#earlier-versions), the text is an earlier version that does not become
+    /// The text is an [earlier version](schema.md#earlier-versions) that does not become
     /// the latest. Without a registry, git history must show that it passed its level.
     EARLIER_VERSION = "EarlierVersion" {
         reporter: CommandLine, audience: Author,
         remedy: "keep the next edit compatible with the latest version",
     }
-    /// With `readyWhen: Registered`, the change passes the base, but breaks a text that was reverted. Its data may
+    /// The change passes the base, but breaks a text that was reverted. Its data may
     /// exist, and it may still be the registry's latest version.
     BREAKS_REVERTED_VERSION = "BreaksRevertedVersion" {
         reporter: CommandLine, audience: Author,

@@ -5,7 +5,6 @@ metadata:
   name: shop.receipts-value
 spec:
   adoption: IfAdditive
-  readyWhen: Registered
   registryRef:
     kind: ClusterSchemaRegistry
     name: main

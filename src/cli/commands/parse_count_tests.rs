@@ -122,8 +122,8 @@ fn counts_of_unedited(counts: &Counts, format: Format) -> [usize; 2] {
 }
 
 #[rstest]
-#[case::no_question("", 0)]
-#[case::is_it_a_revert("readyWhen: Registered", 1)]
+#[case::no_question("readyWhen: Latest", 0)]
+#[case::is_it_a_revert("", 1)]
 fn check_parses_an_old_text_only_if_a_question_needs_it(
     #[case] settings: &str,
     #[case] expected: usize,

@@ -1,4 +1,4 @@
-//! Finds reverts in the git history of a Schema with `readyWhen: Registered`.
+//! Finds reverts in the git history of a Schema.
 //!
 //! A reverted version stays in the registry, and may stay its latest one.
 

@@ -38,6 +38,11 @@ pub struct Record {
 }
 
 impl Record {
+    /// Whether the registered version is from a hotfix, which the current text would undo without being a revert.
+    fn is_unmerged(&self, placed: &PlacedSchema, earlier: &EarlierRuns<'_>) -> Result<bool, CommandError> {
+        Ok(self.is_on_side_branch && !self.allows_rollback(placed, earlier)?)
+    }
+
     /// Whether history has the current text before the registered one too, so that registering it again is a revert.
     pub fn allows_rollback(&self, placed: &PlacedSchema, earlier: &EarlierRuns<'_>) -> Result<bool, CommandError> {
         let Some(current) = placed.snapshot() else { return Ok(false) };
@@ -70,6 +75,17 @@ pub struct Ownership {
     pub foreign: HashSet<ObjectKey>,
     /// One for each Schema that drops a part of a version from another branch.
     pub warnings: Vec<(ObjectKey, String)>,
+}
+
+impl Ownership {
+    /// Whether git history does not lead to the latest version of a Schema's subject.
+    pub fn is_drifted(&self, placed: &PlacedSchema, earlier: &EarlierRuns<'_>) -> Result<bool, CommandError> {
+        let key = &placed.resource.key;
+        match self.records.get(key) {
+            Some(record) => record.is_unmerged(placed, earlier),
+            None => Ok(self.foreign.contains(key) && !self.outdated.contains(key)),
+        }
+    }
 }
 
 pub struct OwnershipSearch<'a> {
@@ -163,6 +179,8 @@ impl OwnershipSearch<'_> {
     ) -> Result<Vec<InSync<'a>>, CommandError> {
         let mut open = schemas.to_vec();
         let mut references = HashMap::new();
+        // The status at the newest of the newer texts that is an earlier version in the registry.
+        let mut reverts: HashMap<_, SchemaStatus> = HashMap::new();
         let mut found = Vec::new();
         for age in 0..MAX_EARLIER_VERSIONS {
             if open.is_empty() {
@@ -184,7 +202,17 @@ impl OwnershipSearch<'_> {
             for (placed, mut versions) in unmatched {
                 versions.truncate(age + 1);
                 match statuses.remove(&placed.resource.key) {
-                    Some(status) => found.push(InSync { placed, versions, status }),
+                    Some(status) if status.earlier_version.is_some() => {
+                        reverts.entry(placed.resource.id).or_insert(status);
+                        open.push(placed);
+                    }
+                    Some(mut status) => {
+                        if let Some(revert) = reverts.remove(&placed.resource.id) {
+                            status.earlier_version = revert.earlier_version;
+                            status.earlier_schema = revert.earlier_schema;
+                        }
+                        found.push(InSync { placed, versions, status });
+                    }
                     None => open.push(placed),
                 }
             }
@@ -262,7 +290,7 @@ fn earlier_schema(current: &PlacedSchema, earlier: &Version, registered: &[Store
         references: references.collect::<Option<_>>()?,
         metadata: old.metadata.clone(),
         rule_set: old.rule_set.clone(),
-        // With these settings, the plan is "unchanged" only if this version is the subject's latest.
+        // With these settings, the plan is "unchanged" only if this version is the subject's latest, or an earlier one.
         compatibility: None,
         breaking_change: None,
         adoption: Adoption::IfLatest,

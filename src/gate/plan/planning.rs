@@ -7,7 +7,7 @@ use std::collections::HashSet;
 
 use super::ownership::{Ownership, OwnershipSearch};
 use super::permissions::Permissions;
-use crate::api::{Adoption, DriftPolicy, ManagedKind, Reason, Schema};
+use crate::api::{Adoption, DriftPolicy, ManagedKind, ReadyWhen, Reason, Schema};
 use crate::gate::history::applied::EarlierRuns;
 use crate::gate::history::returns::has_contract;
 use crate::gate::remote::RegistryConnection;
@@ -135,8 +135,18 @@ impl Planner<'_> {
         edited: &[&PlacedSchema],
         ownership: &Ownership,
     ) -> Result<Planned, CommandError> {
+        let mut drifted = HashSet::new();
+        for placed in edited {
+            if ownership.is_drifted(placed, self.earlier)? {
+                drifted.insert(&placed.resource.key);
+            }
+        }
         for schema in &mut manifests.schemas {
             let key = key_of(schema);
+            // Without a status, drift would look like a revert.
+            if drifted.contains(&key) {
+                schema.spec.ready_when.get_or_insert(ReadyWhen::Latest);
+            }
             if let Some(record) = ownership.records.get(&key) {
                 schema.status = Some(record.status.clone());
             }

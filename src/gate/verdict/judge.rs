@@ -340,7 +340,8 @@ impl<'a> Judge<'a> {
         let of_schema = |resource: &Rc<Resource>| {
             let placed = self.placed_schema(resource)?;
             let past = self.past_of(resource)?;
-            self.may_involve_revert(placed, past).then(|| (resource.key.clone(), (placed, past)))
+            let review = SchemaReview::new(placed, past, self.assumptions).filter(|_| !past.versions().is_empty())?;
+            review.accepts_earlier_versions().then(|| (resource.key.clone(), (placed, past)))
         };
         catalog.of_kind("Schema").filter_map(of_schema).collect()
     }

@@ -52,7 +52,7 @@ pub struct BaseResources<'a> {
     pub base: &'a Base,
     pub catalog: &'a Catalog,
     pub checked: &'a CheckedResources,
-    /// The changed Schemas whose text in the base may be a revert.
+    /// The Schemas whose text in the base may be a revert.
     pub possible_reverts: HashMap<ObjectKey, (&'a PlacedSchema, &'a SchemaPast)>,
 }
 

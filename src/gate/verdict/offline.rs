@@ -178,8 +178,17 @@ impl<'a> SchemaReview<'a> {
 
     /// Whether git history may show that this change is a revert, or follows one.
     pub fn may_involve_revert(&self) -> bool {
+        self.accepts_earlier_versions() && !self.is_unchanged()
+    }
+
+    pub fn accepts_earlier_versions(&self) -> bool {
         let is_key = is_key(self.schema, &self.snapshot.stored.subject);
-        (self.schema.spec.ready_when == Some(ReadyWhen::Registered) || is_key) && !self.is_unchanged()
+        ReadyWhen::accepts_earlier_versions(self.schema.spec.ready_when, is_key)
+    }
+
+    /// Whether an earlier commit had this text.
+    fn is_in_history(&self) -> bool {
+        self.earlier_versions().iter().any(|old| is_same_version(&old.snapshot, &self.snapshot))
     }
 
     /// Whether the change adds a Protobuf number, which an earlier version may have used for something else.
@@ -205,8 +214,11 @@ impl<'a> SchemaReview<'a> {
     /// Like [`losses_after`](Self::losses_after) for the texts in git history, not all of which were registered.
     fn losses(&self, evaluation: &Evaluation) -> Vec<Loss> {
         let open = self.losses_after(&[], evaluation);
-        let is_in_history = || self.earlier_versions().iter().any(|old| is_same_version(&old.snapshot, &self.snapshot));
-        if !open.is_empty() && is_in_history() && self.replay_history().has(&self.snapshot) { Vec::new() } else { open }
+        if !open.is_empty() && self.is_in_history() && self.replay_history().has(&self.snapshot) {
+            Vec::new()
+        } else {
+            open
+        }
     }
 
     /// Whether this changes the one text that the base has for its subject, at a level that can reject a text.
@@ -337,7 +349,8 @@ impl<'a> SchemaReview<'a> {
     /// Returns whether the text is valid, and otherwise rejects it.
     fn validate(&self, has_all_references: bool, entry: &mut Change) -> bool {
         let PlacedSchema { catalog, resource, .. } = self.placed;
-        let Assumptions { profile, may_be_registered, .. } = self.assumptions;
+        let profile = self.assumptions.profile;
+        let may_be_registered = self.assumptions.may_be_registered || self.is_in_history();
         let invalid = invalid::find_first_error(&self.snapshot, profile, has_all_references)
             .or_else(|| (!may_be_registered).then(|| invalid::find_unusable(&self.snapshot, has_all_references))?);
         let Some(invalid) = invalid else { return true };
@@ -366,12 +379,11 @@ impl<'a> SchemaReview<'a> {
     /// Replays git history, if the change is a revert, or passes although it conflicts with a reverted text.
     fn accepted_texts(&self, answer: Answer) -> Option<AcceptedTexts> {
         let history = self.earlier_versions();
-        let is_revert = || history.iter().any(|earlier| is_same_version(&earlier.snapshot, &self.snapshot));
         let conflicts_with = |undone: &Version| {
             matches!(self.compatibility_with(std::slice::from_ref(undone), None), Compatibility::Incompatible { .. })
         };
         let is_needed = || {
-            is_revert()
+            self.is_in_history()
                 || (answer == Answer::Compatible && reverts::undone_versions(history).iter().any(conflicts_with))
         };
         (self.may_involve_revert() && is_needed()).then(|| self.replay_history())

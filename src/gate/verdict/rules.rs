@@ -16,7 +16,7 @@ pub struct Facts<'a> {
     /// A reference whose text only the registry has.
     pub external_reference: Option<&'a str>,
     pub permission: OverrideEffect,
-    /// Whether `readyWhen: Registered` accepts the text as an earlier version.
+    /// Whether the text is accepted as an earlier version.
     pub is_accepted_revert: bool,
     /// Whether it has a loss that is not acknowledged.
     pub loses_data: bool,

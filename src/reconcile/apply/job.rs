@@ -239,7 +239,7 @@ impl Job<Schema, SchemaState> {
     }
 }
 
-/// With `readyWhen: Registered`, a revert is Ready even if its write has failed. But the plan has promised that write.
+/// A revert is Ready even if its write has failed. But the plan has promised that write.
 fn expect_no_failed_rollback(SchemaOutcome { observed, plan, .. }: &SchemaOutcome) -> Result<()> {
     if *plan != Plan::InSync(InSync::EarlierVersion) {
         return Ok(());

@@ -53,7 +53,7 @@ pub enum InSync {
     JavaVariant,
     /// `readyWhen: Registered`: another client registered a newer version, which is reported.
     Drifted(RevertHindrance),
-    /// `readyWhen: Registered`: the spec is an earlier version, which does not become the latest.
+    /// The spec is an earlier version, which does not become the latest.
     EarlierVersion,
 }
 

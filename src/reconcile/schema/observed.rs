@@ -418,7 +418,7 @@ pub struct Spec {
     pub fingerprint: Result<Fingerprint, TextError>,
     pub adoption: Adoption,
     pub drift_policy: DriftPolicy,
-    pub ready_when: ReadyWhen,
+    pub ready_when: Option<ReadyWhen>,
     /// Whether it describes record keys. Their id is part of each key, so it must not change needlessly.
     pub is_key: bool,
 }
@@ -789,7 +789,7 @@ impl Observed {
 
     /// Whether the spec may be Ready at a version that is not the latest.
     pub(crate) fn accepts_earlier_versions(&self) -> bool {
-        self.spec.ready_when == ReadyWhen::Registered || self.spec.is_key
+        ReadyWhen::accepts_earlier_versions(self.spec.ready_when, self.spec.is_key)
     }
 
     /// Whether the spec has the latest version's text, and references a Schema that is at an earlier version.

@@ -319,7 +319,7 @@ fn drifted(observed: &Observed) -> Option<Plan> {
     if is_java_variant {
         return Some(Plan::InSync(InSync::JavaVariant));
     }
-    let stays_ready = observed.spec.ready_when == ReadyWhen::Registered;
+    let stays_ready = observed.spec.ready_when == Some(ReadyWhen::Registered);
     let obstacle = match observed.spec.drift_policy {
         DriftPolicy::Ignore => return Some(Plan::InSync(InSync::Superseded)),
         DriftPolicy::Report => RevertHindrance::NotAsked,
@@ -353,7 +353,7 @@ fn type_clash(observed: &Observed) -> Option<Plan> {
     observed.inputs.type_clash.map(|other| Plan::Refused(Refused::TypeClash(other)))
 }
 
-/// The spec is a key's or has `readyWhen: Registered`, and is a live version that is not the latest.
+/// The spec is a live version that is not the latest.
 fn accepts_earlier_version(observed: &Observed) -> Option<Plan> {
     let earlier = observed.earlier_match()?;
     if !observed.accepts_earlier_versions() {
@@ -362,6 +362,10 @@ fn accepts_earlier_version(observed: &Observed) -> Option<Plan> {
     // It becomes the latest version only through an edit, and no sooner than the referenced schema does, whose manifest
     // may be outdated.
     let is_settled = observed.spec.fingerprint.as_ref().is_ok_and(|spec| observed.provenance.settled_as.contains(spec));
+    if is_drifted_at_earlier_version(observed) {
+        let drifted = Blocked::Drifted { latest: observed.latest()?.version, revert: RevertHindrance::NotAsked };
+        return (is_settled || observed.spec.is_key).then_some(Plan::Blocked(drifted));
+    }
     let is_requested = observed.provenance.alternation == Some(Alternation::Permitted);
     let promotion = if (is_settled && !is_requested) || observed.spec.is_key || observed.only_follows_earlier_version()
     {
@@ -370,6 +374,13 @@ fn accepts_earlier_version(observed: &Observed) -> Option<Plan> {
         plan_edit(observed).1
     };
     earlier_version::plan(observed, earlier.version, promotion)
+}
+
+/// Whether another client's version follows those of a reverted Schema. A revert must not hide that.
+fn is_drifted_at_earlier_version(observed: &Observed) -> bool {
+    let accepts_drift =
+        observed.spec.ready_when == Some(ReadyWhen::Registered) || observed.spec.drift_policy == DriftPolicy::Ignore;
+    !accepts_drift && observed.has_external_version() && !observed.has_only_earlier_version()
 }
 
 /// A new resource whose spec is an older version, or not in the history: stale YAML never moves a subject backwards.

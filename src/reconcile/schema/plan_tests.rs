@@ -82,7 +82,7 @@ fn given() -> Scenario {
         fingerprint: Ok(A.fingerprint()),
         adoption: Adoption::IfLatest,
         drift_policy: DriftPolicy::Report,
-        ready_when: ReadyWhen::Latest,
+        ready_when: Some(ReadyWhen::Latest),
         is_key: false,
     };
     let observed = Observed {

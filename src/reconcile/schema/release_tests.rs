@@ -12,7 +12,11 @@ const VERSION_1: EarlierVersion = EarlierVersion { version: 1, id: 100 };
 
 impl Scenario {
     fn ready_when_registered(self) -> Self {
-        self.with(|observed| observed.spec.ready_when = ReadyWhen::Registered)
+        self.with(|observed| observed.spec.ready_when = Some(ReadyWhen::Registered))
+    }
+
+    fn without_ready_when(self) -> Self {
+        self.with(|observed| observed.spec.ready_when = None)
     }
 
     fn rejected(self) -> Self {
@@ -46,7 +50,7 @@ impl Scenario {
 
 /// B was released, and its commit is reverted.
 fn reverted() -> Scenario {
-    given().history([A, B]).applied(B, 2).ready_when_registered()
+    given().history([A, B]).applied(B, 2).without_ready_when()
 }
 
 /// The same on a registry that cannot promote a version. Its check has passed.
@@ -61,6 +65,15 @@ fn drift() -> Scenario {
 
 fn ready_and_drifted(revert: RevertHindrance) -> Plan {
     Plan::InSync(InSync::Drifted(revert))
+}
+
+fn drifted_at_3() -> Plan {
+    blocked(Blocked::Drifted { latest: v(3), revert: RevertHindrance::NotAsked })
+}
+
+/// The spec has not been edited since it was accepted.
+fn settled(observed: &mut Observed) {
+    observed.provenance.settled_as = vec![A.fingerprint()];
 }
 
 fn overridden(observed: &mut Observed) {
@@ -87,10 +100,14 @@ fn overridden(observed: &mut Observed) {
 #[case::consumer_may_be_in_the_same_apply(reverted_in_place().with(passes_some_levels), GRACE)]
 #[case::blocking_policy(reverted_in_place().violating(Enforcement::Block), BY_POLICY)]
 #[case::level_is_reverted_too(reverted_in_place().with(level_due(Level::Full)), Plan::SetLevel(Level::Full))]
-#[case::another_client_came_after(reverted_in_place().history([A, B, C]), EARLIER)]
-#[case::new_resource(given().history([A, B]).ready_when_registered().answer(Answer::WouldTake), EARLIER)]
-#[case::new_resource_writes_no_level(given().history([A, B]).ready_when_registered().answer(Answer::WouldTake).with(level_due(Level::None)), EARLIER)]
-#[case::new_text_of_a_new_resource(given().history([B, C]).ready_when_registered(), unadopted())]
+#[case::another_client_came_after(reverted_in_place().history([A, B, C]).ready_when_registered(), EARLIER)]
+#[case::revert_does_not_hide_drift(reverted_in_place().history([A, B, C]), not_latest(1, 3, false))]
+#[case::drift_after_a_revert(reverted_in_place().history([A, B, C]).accepted().with(settled), drifted_at_3())]
+#[case::ignored_drift_after_a_revert(reverted_in_place().history([A, B, C]).drift(DriftPolicy::Ignore), EARLIER)]
+#[case::drift_is_not_ready_by_default(given().history([A, B, C]).applied(A, 1).without_ready_when(), drifted_at_3())]
+#[case::new_resource(given().history([A, B]).without_ready_when().answer(Answer::WouldTake), EARLIER)]
+#[case::new_resource_writes_no_level(given().history([A, B]).without_ready_when().answer(Answer::WouldTake).with(level_due(Level::None)), EARLIER)]
+#[case::new_text_of_a_new_resource(given().history([B, C]).without_ready_when(), unadopted())]
 #[case::later_consumer_stalls_nothing(reverted_in_place().accepted().breaking(Enforcement::Block), EARLIER)]
 #[case::later_policy_stalls_nothing(reverted().rejected().accepted().violating(Enforcement::Block), EARLIER)]
 #[case::outage_changes_nothing(reverted().accepted().registry(unavailable(true)), Plan::Keep)]

@@ -43,7 +43,7 @@ async fn schema_stays_in_sync_when_the_registry_rewrites_a_referenced_type_name(
     stage.delete("Schema", "delivery").await;
     fields["adoption"] = json!("Update");
     stage.apply_schema("delivery", &texts[0], fields.clone()).await;
-    stage.until_schema_is("delivery", "False", "NotLatest").await;
+    stage.until_schema_is("delivery", "True", "EarlierVersion").await;
     stage.apply_schema("delivery", &texts[1], fields.clone()).await;
     stage.until_version("delivery", 2).await;
     assert_eq!(stage.writes().await, 3);
@@ -93,7 +93,7 @@ async fn metadata_edits_of_a_rewritten_schema_are_written_once() {
     fields["adoption"] = json!("Update");
     stage.apply_schema("delivery", &old, fields).await;
 
-    stage.until_schema_is("delivery", "False", "NotLatest").await;
+    stage.until_schema_is("delivery", "True", "EarlierVersion").await;
     assert_eq!(stage.writes().await, 5);
     stage.end_without_vetting().await;
 }

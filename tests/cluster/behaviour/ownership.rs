@@ -115,7 +115,7 @@ async fn new_resource_with_an_older_version_does_not_roll_the_subject_back() {
     let stale = stage.schema("orders", V1);
     for adoption in ["IfLatest", "Update"] {
         stage.apply(&stale).await;
-        stage.patch("Schema", "orders", json!({"spec": {"adoption": adoption}})).await;
+        stage.patch("Schema", "orders", json!({"spec": {"adoption": adoption, "readyWhen": "Latest"}})).await;
         let orders = stage.until_schema_is("orders", "False", "NotLatest").await;
         assert!(orders.is("Stalled"), "{orders}");
         assert!(

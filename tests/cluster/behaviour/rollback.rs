@@ -23,8 +23,8 @@ async fn rollback_adds_a_version_or_is_reported_as_unsupported() {
         assert_eq!(stage.registry.versions(&stage.subject("orders")).await, [1, 2, 3]);
         assert_eq!(stage.writes().await, 3);
     } else {
-        let orders = stage.until_schema_is("orders", "False", "NotLatest").await;
-        assert!(orders.is("Stalled") && orders.message().contains(CANNOT), "{orders}");
+        let orders = stage.until_schema_is("orders", "True", "EarlierVersion").await;
+        assert!(orders.message().contains(CANNOT), "{orders}");
         assert_eq!(stage.registry.versions(&stage.subject("orders")).await, [1, 2]);
     }
     stage.end().await;

@@ -1,9 +1,7 @@
 //! Two deployers that apply one Schema with different texts do not add versions without end.
 
-use rstest::rstest;
 use serde_json::json;
 use test_support::fake::{Fake, Flavour};
-use test_support::harness::Preset;
 use test_support::harness::workspace::record;
 
 use crate::fixture::judge::engine;
@@ -17,10 +15,10 @@ fn money(turn: i64) -> String {
 }
 
 /// `money` has had five versions of two texts, and `orders` has followed each.
-async fn alternate<'a>(world: &'a World, name: &str, preset: Preset) -> (Stage<'a>, Fake) {
+async fn alternate<'a>(world: &'a World, name: &str) -> (Stage<'a>, Fake) {
     let fake = Fake::start(Flavour::Confluent).await;
     fake.judge(engine(Flavour::Confluent));
-    let stage = Stage::bare(world, &format!("{name}-{preset:?}").to_lowercase(), &fake.url()).await.with_preset(preset);
+    let stage = Stage::bare(world, name, &fake.url()).await;
     stage.connect_and_wait(json!({"driftCheckSeconds": 5})).await;
     let references = json!([{"name": "Money", "schemaRef": {"name": "money"}, "follow": "Always"}]);
     stage.apply_schema("orders", &record("Order", "total:Money"), json!({"references": references})).await;
@@ -34,18 +32,13 @@ async fn alternate<'a>(world: &'a World, name: &str, preset: Preset) -> (Stage<'
 async fn until_stopped(stage: &Stage<'_>, turn: i64) {
     stage.apply(&stage.schema("money", &money(turn))).await;
     let stopped = stage.until_decided("Schema", "money").await;
-    let expected =
-        if stage.preset == Preset::Recommended { ("True", "EarlierVersion") } else { ("False", "NotLatest") };
-    assert_eq!((stopped.state("Ready"), stopped.reason()), expected, "{stopped}");
+    assert_eq!((stopped.state("Ready"), stopped.reason()), ("True", "EarlierVersion"), "{stopped}");
     assert!(stopped.message().contains(CAUSE) && stopped.message().contains("reconcile-requested-at"), "{stopped}");
 }
 
-#[rstest]
 #[tokio::test]
-async fn sixth_turn_writes_nothing_and_a_new_text_is_registered(
-    #[values(Preset::Defaults, Preset::Recommended)] preset: Preset,
-) {
-    let (stage, fake) = alternate(shared().await, "turns", preset).await;
+async fn sixth_turn_writes_nothing_and_a_new_text_is_registered() {
+    let (stage, fake) = alternate(shared().await, "turns").await;
     fake.clear_log();
 
     for _ in 0..3 {
@@ -66,13 +59,10 @@ async fn sixth_turn_writes_nothing_and_a_new_text_is_registered(
     stage.end().await;
 }
 
-#[rstest]
 #[tokio::test]
-async fn requested_reconcile_permits_one_more_version_and_a_restart_none(
-    #[values(Preset::Defaults, Preset::Recommended)] preset: Preset,
-) {
-    let world = World::lease(&format!("request-{preset:?}").to_lowercase()).await;
-    let (stage, _fake) = alternate(&world, "request", preset).await;
+async fn requested_reconcile_permits_one_more_version_and_a_restart_none() {
+    let world = World::lease("request").await;
+    let (stage, _fake) = alternate(&world, "request").await;
     until_stopped(&stage, 2).await;
     stage.kubectl("annotate rschema money schemaregistrar.dev/reconcile-requested-at=now").await;
     stage.until_version("money", 6).await;

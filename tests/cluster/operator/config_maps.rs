@@ -27,13 +27,25 @@ async fn schema_follows_edits_of_its_config_map() {
     stage.apply_config_map("schemas", json!({"orders": WITH_COUPON})).await;
     stage.until_version("orders", 2).await;
     stage.apply_config_map("schemas", json!({"orders": V1})).await;
-    stage.until_schema_is("orders", "False", "NotLatest").await;
+    stage.until_schema_is("orders", "True", "EarlierVersion").await;
     stage.kubectl("delete configmap schemas").await;
     stage.until_schema_is("orders", "False", "ConfigMapNotFound").await;
 
     // The same text inline is the same schema.
     stage.apply(&stage.schema("orders", WITH_COUPON)).await;
     stage.until_version("orders", 2).await;
+    stage.end().await;
+}
+
+#[tokio::test]
+async fn advice_names_the_config_map_as_the_place_of_the_text() {
+    let stage = Stage::new("config-map-advice").await;
+    stage.registry.register(&stage.subject("orders"), "AVRO", WITH_COUPON).await.ok();
+    stage.apply_config_map("schemas", json!({"orders": V1})).await;
+
+    stage.apply(&schema(&stage, "orders")).await;
+
+    stage.until_message("Schema", "orders", "put version 1 in the text of spec.schemaFrom").await;
     stage.end().await;
 }
 

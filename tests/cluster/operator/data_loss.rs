@@ -103,12 +103,12 @@ async fn status_restored_from_a_backup_is_checked_immediately_and_causes_no_reve
     stage.register("orders", WITH_COUPON, 2).await;
     stage.delete("Schema", "orders").await;
     stage.apply_schema("orders", V1, json!({"driftPolicy": "Revert"})).await;
-    stage.until_schema_is("orders", "False", "NotLatest").await;
+    stage.until_schema_is("orders", "True", "EarlierVersion").await;
     let patch = kube::api::Patch::Merge(json!({"status": status}));
     stage.api("Schema").patch_status("orders", &Default::default(), &patch).await.unwrap();
     // A label triggers no reconcile; it makes the wait ignore the status from before the restore.
     stage.patch("Schema", "orders", json!({"metadata": {"labels": {"restored": "true"}}})).await;
-    let checked = stage.until_schema_is("orders", "False", "NotLatest").await;
+    let checked = stage.until_schema_is("orders", "True", "EarlierVersion").await;
     assert_eq!((checked.latest(), checked.applied(), fake.count("POST /subjects/{}/versions")), (Some(2), None, 2));
     stage.end().await;
 }
@@ -136,7 +136,7 @@ async fn a_rollback_that_an_old_confluent_ignores_is_sent_once() {
     stage.register("orders", WITH_COUPON, 2).await;
     fake.fail("POST /subjects/{}/versions", 100, Fault::Reply(Answer::ok(json!({"id": id}))));
     stage.apply(&stage.schema("orders", V1)).await;
-    stage.until_schema_is("orders", "False", "NotLatest").await;
+    stage.until_schema_is("orders", "True", "EarlierVersion").await;
     assert_eq!(fake.count("POST /subjects/{}/versions"), 3);
     stage.end().await;
 }

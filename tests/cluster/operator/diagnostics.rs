@@ -7,6 +7,24 @@ use crate::behaviour::references::record;
 use crate::fixture::orders::{V1, WITH_COUPON};
 use crate::fixture::stage::Stage;
 
+/// Apicurio gives its reason only for a write.
+#[tokio::test]
+async fn rejected_write_has_the_registrys_reason_and_is_not_repeated() {
+    let stage = Stage::new("their-reason").await;
+    stage.watch_for_drift().await;
+    let text = |fields| format!(r#"syntax = "proto3"; message Order {{ string id = 1; {fields} }}"#);
+    stage.apply_schema("orders", &text("string note = 2;"), json!({"schemaType": "PROTOBUF"})).await;
+    stage.until_version("orders", 1).await;
+
+    stage.apply_schema("orders", &text(""), json!({"schemaType": "PROTOBUF"})).await;
+
+    let rejected = stage.until_schema_is("orders", "False", "Incompatible").await;
+    assert!(rejected.message().contains(r#"registry "default" reports"#), "{rejected}");
+    stage.pass_drift_checks().await;
+    assert_eq!(stage.world.calls("their-reason", "POST", "/subjects/{subject}/versions").await, 2);
+    stage.end().await;
+}
+
 #[tokio::test]
 async fn a_registrys_rejection_is_explained_and_not_posted_again() {
     let stage = Stage::new("their-rules").await;

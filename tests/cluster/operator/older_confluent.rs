@@ -23,7 +23,7 @@ async fn a_release_whose_rollback_breaks_lookups_is_not_rolled_back() {
 
     stage.apply(&stage.schema("orders", V1)).await;
 
-    assert_eq!(stage.until_decided("Schema", "orders").await.reason(), "NotLatest");
+    assert_eq!(stage.until_decided("Schema", "orders").await.reason(), "EarlierVersion");
     assert_eq!(stage.registry.versions(&stage.subject("orders")).await, [1, 2]);
     stage.end().await;
 }

@@ -132,7 +132,7 @@ async fn properties_are_stored_and_the_other_parts_of_a_contract_are_reported() 
 
     // Redpanda would answer with the id of version 3, and keep version 4 as the latest.
     stage.apply_schema("orders", WITH_COUPON, json!({"metadata": owned("b")})).await;
-    stage.until_schema_is("orders", "False", "NotLatest").await;
+    stage.until_schema_is("orders", "True", "EarlierVersion").await;
     stage.end_without_vetting().await;
 }
 

@@ -1,4 +1,4 @@
-//! With `readyWhen: Registered`, a Schema is Ready at an earlier version, so the pods of a reverted release return.
+//! A Schema is Ready at an earlier version, so the pods of a reverted release return.
 
 use serde_json::{Value, json};
 use test_support::fake::Flavour;
@@ -10,18 +10,18 @@ use crate::fixture::judge::engine;
 use crate::fixture::orders::{LIST, V1, WITH_COUPON};
 use crate::fixture::stage::{Stage, with_spec};
 
-fn registered() -> Value {
-    json!({"readyWhen": "Registered", "compatibility": "BACKWARD"})
+fn backward() -> Value {
+    json!({"compatibility": "BACKWARD"})
 }
 
 async fn release(stage: &Stage<'_>, name: &str, text: &str, version: i64) {
-    stage.apply_schema(name, text, registered()).await;
+    stage.apply_schema(name, text, backward()).await;
     stage.until_version(name, version).await;
 }
 
 /// Applies a text, and asserts that it is Ready as this earlier version.
 async fn revert(stage: &Stage<'_>, name: &str, text: &str, version: i64) -> Value {
-    stage.apply_schema(name, text, registered()).await;
+    stage.apply_schema(name, text, backward()).await;
     let reverted = stage.until_decided("Schema", name).await;
     assert_eq!((reverted.state("Ready"), reverted.reason()), ("True", "EarlierVersion"), "{reverted}");
     let id = &stage.registry.version(&stage.subject(name), version).await.expect("the version exists")["id"];
@@ -49,7 +49,7 @@ async fn revert_is_ready_on_a_registry_that_cannot_promote() {
 
     assert_eq!((&status["lastApplied"]["version"], &status["compatibility"]["compatible"]), (&json!(2), &json!(true)));
     stage.until_event("Schema", "orders", "Warning EarlierVersion: ").await;
-    stage.apply_schema("orders", &record("Order", "id:string coupon:int=0"), registered()).await;
+    stage.apply_schema("orders", &record("Order", "id:string coupon:int=0"), backward()).await;
     let conflict = stage.until_schema_is("orders", "False", "Incompatible").await;
     assert!(conflict.message().contains("version 2 was reverted in git"), "{conflict}");
     release(&stage, "orders", &record("Order", "id:string note:int=0"), 3).await;
@@ -84,7 +84,7 @@ async fn revert_of_an_enum_symbol_is_ready_and_stays_so_through_an_outage() {
 async fn protobuf_field_is_reverted_although_apicurio_rejects_its_removal() {
     let stage = Stage::new("revert-protobuf").await;
     let message = |fields: &str| format!("syntax = \"proto3\";\nmessage Order {{ string id = 1; {fields} }}");
-    let protobuf = json!({"schemaType": "PROTOBUF", "readyWhen": "Registered", "compatibility": "BACKWARD"});
+    let protobuf = json!({"schemaType": "PROTOBUF", "compatibility": "BACKWARD"});
     for (version, fields) in [(1, ""), (2, "string note = 2;")] {
         stage.apply_schema("orders", &message(fields), protobuf.clone()).await;
         stage.until_version("orders", version).await;
@@ -98,6 +98,50 @@ async fn protobuf_field_is_reverted_although_apicurio_rejects_its_removal() {
 }
 
 #[tokio::test]
+async fn number_that_a_revert_has_dropped_is_not_reused() {
+    let (stage, _fake) = Stage::with_fake("revert-number", Flavour::Karapace).await;
+    let message = |fields: &str| format!("syntax = \"proto3\";\nmessage Order {{ string id = 1; {fields} }}");
+
+    for (fields, reason) in
+        [("", "InSync"), ("string note = 2;", "InSync"), ("", "EarlierVersion"), ("string extra = 2;", "LosesData")]
+    {
+        stage.apply_schema("orders", &message(fields), json!({"schemaType": "PROTOBUF"})).await;
+        let orders = stage.until_decided("Schema", "orders").await;
+        assert_eq!(orders.reason(), reason, "{orders}");
+    }
+    stage.end().await;
+}
+
+#[tokio::test]
+async fn version_of_another_client_after_a_revert_is_drift() {
+    let stage = Stage::new("revert-drift").await;
+    for (text, version) in [(V1, 1), (WITH_COUPON, 2)] {
+        release(&stage, "orders", text, version).await;
+    }
+    revert(&stage, "orders", V1, 1).await;
+
+    stage.registry.register(&stage.subject("orders"), "AVRO", &record("Order", "id:string note:int=0")).await.ok();
+
+    let drifted = stage.recheck("orders").await;
+    assert_eq!((drifted.state("Ready"), drifted.reason()), ("False", "Drifted"), "{drifted}");
+    stage.end().await;
+}
+
+#[tokio::test]
+async fn ready_when_latest_stalls_a_revert_that_cannot_become_the_latest() {
+    let stage = Stage::new("revert-strict").await;
+    for (text, version) in [(V1, 1), (WITH_COUPON, 2)] {
+        release(&stage, "orders", text, version).await;
+    }
+
+    stage.apply_schema("orders", V1, json!({"compatibility": "BACKWARD", "readyWhen": "Latest"})).await;
+
+    let stalled = stage.until_schema_is("orders", "False", "NotLatest").await;
+    assert!(stalled.message().len() <= 300 && stalled.message().contains("set spec.readyWhen"), "{stalled}");
+    stage.end().await;
+}
+
+#[tokio::test]
 async fn blocking_consumer_holds_a_revert_until_it_no_longer_reads_the_field() {
     let stage = Stage::new("revert-held").await;
     release(&stage, "orders", V1, 1).await;
@@ -105,7 +149,7 @@ async fn blocking_consumer_holds_a_revert_until_it_no_longer_reads_the_field() {
     stage.apply(&reading(&stage, "invoicing", "note:int=0", "Block")).await;
     stage.until_consumer_is("invoicing", "True", "Readable").await;
 
-    stage.apply_schema("orders", V1, registered()).await;
+    stage.apply_schema("orders", V1, backward()).await;
 
     assert_eq!(stage.until_decided("Schema", "orders").await.reason(), "BreaksConsumers");
     stage.apply(&reading(&stage, "invoicing", "id:string", "Block")).await;
@@ -146,7 +190,7 @@ async fn references_resolve_to_the_reverted_version_and_followers_return() {
     let user = |name: &str, follow: &str| {
         let references = json!([{"name": "Status", "schemaRef": {"name": "status"}, "follow": follow}]);
         let schema = stage.schema(name, &record(name, "status:Status"));
-        with_spec(schema, json!({"readyWhen": "Registered", "references": references}))
+        with_spec(schema, json!({"references": references}))
     };
     release(&stage, "status", &status_enum(&["PAID"]), 1).await;
     stage.apply(&user("follower", "Always")).await;
@@ -181,7 +225,7 @@ async fn reverted_follower_stays_where_it_is_while_its_shared_type_is_rejected()
     let (stage, _fake) = confluent("revert-follower-stays").await;
     let references = json!([{"name": "Status", "schemaRef": {"name": "status"}, "follow": "Always"}]);
     release(&stage, "status", &status_enum(&["PAID"]), 1).await;
-    let follower = json!({"readyWhen": "Registered", "references": references});
+    let follower = json!({"references": references});
     stage.apply_schema("orders", &record("Order", "status:Status"), follower).await;
     stage.until_version("orders", 1).await;
     release(&stage, "status", &status_enum(&["PAID", "REFUNDED"]), 2).await;
@@ -190,7 +234,7 @@ async fn reverted_follower_stays_where_it_is_while_its_shared_type_is_rejected()
     stage.until_schema_is("orders", "True", "EarlierVersion").await;
 
     let rejected_edit = async || {
-        stage.apply_schema("status", &status_enum(&["OPEN"]), registered()).await;
+        stage.apply_schema("status", &status_enum(&["OPEN"]), backward()).await;
         stage.until_schema_is("orders", "False", "Progressing").await;
     };
     stage.as_one_apply(rejected_edit).await;
@@ -273,7 +317,7 @@ async fn shared_type_that_is_promoted_does_not_hide_the_earlier_version() {
         let references = json!({"references": [{"name": "Money", "schemaRef": {"name": "money"}, "follow": "Always"}]});
         // The follower comes first. Otherwise it may follow the new shared type before its own edit has arrived.
         [with_spec(stage.schema("orders", &order), references), stage.schema("money", &record("Money", money))]
-            .map(|schema| with_spec(schema, registered()))
+            .map(|schema| with_spec(schema, backward()))
     };
     stage.apply_together(&commit("cents:long", &["PAID"])).await;
     stage.until_version("orders", 1).await;

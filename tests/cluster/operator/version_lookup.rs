@@ -15,7 +15,7 @@ async fn an_older_version_that_the_lookup_misses_is_not_registered_again() {
     }
     assert_eq!(stage.registry.lookup("missed.orders", "AVRO", V1, &json!([])).await, None);
     stage.apply_schema("orders", V1, json!({"adoption": "Update"})).await;
-    stage.until_schema_is("orders", "False", "NotLatest").await;
+    stage.until_schema_is("orders", "True", "EarlierVersion").await;
     assert_eq!(fake.count("POST /subjects/{}/versions"), 0);
     stage.end().await;
 }

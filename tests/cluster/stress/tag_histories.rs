@@ -94,7 +94,7 @@ impl History {
 
     fn write(&self, texts: &Texts, commit: usize) {
         let key = if commit >= self.key_from { "releases: 'v*'" } else { "" };
-        self.repository.write("registrar.yaml", format!("include: [schemas]\nreadyWhen: Registered\n{key}\n"));
+        self.repository.write("registrar.yaml", format!("include: [schemas]\n{key}\n"));
         self.repository.git("rm -r --quiet --ignore-unmatch schemas");
         for (subject, fields) in texts {
             self.repository.write(&format!("schemas/{subject}.avsc"), text_of(subject, fields));

@@ -10,12 +10,11 @@ resetRemovedSettings: true
 normalize: [PROTOBUF]
 avroTypes: Inline
 subject: '{default}'
-readyWhen: Registered
 adoption: IfAdditive
-failOn: [StaleOutput, NotDeployed, SubjectChanged, InvalidElsewhere, BreaksRevertedVersion, NumberReused]
+failOn: [StaleOutput, NotDeployed, SubjectChanged, InvalidElsewhere, BreaksRevertedVersion]
 ";
 const REGISTRY_SPEC: &str = "resetRemovedSettings: true\n";
-const SCHEMA_SPEC: &str = "readyWhen: Registered\nadoption: IfAdditive\n";
+const SCHEMA_SPEC: &str = "adoption: IfAdditive\n";
 
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub enum Preset {

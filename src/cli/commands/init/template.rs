@@ -15,8 +15,7 @@ fn quoted(text: &str) -> String {
 }
 
 /// The warnings after which a release would stall, or would not be the one that was reviewed.
-const FAIL_ON: &str =
-    "[StaleOutput, NotDeployed, SubjectChanged, InvalidElsewhere, BreaksRevertedVersion, NumberReused]";
+const FAIL_ON: &str = "[StaleOutput, NotDeployed, SubjectChanged, InvalidElsewhere, BreaksRevertedVersion]";
 
 const IDS_INSTEAD_OF_LOOKUPS: &str =
     r#"{subject: "*", code: NotFindable, path: lookup, reason: "Go and Node producers are given their ids"}"#;
@@ -106,7 +105,6 @@ pub fn render_project_file(layout: &Layout, releases: Option<&str>, directory: &
             "What `check --render` judges separately, besides what Flux and Argo CD apply.",
             yaml_list("environments", environments),
         ),
-        ("Lets the git revert of a release pass.", always("readyWhen: Registered").filter(|_| is_beside_application)),
         (
             "Takes over a subject that a producer has registered, if the file only adds to it.",
             always("adoption: IfAdditive").filter(|_| is_beside_application),

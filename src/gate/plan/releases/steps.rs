@@ -7,7 +7,7 @@ use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
 use super::order::{Candidate, HEAD, Role};
 use super::overrides;
 use super::timeline::Timeline;
-use crate::api::{Adoption, DriftPolicy, Follow, Override, Schema, SchemaReference, SchemaSpec, SchemaType};
+use crate::api::{Adoption, DriftPolicy, Follow, Override, ReadyWhen, Schema, SchemaReference, SchemaSpec, SchemaType};
 use crate::gate::history::commits::CommitGraph;
 use crate::gate::matching::local::local_schema;
 use crate::gate::matching::registered::{live_versions, matching_versions, newest_match};
@@ -285,7 +285,7 @@ fn earlier_schema(today: &Schema, timeline: &Timeline<'_>, text: usize) -> Optio
         acknowledge: of_commits.chain(&today.spec.acknowledge).cloned().collect(),
         adoption: if may_be_older { Adoption::IfAdditive } else { today.spec.adoption },
         drift_policy: DriftPolicy::Report,
-        ready_when: None,
+        ready_when: Some(ReadyWhen::Latest),
         ..today.spec.clone()
     };
     Some(Schema { metadata: today.metadata.clone(), spec, status: today.status.clone() })

@@ -138,7 +138,7 @@ pub async fn observe(
         None => Duration::ZERO,
     };
     let SchemaSpec { schema_type, adoption, drift_policy, .. } = *spec;
-    let ready_when = spec.ready_when.unwrap_or_default();
+    let ready_when = spec.ready_when;
     let is_key = subject.as_ref().is_ok_and(|subject| is_key(schema, subject.as_str()));
     let other_registries = missing_registry::alternatives(&key.namespace, &spec.registry_ref, env);
     let timings = Timings::of(&schema.metadata);

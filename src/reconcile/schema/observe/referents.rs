@@ -35,8 +35,8 @@ pub fn declared(schema: &Schema, subject: &Subject, env: &Env) -> Result<Vec<Dec
             follow: reference.follow,
             available,
             lookup_version,
-            // Without `readyWhen`, the return to its own earlier version would stall this Schema.
-            follows_revert: (schema.spec.ready_when == Some(ReadyWhen::Registered) || is_key)
+            // Under `readyWhen: Latest`, the return to its own earlier version would stall this Schema.
+            follows_revert: ReadyWhen::accepts_earlier_versions(schema.spec.ready_when, is_key)
                 && is_reverted(schema, reference, env),
         });
     }

@@ -1,4 +1,4 @@
-//! The rules of `readyWhen: Registered` for an edited or new spec that is a live version, but not the latest.
+//! The rules for an edited or new spec that is a live version, but not the latest.
 //!
 //! Its producers can start without any write. But they then write that version's data again, so it is judged like a
 //! change, with one difference: the level may reject it, as long as the latest version can read its data.

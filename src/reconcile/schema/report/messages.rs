@@ -209,7 +209,9 @@ fn refused(observed: &Observed, names: &MessageNames, refused: &Refused) -> Stri
     let finding = by_engine(observed);
     let format = observed.spec.schema_type;
     match refused {
-        Refused::Incompatible { refusal, compared } => incompatible(observed, refusal, compared),
+        Refused::Incompatible { refusal, compared } => {
+            format!("rejected: {}", incompatible(observed, refusal, compared))
+        }
         Refused::ByEngine if !declarer.is_empty() => format!("rejected: {finding}; {declarer} requires {engine_level}"),
         Refused::ByEngine if observed.has_planned_level() => {
             format!("would be rejected: {finding}; the level would be set to {level} first ({OBSERVE})")

@@ -127,12 +127,12 @@ pub fn how_to_override(observed: &Observed) -> String {
 /// The verdict in one line: the level, the versions, and the first violation with its hint.
 pub fn incompatible(observed: &Observed, rejection: &Rejection, compared: &[Version]) -> String {
     if let Some(reason) = rejection.logical_invalidity() {
-        return brief(&format!("rejected: {LOGICALLY_INVALID}: {reason}"), "");
+        return brief(&format!("{LOGICALLY_INVALID}: {reason}"), "");
     }
     let level = MessageNames::of(observed).level;
     let against = against(compared);
     let violations = explained(observed, rejection);
-    let verdict = format!("rejected: not {level} compatible{against}");
+    let verdict = format!("not {level} compatible{against}");
     match violations.as_slice() {
         // In this case, `explained` puts the registry's first violation before the engine's.
         [theirs, ours, ..] if has_estimate(observed) => {

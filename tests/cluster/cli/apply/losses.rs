@@ -99,7 +99,7 @@ async fn reverted_version_that_stays_the_latest_still_counts(
     #[case] part: &str,
 ) {
     let setting = Setting::on(Flavour::Karapace).await;
-    setting.workspace.write("registrar.yaml", "include: [schemas]\nreadyWhen: Registered\n");
+    setting.workspace.write("registrar.yaml", "include: [schemas]\n");
     let commit = |body: &str| {
         setting
             .workspace
@@ -115,6 +115,7 @@ async fn reverted_version_that_stays_the_latest_still_counts(
 
     let line = format!("check --against-git HEAD~ --timeout 120 --registry {}", setting.fake.url());
     setting.workspace.expect(&line, code, part).await;
+    setting.apply_without_writes("", code, part).await;
 }
 
 #[tokio::test]

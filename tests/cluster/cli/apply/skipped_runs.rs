@@ -138,11 +138,14 @@ async fn hotfix_of_an_old_commit_does_not_take_a_shared_type_back() {
 #[case::file(ORDERS, "set readyWhen: Registered in registrar.yaml")]
 #[case::manifest("schemas/orders.yaml", "set spec.readyWhen: Registered")]
 #[tokio::test]
-async fn revert_on_karapace_names_the_place_for_the_setting(#[case] path: &str, #[case] advice: &str) {
+async fn strict_revert_on_karapace_names_the_place_for_the_setting(#[case] path: &str, #[case] advice: &str) {
     let setting = Setting::on(Flavour::Karapace).await;
+    if path == ORDERS {
+        setting.workspace.write("registrar.yaml", "include: [schemas]\nreadyWhen: Latest");
+    }
     for (fields, code, part) in [(A, 0, "1 new"), (B, 0, "1 changed"), (A, 1, advice)] {
         let text = record("Order", fields);
-        let manifest = resource("Schema", "orders", &format!("schema: {}", serde_json::Value::from(text.as_str())));
+        let manifest = test_support::harness::workspace::manifest("orders", "readyWhen: Latest", &text);
         setting.workspace.write(path, if path == ORDERS { text } else { manifest });
         setting.workspace.commit();
         setting.apply("--new-registry", code, part).await;

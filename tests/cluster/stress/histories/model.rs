@@ -207,6 +207,10 @@ impl Declaration {
     }
 
     pub fn accepts_earlier_version(&self) -> bool {
+        self.spec["readyWhen"] != "Latest"
+    }
+
+    pub fn accepts_drift(&self) -> bool {
         self.spec["readyWhen"] == "Registered"
     }
 

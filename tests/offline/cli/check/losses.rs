@@ -177,3 +177,11 @@ async fn nothing_is_a_loss_under_none() {
     let it = history(ORDERS, &[order("user_id"), order("userId")]);
     it.expect(&format!("{CHECK} --level NONE"), 0, "warning[RenameWithoutAlias]").await;
 }
+
+#[tokio::test]
+async fn revert_to_a_text_with_one_number_twice_is_not_invalid() {
+    let (twice, edited) = (proto("string a = 2; string b = 2;"), proto("string a = 2; string b = 2; bool c = 3;"));
+    let it = history("m-value.proto", &[twice.clone(), edited, twice]);
+
+    it.expect(CHECK, 0, "").await;
+}

@@ -1,11 +1,11 @@
-//! With `readyWhen: Registered`, a revert passes if the operator would be Ready after it.
+//! A revert passes if the operator would be Ready after it.
 
 use rstest::rstest;
 use serde_json::json;
 use test_support::harness::workspace::{Workspace, manifest, record};
 
-const REGISTERED: &str = "compatibility: BACKWARD\nreadyWhen: Registered";
-const READS_A: &str = "compatibility: BACKWARD\nreadyWhen: Registered
+const BACKWARD: &str = "compatibility: BACKWARD";
+const READS_A: &str = "compatibility: BACKWARD
 consumers: [{name: billing, file: billing/order.avsc, subject: orders-value, enforcement: Block}]";
 const PASSES: &str = "warning[EarlierVersion]";
 
@@ -19,41 +19,41 @@ fn order(fields: &str) -> String {
 
 /// The last text is the change.
 #[rstest]
-#[case::added_symbol(REGISTERED, [symbols(&["A"]), symbols(&["A", "B"]), symbols(&["A"])], 0, PASSES)]
-#[case::by_default("compatibility: BACKWARD", [symbols(&["A"]), symbols(&["A", "B"]), symbols(&["A"])], 1, "not BACKWARD")]
-#[case::text_is_new(REGISTERED, [symbols(&["A"]), symbols(&["A", "B"]), symbols(&["B"])], 1, "not BACKWARD")]
-#[case::rejected_commit(REGISTERED, [order("id:int"), order("id:string"), order("id:int")], 0, "0 warnings")]
-#[case::rejected_required_field(REGISTERED, [order("id:int"), order("id:int a:int"), order("id:int")], 0, "0 warnings")]
+#[case::added_symbol(BACKWARD, [symbols(&["A"]), symbols(&["A", "B"]), symbols(&["A"])], 0, PASSES)]
+#[case::strict("readyWhen: Latest", [symbols(&["A"]), symbols(&["A", "B"]), symbols(&["A"])], 1, "not BACKWARD")]
+#[case::text_is_new(BACKWARD, [symbols(&["A"]), symbols(&["A", "B"]), symbols(&["B"])], 1, "not BACKWARD")]
+#[case::rejected_commit(BACKWARD, [order("id:int"), order("id:string"), order("id:int")], 0, "0 warnings")]
+#[case::rejected_required_field(BACKWARD, [order("id:int"), order("id:int a:int"), order("id:int")], 0, "0 warnings")]
 #[case::earlier_text_was_rejected(
-    REGISTERED, [symbols(&["A", "B"]), symbols(&["A"]), symbols(&["A", "B", "C"]), symbols(&["A"])], 1, "not BACKWARD"
+    BACKWARD, [symbols(&["A", "B"]), symbols(&["A"]), symbols(&["A", "B", "C"]), symbols(&["A"])], 1, "not BACKWARD"
 )]
 #[case::returns_to_a_rejected_text(
-    REGISTERED, [order("id:int"), order("id:string"), order("id:boolean"), order("id:string")], 0, "git cannot know"
+    BACKWARD, [order("id:int"), order("id:string"), order("id:boolean"), order("id:string")], 0, "git cannot know"
 )]
 #[case::returns_to_it_compatibly(
-    REGISTERED, [order("id:int"), order("id:string"), order("id:string a:int=0"), order("id:string")], 0, "git cannot know"
+    BACKWARD, [order("id:int"), order("id:string"), order("id:string a:int=0"), order("id:string")], 0, "git cannot know"
 )]
 #[case::policy_may_have_rejected_it(
-    "readyWhen: Registered\npolicies: [{name: p, subjects: ['*'], enforcement: Block, fieldNames: snake_case}]",
+    "policies: [{name: p, subjects: ['*'], enforcement: Block, fieldNames: snake_case}]",
     [order("id:int"), order("id:int aB:int=0"), order("id:string aB:int=0"), order("id:int aB:int=0")], 0, "a policy may have"
 )]
 #[case::two_rejected_commits(
-    REGISTERED, [order("id:int"), order("id:string"), order("id:string a:int=0"), order("id:int")], 0, "0 warnings"
+    BACKWARD, [order("id:int"), order("id:string"), order("id:string a:int=0"), order("id:int")], 0, "0 warnings"
 )]
 #[case::first_text_was_never_deployed(
-    REGISTERED, [order("id:string"), order("id:int"), order("id:long"), order("id:int")], 0, PASSES
+    BACKWARD, [order("id:string"), order("id:int"), order("id:long"), order("id:int")], 0, PASSES
 )]
 #[case::reverted_text_was_held(
     READS_A, [order("id:int a:int"), order("id:int b:int=0"), order("id:int a:int"), order("id:int a:int b:string=\"\"")], 0, "0 warnings"
 )]
 #[case::latest_cannot_read_its_data(
-    "compatibility: FORWARD\nreadyWhen: Registered", [order("id:int"), order("id:int a:int"), order("id:int")], 1, "not FORWARD"
+    "compatibility: FORWARD", [order("id:int"), order("id:int a:int"), order("id:int")], 1, "not FORWARD"
 )]
 #[case::edit_breaks_the_reverted_text(
-    REGISTERED, [order("id:int"), order("id:int a:string=\"\""), order("id:int"), order("id:int a:int=0")], 0, "warning[BreaksRevertedVersion]"
+    BACKWARD, [order("id:int"), order("id:int a:string=\"\""), order("id:int"), order("id:int a:int=0")], 0, "warning[BreaksRevertedVersion]"
 )]
 #[case::edit_passes_both(
-    REGISTERED, [order("id:int"), order("id:int a:int=0"), order("id:int"), order("id:int b:int=0")], 0, "0 warnings"
+    BACKWARD, [order("id:int"), order("id:int a:int=0"), order("id:int"), order("id:int b:int=0")], 0, "0 warnings"
 )]
 #[tokio::test]
 async fn change_after_these_commits<const N: usize>(
@@ -94,7 +94,7 @@ async fn subject_can_only_be_restored(#[case] subjects: &[&str], #[case] code: i
 #[tokio::test]
 async fn override_settles_the_conflict_with_a_reverted_text() {
     let workspace = Workspace::new();
-    let settings = "include: [schemas]\ncompatibility: FULL_TRANSITIVE\nreadyWhen: Registered\n";
+    let settings = "include: [schemas]\ncompatibility: FULL_TRANSITIVE\n";
     workspace.write("registrar.yaml", settings);
     for fields in ["id:int", "id:int a:int=0", "id:int", "id:int a:boolean=true"] {
         workspace.commit();
@@ -115,7 +115,7 @@ async fn override_settles_the_conflict_with_a_reverted_text() {
 #[tokio::test]
 async fn revert_is_found_after_a_move_and_in_another_layout(#[values(false, true)] takes_two_commits: bool) {
     let workspace = Workspace::new();
-    workspace.write("registrar.yaml", format!("include: [schemas]\n{REGISTERED}"));
+    workspace.write("registrar.yaml", format!("include: [schemas]\n{BACKWARD}"));
     for text in [symbols(&["A"]), symbols(&["A", "B"])] {
         workspace.write("schemas/old/orders-value.avsc", text);
         workspace.commit();
@@ -150,10 +150,9 @@ async fn check_last_commit(commits: &[&[(&str, &str)]], expected: &str) {
 async fn revert_is_found_in_the_manifest_that_a_file_replaced(#[case] keeps_manifest: bool) {
     let [a, b] = [symbols(&["A"]), symbols(&["A", "B"])];
     let other = if keeps_manifest { manifest("users-value", "", &a) } else { String::new() };
-    let [with_a, with_b] =
-        [&a, &b].map(|text| format!("{}---\n{other}", manifest("orders-value", "readyWhen: Registered", text)));
+    let [with_a, with_b] = [&a, &b].map(|text| format!("{}---\n{other}", manifest("orders-value", "", text)));
     let commits: [&[(&str, &str)]; 4] = [
-        &[("registrar.yaml", &format!("include: [.]\n{REGISTERED}")), ("all.yaml", &with_a)],
+        &[("registrar.yaml", &format!("include: [.]\n{BACKWARD}")), ("all.yaml", &with_a)],
         &[("all.yaml", &with_b)],
         &[("all.yaml", &other), ("orders-value.avsc", &b)],
         &[("orders-value.avsc", &a)],
@@ -165,9 +164,9 @@ async fn revert_is_found_in_the_manifest_that_a_file_replaced(#[case] keeps_mani
 async fn revert_is_found_in_the_folder_that_was_included_before() {
     let [a, b] = [symbols(&["A"]), symbols(&["A", "B"])];
     let commits: [&[(&str, &str)]; 4] = [
-        &[("registrar.yaml", &format!("include: [v1]\n{REGISTERED}")), ("v1/orders-value.avsc", &a)],
+        &[("registrar.yaml", &format!("include: [v1]\n{BACKWARD}")), ("v1/orders-value.avsc", &a)],
         &[("v1/orders-value.avsc", &b)],
-        &[("registrar.yaml", &format!("include: [v2]\n{REGISTERED}")), ("v2/orders-value.avsc", &b)],
+        &[("registrar.yaml", &format!("include: [v2]\n{BACKWARD}")), ("v2/orders-value.avsc", &b)],
         &[("v2/orders-value.avsc", &a)],
     ];
     check_last_commit(&commits, PASSES).await;
@@ -180,7 +179,7 @@ async fn revert_is_found_from_before_a_type_got_its_own_file() {
         |status: &str| format!(r#"{{"type":"record","name":"Order","fields":[{{"name":"s","type":{status}}}]}}"#);
     let commits: [&[(&str, &str)]; 4] = [
         &[
-            ("registrar.yaml", &format!("include: [.]\navroTypes: Inline\n{REGISTERED}")),
+            ("registrar.yaml", &format!("include: [.]\navroTypes: Inline\n{BACKWARD}")),
             ("orders-value.avsc", &user(&a)),
         ],
         &[("orders-value.avsc", &user(&b))],
@@ -195,7 +194,7 @@ async fn revert_is_found_from_before_a_type_lost_its_own_file() {
     let [a, b] = [symbols(&["A"]), symbols(&["A", "B"])];
     let user =
         |status: &str| format!(r#"{{"type":"record","name":"Order","fields":[{{"name":"s","type":{status}}}]}}"#);
-    let project = format!("include: [.]\navroTypes: Inline\n{REGISTERED}");
+    let project = format!("include: [.]\navroTypes: Inline\n{BACKWARD}");
     let commits: [&[(&str, &str)]; 4] = [
         &[("registrar.yaml", &project), ("orders-value.avsc", &user(r#""Status""#)), ("Status.avsc", &a)],
         &[("Status.avsc", &b)],
@@ -208,9 +207,9 @@ async fn revert_is_found_from_before_a_type_lost_its_own_file() {
 #[tokio::test]
 async fn revert_is_found_in_a_manifest_that_was_deleted_before_its_file_was_added() {
     let [a, b] = [symbols(&["A"]), symbols(&["A", "B"])];
-    let [with_a, with_b] = [&a, &b].map(|text| manifest("orders-value", "readyWhen: Registered", text));
+    let [with_a, with_b] = [&a, &b].map(|text| manifest("orders-value", "", text));
     let commits: [&[(&str, &str)]; 5] = [
-        &[("registrar.yaml", &format!("include: [.]\n{REGISTERED}")), ("orders.yaml", &with_a)],
+        &[("registrar.yaml", &format!("include: [.]\n{BACKWARD}")), ("orders.yaml", &with_a)],
         &[("orders.yaml", &with_b)],
         &[("orders.yaml", "")],
         &[("orders-value.avsc", &b)],

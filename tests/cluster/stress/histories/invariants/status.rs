@@ -169,7 +169,7 @@ impl Case<'_> {
                 // A newer referent is a pending change, which may still replace the foreign version.
                 let applied = self.status.applied().and_then(|it| content.version(it));
                 applied.map_or(Ok(()), |it| self.follows_referent(subject, it))?;
-                is_foreign && self.status.is("Ready") == self.declared.accepts_earlier_version()
+                is_foreign && self.status.is("Ready") == self.declared.accepts_drift()
             }
             // Also with `readyWhen: Registered`, if that version has other references or metadata.
             "NotLatest" => content.live.iter().any(|it| it.text == text && it != latest),
