@@ -615,7 +615,7 @@ other_findings! {
     /// exist, and it may still be the registry's latest version.
     BREAKS_REVERTED_VERSION = "BreaksRevertedVersion" {
         reporter: CommandLine, audience: Author,
-        remedy: "check with `--registry`, or make the change compatible with that text too",
+        remedy: "make the change compatible with that text too",
     }
     /// An earlier text in git was probably never registered. Either the change keeps the break of a recent commit, or it
     /// breaks an older text that the base breaks too.

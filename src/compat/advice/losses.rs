@@ -66,7 +66,7 @@ impl Loss {
     }
 
     /// Whether these losses have all of its fields. A field that was renamed since is known by its position.
-    fn is_among<'a>(&self, known: impl Iterator<Item = &'a Loss> + Clone) -> bool {
+    pub(crate) fn is_among<'a>(&self, known: impl Iterator<Item = &'a Loss> + Clone) -> bool {
         let mut alike = known.filter(|known| known.code == self.code);
         let has_old_name = matches!(self.code, Code::RenameWithoutAlias | Code::EnumDefaultHides);
         self.fields.iter().all(|field| alike.clone().any(|known| known.fields.contains(field)))
@@ -94,7 +94,7 @@ pub(crate) fn add_losses_since(change: &Change<'_>, latest: &Parsed, all: &mut V
 }
 
 /// Runs only the rules that find losses.
-fn losses_of(change: &Change<'_>) -> Vec<Loss> {
+pub(crate) fn losses_of(change: &Change<'_>) -> Vec<Loss> {
     let found = match (change.new, change.old) {
         (Parsed::Avro(new), Parsed::Avro(old)) => avro::misreadings(change, new, old),
         (Parsed::Protobuf(new), Parsed::Protobuf(old)) => protobuf::misreadings(change, new, old),

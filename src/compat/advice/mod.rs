@@ -39,7 +39,7 @@ pub use frozen::frozen;
 pub use history::of_history;
 pub use level::of_level;
 pub use losses::Loss;
-pub(crate) use losses::add_losses_since;
+pub(crate) use losses::{add_losses_since, losses_of};
 pub(crate) use messages::ACKNOWLEDGE;
 pub(crate) use model::{ANY_PATH, Misread};
 pub use model::{Advice, Advised, Change};

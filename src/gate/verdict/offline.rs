@@ -434,20 +434,28 @@ impl<'a> SchemaReview<'a> {
         );
     }
 
-    /// Warns if the change conflicts with a reverted text. Only the registry knows whether that is still the latest.
+    /// Warns if the change conflicts with a reverted text.
     fn warn_of_reverted_text(&self, accepted: Option<&AcceptedTexts>, entry: &mut Change) {
         let Some(reverted) = accepted.and_then(AcceptedTexts::reverted) else { return };
-        let Compatibility::Incompatible { first_violation } =
-            self.compatibility_with(std::slice::from_ref(reverted), None)
-        else {
-            return;
-        };
+        let Some(conflict) = self.conflict_with_reverted(reverted) else { return };
         let message = format!(
-            "{first_violation}; that version was reverted in git, but its data may exist, and the registry \
-             rejects this change if it is still the latest; check with --registry"
+            "{conflict}; that version was reverted in git, but its data may exist, so make this change compatible with it too"
         );
         let location = location_in_text(&self.placed.catalog, &self.placed.resource, None);
         entry.warn(codes::BREAKS_REVERTED_VERSION, message, location);
+    }
+
+    /// The first violation against a reverted text, or the first loss that the revert did not have itself.
+    fn conflict_with_reverted(&self, reverted: &Version) -> Option<String> {
+        let versions = std::slice::from_ref(reverted);
+        let evaluation = self.evaluate_levels(versions, self.levels_to_pass()).evaluation;
+        if evaluation.answer == Answer::Incompatible {
+            return evaluation.violations.into_iter().next().map(|violation| violation.message);
+        }
+        let (_, of_revert) =
+            compare(self.placed, &self.earlier_versions().last()?.snapshot, reverted, self.assumptions)?;
+        let mut losses = self.losses_after(versions, &evaluation).into_iter();
+        losses.find(|loss| !loss.is_among(of_revert.losses.iter())).map(|loss| loss.message)
     }
 
     fn earlier_version_facts(&self) -> EarlierVersions<'a> {

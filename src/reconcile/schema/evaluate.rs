@@ -2,12 +2,13 @@
 //!
 //! `Reading` says whether a text is parsed as a new schema or as a stored version.
 
+use super::reverted;
 use super::shared_types::same_text_with_other_data;
 use super::state::{EvaluationKey, LevelToCheck};
 use super::update::Update;
 use super::{EngineAnswer, Evaluation, Explained, Observed, SchemaState, Target};
 use crate::api::{Follow, Level, LevelVerdict, SchemaType};
-use crate::compat::advice::{self, Code, Loss};
+use crate::compat::advice::{self, Code};
 use crate::compat::assess::{Assessed, Assessment, Detail, Request, Versions, assess};
 use crate::compat::formats::{self, Unreadable};
 use crate::compat::hint::model::{Candidate, Terms};
@@ -19,7 +20,7 @@ use crate::reconcile::{Result, one_line};
 use crate::registry::Stored;
 use crate::schema::json::recursion::is_recursive_in_newer_draft;
 use crate::schema::remote_refs::fetched_url;
-use crate::schema::{CanonicalForm, Reading, Reference, Version, is_plainly_another_type, json};
+use crate::schema::{Reading, Reference, Version, is_plainly_another_type, json};
 
 /// The number of violations for which a hint is searched.
 const MAX_HINTS: usize = 20;
@@ -144,12 +145,13 @@ async fn compare(to_check: LevelToCheck, observed: &Observed, target: &Target, h
     let reverted_to = observed.provenance.accepted_earlier.and_then(|earlier| Version::new(earlier.version));
     let evaluate = move || {
         let mut evaluation = work.evaluate();
-        evaluation.add_losses(reverted_to.and_then(|earlier| work.numbers_reused_since(earlier)).unwrap_or_default());
+        reverted::correct_losses(
+            &work.request(&CONFLUENT_8_3, &borrowed(&work.references)),
+            &work.history,
+            reverted_to,
+            &mut evaluation,
+        );
         evaluation.remote_reference = fetched_url(work.schema_type, &work.text, &borrowed(&work.references));
-        // A revert is no loss. A key that is registered again gets another id all the same.
-        if !evaluation.losses.is_empty() && !work.is_key && work.repeats_a_version() {
-            evaluation.losses.clear();
-        }
         evaluation
     };
     let mut evaluation = target.session.blocking(evaluate).await.unwrap_or_else(unknown);
@@ -340,32 +342,6 @@ impl ComparisonInput {
             evaluation.advice.extend(same_text_with_other_data(&self.text, &self.references, &self.history));
         }
         evaluation
-    }
-
-    /// The Protobuf numbers that a revert to `earlier` has dropped, and that the candidate uses for something else.
-    /// Against the latest version alone, those look like renames.
-    fn numbers_reused_since(&self, earlier: Version) -> Option<Vec<Loss>> {
-        if self.schema_type != SchemaType::Protobuf || self.reading == Reading::Stored {
-            return None;
-        }
-        let read =
-            |version| Some((self.history.name(version), self.history.parse(version, &CONFLUENT_8_3)?.schema.ok()?));
-        let new = self.request(&CONFLUENT_8_3, &borrowed(&self.references)).parse(&CONFLUENT_8_3).ok()?;
-        let later = self.history.numbers().into_iter().rev().take_while(|version| *version > earlier);
-        let texts = later.filter_map(|version| Some((version, self.history.text(version)?)));
-        let mut found = Vec::new();
-        advice::review_added_numbers((&new, &read(earlier)?.1), texts, read, &mut found);
-        Some(found.iter().filter_map(|advice| Loss::of(advice, self.level)).collect())
-    }
-
-    /// Whether a version has the candidate's text, and the texts of its references.
-    fn repeats_a_version(&self) -> bool {
-        let own = CanonicalForm::content_fingerprint(self.schema_type, &self.text, &borrowed(&self.references));
-        let content = |version| {
-            let Stored { schema_type, text, .. } = self.history.stored(version)?;
-            CanonicalForm::content_fingerprint(*schema_type, text, &borrowed(self.history.references(version)))
-        };
-        own.is_some() && self.history.numbers().into_iter().rev().any(|version| content(version) == own)
     }
 
     /// Returns the message for an undefined name, or else for the first violation.

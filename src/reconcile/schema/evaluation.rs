@@ -2,10 +2,10 @@
 
 use sha2::{Digest, Sha256};
 
-use super::EngineAnswer;
 use crate::api::{Acknowledgement, LevelVerdicts};
 use crate::compat::advice::{Advice, Code, Loss};
 use crate::compat::model::direction::UpgradeOrder;
+use crate::compat::verdicts::Answer as EngineAnswer;
 use crate::registry::contract::Contract;
 use crate::schema::Version;
 

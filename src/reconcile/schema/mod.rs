@@ -23,6 +23,7 @@ pub mod plan;
 pub mod references;
 pub mod rejection;
 pub mod report;
+mod reverted;
 mod shared_types;
 pub mod state;
 pub mod target;

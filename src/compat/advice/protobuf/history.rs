@@ -30,7 +30,7 @@ pub(crate) fn adds_numbers(new: &str, previous: &str) -> bool {
 }
 
 /// Adds advice for each added number that meant something else before. A reserved number that gets its old meaning back
-/// loses nothing, so its advice in `all` becomes a warning.
+/// loses nothing, so its advice is removed from `all`.
 ///
 /// `earlier` has the versions before `previous` with their texts, newest first. `read` gives the name of one, and parses
 /// it with its imports.
@@ -70,11 +70,7 @@ pub(crate) fn review_added_numbers<'a>(
                 // `ReservedReused` reports it already.
                 Some(_) if reserves(&reserved_now, *number) => {}
                 Some(reuse) => found.push(reuse),
-                None => {
-                    let path = path_of(*number);
-                    let about_it = all.iter_mut().filter(|one| one.code == Code::ReservedReused && one.path == path);
-                    about_it.for_each(|advice| advice.misread = None);
-                }
+                None => all.retain(|one| one.code != Code::ReservedReused || one.path != path_of(*number)),
             }
             false
         });
@@ -112,7 +108,13 @@ fn reuse(
         describe(before, was),
         describe(now, is)
     );
-    Some(on_number(Code::NumberReused, number, now, message))
+    let mut advice = on_number(Code::NumberReused, number, now, message);
+    // Under its old name, another number would be a loss too.
+    if now.name == before.name {
+        advice.remedy =
+            Some(format!("give \"{}\" another name and an unused number, and reserve {}", now.name, number.1));
+    }
+    Some(advice)
 }
 
 fn use_of_reserved(number: Number<'_>, now: Member<'_>, version: &str) -> Advice {

@@ -22,6 +22,13 @@ async fn registered(flavour: Flavour, fields: &str) -> Setting {
     setting
 }
 
+fn commit_message(setting: &Setting, body: &str) {
+    setting
+        .workspace
+        .write("schemas/m-value.proto", format!("syntax = \"proto3\";\nmessage M {{ bool b = 9; {body} }}\n"));
+    setting.workspace.commit();
+}
+
 #[rstest]
 #[tokio::test]
 async fn loss_is_rejected_on_each_registry_until_it_is_acknowledged(
@@ -100,22 +107,43 @@ async fn reverted_version_that_stays_the_latest_still_counts(
 ) {
     let setting = Setting::on(Flavour::Karapace).await;
     setting.workspace.write("registrar.yaml", "include: [schemas]\n");
-    let commit = |body: &str| {
-        setting
-            .workspace
-            .write("schemas/m-value.proto", format!("syntax = \"proto3\";\nmessage M {{ bool b = 9; {body} }}\n"));
-        setting.workspace.commit();
-    };
     for body in applied {
-        commit(body);
+        commit_message(&setting, body);
         setting.apply("--new-registry", 0, "").await;
     }
 
-    commit(change);
+    commit_message(&setting, change);
 
     let line = format!("check --against-git HEAD~ --timeout 120 --registry {}", setting.fake.url());
     setting.workspace.expect(&line, code, part).await;
     setting.apply_without_writes("", code, part).await;
+}
+
+/// The last text of `applied` is a revert.
+#[rstest]
+#[case::reverted_field_gets_another_number(&["", "int64 n = 3;", ""], "int64 n = 4;", 1, "")]
+#[case::returned_field_gets_another_number(&["int64 n = 3;", "reserved 3;", "int64 n = 3;"], "reserved 3; int64 n = 4;", 1, "error[NumberChanged]")]
+#[case::loss_of_the_revert(&["int32 n = 1;", "int64 n = 1;", "int32 n = 1;"], "int32 n = 1; bool c = 2;", 0, "registered")]
+#[case::advice_for_a_reused_number(&["", "int64 n = 3;", ""], "int32 n = 3;", 1, "another name and an unused number")]
+#[case::that_advice_is_followed(&["", "int64 n = 3;", ""], "reserved 3; int32 m = 4;", 0, "registered")]
+#[tokio::test]
+async fn change_after_a_revert_has_the_same_losses_on_each_registry(
+    #[case] applied: &[&str],
+    #[case] change: &str,
+    #[case] code: i32,
+    #[case] part: &str,
+    #[values(Flavour::Confluent, Flavour::Karapace)] flavour: Flavour,
+) {
+    let setting = Setting::on(flavour).await;
+    setting.workspace.write("registrar.yaml", "include: [schemas]\n");
+    for body in applied {
+        commit_message(&setting, body);
+        setting.apply("--new-registry", 0, "").await;
+    }
+
+    commit_message(&setting, change);
+
+    setting.apply("", code, part).await;
 }
 
 #[tokio::test]

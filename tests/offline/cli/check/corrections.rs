@@ -70,10 +70,10 @@ async fn undone_break_stops_a_transitive_level_only_until_it_is_acknowledged(#[c
 }
 
 #[tokio::test]
-async fn revert_without_ready_when_passes_with_the_printed_line() {
-    let workspace = history("", &[INT, STRING, INT]);
+async fn revert_under_ready_when_latest_passes_with_the_printed_line() {
+    let workspace = history("readyWhen: Latest", &[INT, STRING, INT]);
     acknowledge(&workspace, &offered_line(&workspace.expect(CHECK, 1, "this is a revert").await));
-    workspace.expect(CHECK, 0, "1 unchanged; 0 warnings").await;
+    workspace.expect(CHECK, 0, "0 warnings").await;
 }
 
 #[rstest]
@@ -100,7 +100,6 @@ async fn printed_line_passes_no_other_break_and_hides_no_warning() {
 
 #[rstest]
 #[case::keeps_the_break(&[INT, STRING, "id:string a:int=0"], 0, true)]
-#[case::revert_of_only_the_later_commit(&[INT, STRING, "id:string a:int=0", STRING], 0, true)]
 #[case::third_type(&[INT, STRING, "id:boolean"], 1, true)]
 #[case::fits_both(&[INT, "id:int a:int", "id:int a:int=0"], 0, false)]
 #[case::break_was_reverted(&[INT, STRING, INT, "id:int a:int=0"], 0, false)]

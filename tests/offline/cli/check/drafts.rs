@@ -15,7 +15,7 @@ const EDIT: &str = r#"new:int=0 id:string x:string="""#;
 #[case::level_is_newer_than_the_first_text(2, "", EDIT, 1, "not FULL_TRANSITIVE")]
 #[case::level_is_newer_than_both(3, "", EDIT, 1, "not FULL_TRANSITIVE")]
 #[case::both_were_registered(0, OVERRIDE, EDIT, 1, "not FULL_TRANSITIVE")]
-#[case::revert(0, "", "id:string x:int=0", 1, "--registry, or against the last applied commit")]
+#[case::revert(0, "", "id:string x:int=0", 0, "returns to an earlier version")]
 #[tokio::test]
 async fn edit_after_two_texts_that_break_each_other(
     #[case] level_from: usize,

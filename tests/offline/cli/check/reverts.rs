@@ -13,6 +13,10 @@ fn symbols(symbols: &[&str]) -> String {
     json!({"type": "enum", "name": "Status", "symbols": symbols}).to_string()
 }
 
+fn with_default(symbols: &[&str], doc: &str) -> String {
+    json!({"type": "enum", "name": "Status", "doc": doc, "symbols": symbols, "default": "A"}).to_string()
+}
+
 fn order(fields: &str) -> String {
     record("Order", fields)
 }
@@ -51,6 +55,9 @@ fn order(fields: &str) -> String {
 )]
 #[case::edit_breaks_the_reverted_text(
     BACKWARD, [order("id:int"), order("id:int a:string=\"\""), order("id:int"), order("id:int a:int=0")], 0, "warning[BreaksRevertedVersion]"
+)]
+#[case::loss_of_the_revert_does_not_count_again(
+    BACKWARD, [with_default(&["A"], ""), with_default(&["A", "B"], ""), with_default(&["A"], ""), with_default(&["A"], "new")], 0, "0 warnings"
 )]
 #[case::edit_passes_both(
     BACKWARD, [order("id:int"), order("id:int a:int=0"), order("id:int"), order("id:int b:int=0")], 0, "0 warnings"
