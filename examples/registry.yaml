@@ -6,5 +6,4 @@ metadata:
   name: default
 spec:
   urls: ["http://localhost:8081"]
-  resetRemovedSettings: true
   driftCheckSeconds: 600

@@ -10,7 +10,6 @@ spec:
     basic: {secretRef: {name: registry}}
   # Change only the level's name. "*level" below repeats it, so that no team can declare less.
   global: {compatibility: &level BACKWARD}
-  resetRemovedSettings: true
   # Subjects that Kafka Streams or a connector's clean-up deletes permanently. Such a delete could otherwise stop every team.
   transientSubjects: ["*-changelog-*", "*-repartition-*", "test-connector.*"]
   # Add no rule for a context: Confluent answers production's lookups from other contexts too.

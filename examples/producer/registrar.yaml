@@ -2,7 +2,6 @@
 # These are the settings that `schema-registrar init` writes beside an application with Avro and Protobuf files, and with a registry and a subject.
 include: [schemas]
 output: manifests
-resetRemovedSettings: true
 normalize: [PROTOBUF]
 avroTypes: Inline
 registryRef: {kind: ClusterSchemaRegistry, name: main}

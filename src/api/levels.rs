@@ -82,6 +82,9 @@ pub struct AppliedSettings {
     /// The declared mode, if it is read-only.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mode: Option<Mode>,
+    /// Whether the resource has set compatibilityPolicy LENIENT. Absent if that was in force already.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lenient: Option<bool>,
 }
 
 impl AppliedSettings {
@@ -93,6 +96,12 @@ impl AppliedSettings {
     /// The earlier level, unless it was inherited.
     pub(crate) fn earlier_own_level(self) -> Option<Level> {
         if self.was_inherited == Some(true) { None } else { self.earlier_level }
+    }
+
+    /// The earlier level, if neither that nor the applied one includes the other.
+    pub(crate) fn level_of_other_direction(self) -> Option<Level> {
+        let (level, earlier) = (self.level?, self.earlier_level?);
+        (!level.implies(earlier) && !earlier.implies(level)).then_some(earlier)
     }
 
     /// The value for a status, which leaves out an empty record.

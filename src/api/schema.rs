@@ -98,8 +98,7 @@ pub struct SchemaSpec {
     pub normalize: Option<bool>,
 
     /// The compatibility level for changes of this schema. Without a SubjectConfig it is set as the subject's level. With
-    /// one, a change must pass both. Unset: not managed. A removed level stays, unless the registry resource has
-    /// resetRemovedSettings.
+    /// one, a change must pass both. Unset: not managed. Removing it puts a stricter earlier level back.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub compatibility: Option<Level>,
 
@@ -466,7 +465,7 @@ pub struct CompatibilityStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub level: Option<Level>,
 
-    /// The source of the level: Subject, Global or RegistryDefault. Assumed: the registry has none. Planned: it would be set, but management is
+    /// The source of the level: Subject, Global or RegistryDefault. Assumed: the registry has none, or it is the level before a removed one. Planned: it would be set, but management is
     /// Observe. SubjectConfig: declared there, but not enforced by the registry. Schema: spec.compatibility is stricter
     /// than the registry. RegistryLevels: spec.levels of a registry resource. Unknown: the account may not read the
     /// level.

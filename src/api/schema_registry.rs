@@ -127,8 +127,8 @@ pub struct SchemaRegistrySpec {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 64))]
     pub levels: Vec<LevelEntry>,
-    /// Whether a setting is reset when its declaration is removed. This covers levels and read-only modes, so that a git
-    /// revert undoes them. Default false: the setting stays, with a warning unless it is a stricter level.
+    /// Whether removing a declaration may also loosen a level, or lift a read-only mode. That can register a change that
+    /// was rejected. Default false: a removal only undoes a loosening.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reset_removed_settings: Option<bool>,
     /// The namespaces that may use this registry, and their permissions. One rule must permit everything that a

@@ -100,8 +100,8 @@ pub struct SubjectConfigSpec {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub override_rule_set: Option<RuleSet>,
     /// The effect of deleting this resource. Retain keeps the settings. Reset restores the inherited value of each
-    /// setting that still has the declared one. Unset: like Retain, but resetRemovedSettings of the registry resource
-    /// restores a stricter earlier level. Warning: with force enabled, Flux deletes this resource whenever an edit of it
+    /// setting that still has the declared one. Unset: like Retain, but a level that this resource has
+    /// loosened, or a LENIENT that it has set, is put back. Warning: with force enabled, Flux deletes this resource whenever an edit of it
     /// is invalid, so a typo runs this policy.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub deletion_policy: Option<ConfigDeletionPolicy>,

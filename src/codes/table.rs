@@ -397,7 +397,7 @@ other_findings! {
     /// A level or `compatibilityPolicy: LENIENT` is no longer declared, but the registry keeps it.
     LEVEL_RETAINED = "LevelRetained" {
         reporter: Both, audience: Author,
-        remedy: "declare the level that the subject should have, or set [`resetRemovedSettings: true`](../guides/levels.md#undo-it-with-git-revert)",
+        remedy: "declare the level that the subject should have; see [what a removal undoes](../guides/levels.md#undo-it-with-git-revert)",
     }
     /// A read-only mode is no longer declared, but the registry keeps it.
     MODE_RETAINED = "ModeRetained" {

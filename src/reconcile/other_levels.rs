@@ -20,6 +20,8 @@ pub struct DeletedLevel {
     pub registry: ObjectKey,
     pub level: Level,
     pub applied: AppliedSettings,
+    /// False for a Schema, and for a SubjectConfig with a deletion policy.
+    pub may_reset: bool,
     pub grace_until: Instant,
 }
 

@@ -9,4 +9,3 @@ metadata:
   name: default
 spec:
   urls: ["http://registry.production:8081"]
-  resetRemovedSettings: true

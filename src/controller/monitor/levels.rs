@@ -19,6 +19,7 @@ use crate::reconcile::levels::removed;
 use crate::reconcile::levels::state::{DeletedResource, RemovedEntries};
 use crate::reconcile::levels::sweep::Sweep;
 use crate::reconcile::settings::LevelChange;
+use crate::reconcile::settings::Resets;
 use crate::reconcile::settings::level::{list_changes, list_loosenings_by_entries};
 use crate::reconcile::{Connection, FAILURE_TRIES, backoff, one_line};
 use crate::registry::admin::SettingsScope;
@@ -80,7 +81,8 @@ async fn reset_removed_entries(connection: &Arc<Connection>, context: &Context) 
     if entries.is_empty() {
         return false;
     }
-    let result = match removed::reset_entries(connection, &context.env, &entries, |_| false).await {
+    let resets = Resets::Tightening.or_asked_by(&connection.resource.spec);
+    let result = match removed::reset_entries(connection, &context.env, &entries, resets, |_| false).await {
         Ok(result) => result,
         // Another resource has the right to the levels.
         Err(failure) if matches!(failure.reason, Reason::AccessDenied | Reason::SubjectConflict) => {

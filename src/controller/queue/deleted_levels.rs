@@ -7,7 +7,7 @@ use crate::controller::context::Context;
 use crate::reconcile::levels::records;
 use crate::reconcile::levels::state::DeletedResource;
 use crate::reconcile::other_levels::DeletedLevel;
-use crate::reconcile::settings::{Record, Removal};
+use crate::reconcile::settings::{Record, Removal, Resets};
 use crate::reconcile::{Managed, Timings, key_of};
 use crate::schema::Subject;
 use crate::sync::lock;
@@ -63,6 +63,7 @@ fn follow_up(context: &Context, object: &impl Managed, last: LastStatus<'_>, may
             registry: registry.clone(),
             level,
             applied,
+            may_reset,
             grace_until,
         });
     }
@@ -82,11 +83,12 @@ fn follow_up(context: &Context, object: &impl Managed, last: LastStatus<'_>, may
                 || applied.earlier_level.into_iter().chain(global).any(|earlier| is_looser(level, earlier))
         };
         // Most levels are no looser than before, and need no request.
-        if applied.mode.is_none() && !applied.levels().any(needs_look) {
+        if applied.mode.is_none() && applied.lenient.is_none() && !applied.levels().any(needs_look) {
             return;
         }
         let record = records::for_removal(object, &subject, registry, applied, last.copies, env);
-        let record = Record { removal: Removal::Deletion, resets: record.resets && may_reset, ..record };
+        let resets = if may_reset { record.resets } else { Resets::Nothing };
+        let record = Record { removal: Removal::Deletion, resets, ..record };
         // The level is read only once, so that waits for a write which may still arrive.
         let window = Timings::of(object.meta()).late_write_window;
         let wait = last.unanswered.iter().map(|write| window.saturating_sub(write.age(&env.now()))).max();

@@ -245,15 +245,10 @@ impl<'a> EarlierRuns<'a> {
         Ok(removed)
     }
 
-    /// A note if `resetRemovedSettings` has no earlier revision to compare with.
+    /// A note if there is no earlier revision in which to look for removed levels.
     pub fn note_on_resets(&self) -> Option<String> {
-        let resets = |placed: &PlacedSchema| {
-            let registry = placed.catalog.registry_of(&placed.resource);
-            placed.project_resets || registry.is_some_and(|registry| registry.spec.resets_removed_settings())
-        };
         let is_cut_off = self.git_history()?.is_shallow && matches!(self.applied_revision(), Ok(None));
-        (is_cut_off && self.unit.head.schemas.iter().any(resets))
-            .then(|| format!("{SHALLOW}, so removed levels are not reset; run git fetch --unshallow"))
+        is_cut_off.then(|| format!("{SHALLOW}, so removed levels are not reset; run git fetch --unshallow"))
     }
 
     /// The versions that each Schema's file has along a line, at least until `is_enough` holds for its position in

@@ -11,7 +11,7 @@ use crate::codes;
 use crate::gate::remote::RegistryConnection;
 use crate::reconcile::dry_run::loaded::connect_only;
 use crate::reconcile::levels::removed::{reset, reset_entries};
-use crate::reconcile::settings::{Removal, only_level};
+use crate::reconcile::settings::{self, Removal, only_level};
 use crate::reconcile::{RegistryFailure, RunSettings};
 use crate::registry::admin::SettingsScope;
 use crate::registry::settings::Settings;
@@ -38,9 +38,13 @@ struct Effect {
 }
 
 impl Resets {
-    /// Predicts the warnings from the files. The level of a subject with a Schema is left to that Schema's verdict.
+    /// Predicts the resets and warnings from the files. The level of a subject with a Schema is left to that Schema's verdict.
     pub fn predict(removed: Vec<RemovedSetting>) -> Resets {
-        let effect = |setting: &RemovedSetting| Effect { warnings: setting.predicted_warnings(), ..Effect::default() };
+        let effect = |setting: &RemovedSetting| Effect {
+            changes: setting.predicted_changes(),
+            warnings: setting.predicted_warnings(),
+            ..Effect::default()
+        };
         Resets(removed.into_iter().map(|setting| (effect(&setting), setting)).collect())
     }
 
@@ -56,8 +60,13 @@ impl Resets {
             let mut planned = Effect::default();
             match carry_out(setting, head, remote, RunSettings::DRY_RUN, is_apply, &mut planned).await {
                 Ok(()) => *effect = planned,
-                Err(failure) if setting.record.resets && (is_apply || !failure.is_denial()) => return Err(failure),
-                // Nothing would be written, or a pull request's account may not read settings. The prediction stands.
+                Err(failure) if setting.record.resets == settings::Resets::All && is_apply => return Err(failure),
+                Err(failure) if setting.record.resets != settings::Resets::Nothing && !failure.is_denial() => {
+                    return Err(failure);
+                }
+                // An account that may not read settings has not written them.
+                Err(_) if is_apply => effect.changes.clear(),
+                // A pull request's account may not read settings. The prediction stands.
                 Err(_) => {}
             }
             Arc::make_mut(&mut remote.levels).resets.extend(effect.writes.iter().cloned());
@@ -141,7 +150,7 @@ async fn carry_out(
         .filter(|resource| resource.key == *key)
         .find_map(|resource| resource.registry());
     let mut spec = declared.unwrap_or(&remote.session.connection.resource).spec.clone();
-    spec.reset_removed_settings = Some(setting.record.resets);
+    spec.reset_removed_settings = Some(setting.record.resets == settings::Resets::All);
     let mut registries = Vec::new();
     add_registry(&mut registries, key, &spec, remote);
     let (connection, env) =
@@ -151,7 +160,7 @@ async fn carry_out(
     if let RemovedFrom::Entries(entries) = &setting.scope {
         let declared = declarations_for(&setting.resource, &head.sets[0].catalog);
         let is_declared = |subject: &str| declared.contains_key(subject) || remote.levels.may_declare_level_of(subject);
-        let result = reset_entries(&connection, &env, entries, is_declared).await?;
+        let result = reset_entries(&connection, &env, entries, setting.record.resets, is_declared).await?;
         for (subject, change) in result.resets {
             effect.changes.push(format!("~ {subject}: {} -> {}", change.from, change.to));
             effect.writes.push((Some(subject), only_level(change.to)));

@@ -115,11 +115,12 @@ pub fn warn_of_loosenings(resource: &Resource, entry: &mut Change) {
 fn warn_of_retained_level(placed: &PlacedSchema, past: &SchemaPast, assumptions: Assumptions, entry: &mut Change) {
     let Some(old) = past.predecessors.first() else { return };
     let Some(level) = levels::undeclared_level(placed, old, assumptions.level) else { return };
-    let message = levels::retained_message(placed, level);
+    let message =
+        format!("the level {level} is no longer declared, but the registry keeps it; {}", levels::RETAINED_REMEDY);
     entry.warn(codes::LEVEL_RETAINED, message, placed.resource.document.locate_field("/spec"));
 }
 
-/// Warns if LENIENT is no longer declared, as after a git revert. Nothing resets that setting.
+/// Warns if LENIENT stays although it is no longer declared, because of `deletionPolicy: Retain`.
 pub fn warn_of_retained_policy(old: &PlacedSchema, new: &PlacedSchema, entry: &mut Change) {
     let is_declared = levels::subject_configs_for(new).iter().any(|config| config.compatibility_policy.is_some());
     if !is_declared && Comparison::of(&levels::subject_settings(new, Some(old))).is_lenient {

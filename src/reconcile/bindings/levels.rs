@@ -21,6 +21,8 @@ pub enum Declarer {
     },
     /// Nothing declares a level, and the registry has none.
     Assumed,
+    /// The level in force is no longer declared, and has replaced this one, which has another direction.
+    Earlier,
 }
 
 impl std::fmt::Display for Declarer {
@@ -28,6 +30,7 @@ impl std::fmt::Display for Declarer {
         match self {
             Declarer::Schema => f.write_str("spec.compatibility"),
             Declarer::Assumed => f.write_str("a subject for which no level is declared"),
+            Declarer::Earlier => f.write_str("the subject's earlier level"),
             Declarer::Config(key) => write!(f, "SubjectConfig \"{}/{}\"", key.namespace, key.name),
             Declarer::Entry { registry, index } => write!(f, "spec.levels[{index}] of {}", registry_name(registry)),
         }

@@ -10,7 +10,7 @@ use crate::codes::LEVEL_RETAINED;
 use crate::reconcile::bindings::entries::MatchedEntry;
 use crate::reconcile::settings::task::RetainedSetting;
 use crate::reconcile::settings::tracker::LevelWrite;
-use crate::reconcile::settings::{Decision, LevelChange, Record, Removal, Task, Tracker, global};
+use crate::reconcile::settings::{Decision, LevelChange, Record, Removal, Resets, Task, Tracker, global};
 use crate::reconcile::unanswered::{KEPT_FOR, MAY_ARRIVE};
 use crate::reconcile::{Connection, Env, RegistryFailure, Result, Session, one_line};
 use crate::registry::Priority;
@@ -73,12 +73,12 @@ pub async fn reset_entries(
     connection: &Arc<Connection>,
     env: &Arc<Env>,
     entries: &[LevelEntry],
+    resets: Resets,
     is_declared: impl Fn(&str) -> bool,
 ) -> Result<RemovedEntries> {
     owner::check(&connection.resource, env)?;
     let names = all_subjects(connection).await?;
     let global = connection.server().await?.global;
-    let resets = connection.resource.spec.resets_removed_settings();
     let mut result = RemovedEntries::default();
     lock(&connection.levels.unanswered).retain(|_, (_, failed_at)| failed_at.elapsed() < KEPT_FOR);
     for entry in entries {
@@ -140,12 +140,7 @@ fn retained_advice(entry: &LevelEntry, subjects: &[String], connection: &Connect
     let inherited = connection.cached_server().and_then(|server| server.global.level);
     let remedy = if inherited.is_some_and(|inherited| !inherited.implies(entry.compatibility)) {
         "give them the earlier level through an entry with loosen: true, because it accepts other changes"
-    } else if !connection.resource.spec.resets_removed_settings() && env.run.stores_statuses {
-        "set resetRemovedSettings: true, or add an entry with a stricter level"
-    } else if connection.resource.spec.resets_removed_settings()
-        && env.run.stores_statuses
-        && connection.management == Management::Observe
-    {
+    } else if env.run.stores_statuses && connection.management == Management::Observe {
         "set management: Full, which resets it"
     } else {
         "add an entry with the earlier level"

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::{Assessment, Record, Removal, SettingsGoal, Task, Tracker, declared};
+use super::{Assessment, Record, Removal, Resets, SettingsGoal, Task, Tracker, declared};
 use crate::api::{AppliedSettings, Reason, SchemaRegistry, SchemaRegistrySpec};
 use crate::reconcile::{
     Connection, Env, ObjectKey, RegistryFailure, Result, Session, context_of, key_of, registry_name,
@@ -41,7 +41,7 @@ pub async fn drive(
     let mut record = Record {
         applied,
         removal: Removal::Global,
-        resets: resource.spec.resets_removed_settings(),
+        resets: Resets::Recorded.or_asked_by(&resource.spec),
         ..Record::default()
     };
     let all = env.resources.registries();

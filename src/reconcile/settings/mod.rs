@@ -23,6 +23,6 @@ pub use goal::{SettingsGoal, Step};
 pub use inheritance::{CopyRecord, Inheritance};
 pub use level::LevelChange;
 pub use plan::Decision;
-pub use record::{Record, Removal};
+pub use record::{Record, Removal, Resets};
 pub use task::{Assessment, Task};
 pub use tracker::Tracker;

@@ -1,6 +1,6 @@
 //! The record of what a resource has applied, and the report on a setting that outlives its declaration.
 
-use crate::api::{AdviceStatus, AppliedSettings, Level, Mode};
+use crate::api::{AdviceStatus, AppliedSettings, Level, Mode, SchemaRegistrySpec};
 use crate::codes::{LEVEL_RETAINED, MODE_RETAINED};
 use crate::registry::settings::Settings;
 
@@ -9,8 +9,7 @@ use crate::registry::settings::Settings;
 pub struct Record {
     pub applied: AppliedSettings,
     pub removal: Removal,
-    /// Whether `resetRemovedSettings` applies.
-    pub resets: bool,
+    pub resets: Resets,
     /// The levels that the access rules do not let the resource set.
     pub denied_levels: Vec<Level>,
     /// Whether the same apply may still bring another declaration.
@@ -18,6 +17,26 @@ pub struct Record {
     pub others: OtherDeclarations,
     /// `status.inheritedSettings`.
     pub copies: Vec<String>,
+}
+
+/// Which settings are put back when their declaration goes. Each variant includes those before it.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Resets {
+    #[default]
+    Nothing,
+    /// What the record shows to be ours, if that only tightens.
+    Recorded,
+    /// The same for `apply` and for entries, which have no record of the earlier level.
+    Tightening,
+    /// `resetRemovedSettings`: an edit may also loosen a level, or lift a read-only mode.
+    All,
+}
+
+impl Resets {
+    /// `All` if the registry resource asks for that.
+    pub fn or_asked_by(self, registry: &SchemaRegistrySpec) -> Resets {
+        if registry.resets_removed_settings() { Resets::All } else { self }
+    }
 }
 
 /// How a declaration goes.

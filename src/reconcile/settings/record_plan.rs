@@ -2,11 +2,15 @@
 
 use super::goal::{Changes, SettingsGoal, Step};
 use super::inheritance::{entry, is_unchanged_copy};
-use super::record::{Record, Removal, SettingLeftBehind, is_read_only};
+use super::record::{Record, Removal, Resets, SettingLeftBehind, is_read_only};
 use super::{FoundSettings, only_level};
 use crate::api::{AppliedSettings, Level, Mode};
+use crate::reconcile::bindings::request::LENIENT;
+use crate::registry::Comparison;
 use crate::registry::admin::{LEVEL, MODE, Section, level_of, mode_of};
 use crate::registry::settings::Settings;
+
+const POLICY: &str = "compatibilityPolicy";
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct RecordPlan {
@@ -17,8 +21,6 @@ pub struct RecordPlan {
     /// Whether those writes make the scope follow its parent's level.
     pub inherits: bool,
     pub retained: Vec<SettingLeftBehind>,
-    /// Whether `resetRemovedSettings` would reset the removed level.
-    pub is_resettable: bool,
 }
 
 impl Record {
@@ -28,6 +30,7 @@ impl Record {
             Some(level) => plan.applied = with_declared_level(self.applied, level, &self.copies, found),
             None => self.plan_removed_level(declared, found, &mut plan),
         }
+        self.plan_policy(declared, found, &mut plan);
         plan.applied.mode = None;
         match mode_of(declared) {
             Some(mode) if found.has_modes && is_read_only(mode) => plan.applied.mode = Some(mode),
@@ -56,22 +59,44 @@ impl Record {
         if !is_dropped || self.others.sets_level {
             return next;
         }
-        AppliedSettings { level: None, pending_level: Some(level), mode: next.mode, ..self.applied }
+        AppliedSettings {
+            level: None,
+            pending_level: Some(level),
+            mode: next.mode,
+            lenient: next.lenient,
+            ..self.applied
+        }
     }
 
     /// The parent's level, if a reset had to copy it because the subject has other settings. A SubjectConfig that
     /// declares those lists the copy in `status.inheritedSettings` instead.
     fn copied_level(&self, declared: &Settings, found: &FoundSettings) -> Option<Level> {
         let level = level_of(found.own.as_ref()?)?;
-        let inherits = self.resets
+        let inherits = self.may_reset_level()
             && self.removal == Removal::Edit
             && (self.applied.was_inherited == Some(true) || self.applied.levels().next().is_some())
+            // Without the field, only a copy that an earlier reset has written follows the parent.
+            && (self.resets == Resets::All || self.applied.levels().any(|applied| applied != level) || self.is_copy(level))
             && self.own_level_to_restore(level_of(&found.next_parent()), found).is_none()
             && declared.is_empty()
             && !self.others.sets_level
             && self.others.minimum.is_none();
         let reset = || SettingsGoal::Reset(only_level(level), self.removable_settings(declared, found)).changes(found);
         (inherits && reset().config.is_none()).then_some(level)
+    }
+
+    /// Whether the record is that of a copy of the parent's `level`.
+    fn is_copy(&self, level: Level) -> bool {
+        self.applied.was_inherited == Some(true) && self.applied.earlier_level == Some(level)
+    }
+
+    /// By default, a level that the scope already had stays.
+    fn may_reset_level(&self) -> bool {
+        match self.resets {
+            Resets::Nothing => false,
+            Resets::Recorded => self.applied.earlier_level.is_some(),
+            Resets::Tightening | Resets::All => true,
+        }
     }
 
     fn plan_removed_level(&self, declared: &Settings, found: &FoundSettings, plan: &mut RecordPlan) {
@@ -95,10 +120,16 @@ impl Record {
 
         // Only an edit asks for a looser level, and only the record shows that the level was not there before.
         let may_loosen = self.removal == Removal::Edit && self.applied.earlier_level.is_some();
-        plan.is_resettable = (own_level.is_some() || inherited.is_some())
-            && (may_loosen || target.implies(level))
+        let is_wanted = match self.resets {
+            Resets::All => may_loosen || target.implies(level),
+            // A subject's own NONE would outlast a temporary NONE that it inherits.
+            _ => level.is_weaker_than(target) || (level == Level::None && own_level.is_none()),
+        };
+        let is_reset = self.may_reset_level()
+            && is_wanted
+            && (own_level.is_some() || inherited.is_some())
             && !self.denied_levels.contains(&target);
-        if self.resets && plan.is_resettable {
+        if is_reset {
             let goal = match own_level {
                 Some(own_level) => SettingsGoal::Declared(only_level(own_level), None),
                 None => SettingsGoal::Reset(only_level(level), self.removable_settings(declared, found)),
@@ -114,7 +145,7 @@ impl Record {
         // A stricter level that stays is forgotten, so that turning resets on later loosens nothing.
         let is_looser =
             !level.implies(target) || self.applied.earlier_level.is_some_and(|earlier| !level.implies(earlier));
-        if plan.resets.config.is_some() || (is_looser && !(self.resets && plan.is_resettable)) {
+        if plan.resets.config.is_some() || (is_looser && !is_reset) {
             plan.applied = self.applied;
         }
     }
@@ -123,7 +154,7 @@ impl Record {
     fn level_in_registry(&self, found: &FoundSettings) -> Option<Level> {
         let own = level_of(found.own.as_ref()?)?;
         // On Apicurio, a reset of NONE first sets the parent's level, and then removes it.
-        let is_half_reset = self.resets && found.hides_unset && Some(own) == level_of(&found.next_parent());
+        let is_half_reset = self.may_reset_level() && found.hides_unset && Some(own) == level_of(&found.next_parent());
         self.applied.levels().find(|level| *level == own || (is_half_reset && *level == Level::None))
     }
 
@@ -131,8 +162,10 @@ impl Record {
     fn own_level_to_restore(&self, inherited: Option<Level>, found: &FoundSettings) -> Option<Level> {
         let earlier = self.applied.earlier_own_level();
         match self.removal {
-            Removal::Edit => earlier.filter(|earlier| inherited.is_none_or(|inherited| earlier.implies(inherited))),
-            Removal::Deletion => earlier,
+            Removal::Edit if self.resets == Resets::All => {
+                earlier.filter(|earlier| inherited.is_none_or(|inherited| !earlier.is_weaker_than(inherited)))
+            }
+            Removal::Edit | Removal::Deletion => earlier,
             // Apicurio's default is NONE, which would undo nothing.
             Removal::Global => self.applied.earlier_level.or((!found.hides_unset).then_some(Level::Backward)),
         }
@@ -151,13 +184,43 @@ impl Record {
         removable
     }
 
+    /// Records a LENIENT that is about to be set, and resets it once it is no longer declared.
+    fn plan_policy(&self, declared: &Settings, found: &FoundSettings, plan: &mut RecordPlan) {
+        let is_lenient = |settings: &Settings| Comparison::of(settings).is_lenient;
+        let is_ours = self.applied.lenient == Some(true);
+        if is_lenient(declared) {
+            plan.applied.lenient = (is_ours || !is_lenient(&found.effective())).then_some(true);
+            return;
+        }
+        let is_left_behind = is_ours
+            && found.own.as_ref().is_some_and(is_lenient)
+            && !declared.contains_key(POLICY)
+            && !self.others.settings.contains_key(POLICY);
+        plan.applied.lenient = is_left_behind.then_some(true);
+        if !is_left_behind || self.resets == Resets::Nothing {
+            return;
+        }
+
+        let mut removed = Settings::from([(POLICY.to_owned(), LENIENT.into())]);
+        if plan.inherits {
+            removed.extend(found.own.as_ref().and_then(level_of).map(only_level).unwrap_or_default());
+        }
+        let mut resets = SettingsGoal::Reset(removed, self.removable_settings(declared, found)).changes(found);
+        // The subject's own earlier level returns in the same request.
+        if let (Some(Step::Set(_, level)), false) = (&plan.resets.config, plan.inherits) {
+            resets.requested.extend(level.clone());
+            resets.config = Some(Step::Set(Section::Config, resets.requested.clone()));
+        }
+        plan.resets = resets;
+    }
+
     fn plan_removed_mode(&self, found: &FoundSettings, plan: &mut RecordPlan) {
         let Some(mode) = self.applied.mode else { return };
         if found.own_mode != Some(mode) || self.others.settings.contains_key(MODE) {
             return;
         }
         plan.applied.mode = Some(mode);
-        if !self.resets || self.removal == Removal::Deletion {
+        if self.resets != Resets::All || self.removal == Removal::Deletion {
             plan.retained.push(SettingLeftBehind::Mode(mode));
             return;
         }

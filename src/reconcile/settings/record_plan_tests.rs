@@ -24,11 +24,15 @@ fn record(applied: &str, removal: Removal) -> Record {
         was_inherited: words.get(1).map(|word| *word == "inherited"),
         ..AppliedSettings::default()
     };
-    Record { applied, removal, resets: true, ..Record::default() }
+    Record { applied, removal, resets: Resets::All, ..Record::default() }
 }
 
 fn without_resets(record: Record) -> Record {
-    Record { resets: false, ..record }
+    Record { resets: Resets::Nothing, ..record }
+}
+
+fn by_default(record: Record) -> Record {
+    Record { resets: Resets::Recorded, ..record }
 }
 
 fn beside(record: Record, others: OtherDeclarations) -> Record {
@@ -62,8 +66,15 @@ fn describe(plan: &RecordPlan) -> String {
 #[case::global_level_returns(record("NONE over FULL", Global), "NONE", "set FULL")]
 #[case::global_level_is_not_loosened(record("FULL over BACKWARD", Global), "FULL", "note")]
 #[case::adopted_global_level_gets_the_default(record("NONE", Global), "NONE", "set BACKWARD")]
-#[case::looser_level_stays_by_default(without_resets(record("NONE over FULL", Edit)), "NONE", "warn")]
-#[case::stricter_level_stays_by_default(without_resets(record("FULL inherited BACKWARD", Edit)), "FULL", "note")]
+#[case::looser_level_stays_without_the_right(without_resets(record("NONE over FULL", Edit)), "NONE", "warn")]
+#[case::loosening_is_undone_by_default(by_default(record("NONE inherited BACKWARD", Edit)), "NONE", "remove Config")]
+#[case::own_level_returns_by_default(by_default(record("NONE over FORWARD", Edit)), "NONE", "set FORWARD")]
+#[case::deletion_tightens_by_default(by_default(record("NONE over FULL", Deletion)), "NONE", "set FULL")]
+#[case::global_level_returns_by_default(by_default(record("NONE over FULL", Global)), "NONE", "set FULL")]
+#[case::stricter_level_stays_by_default(by_default(record("FULL inherited BACKWARD", Edit)), "FULL", "note")]
+#[case::other_direction_stays_by_default(by_default(record("FORWARD inherited BACKWARD", Edit)), "FORWARD", "warn")]
+#[case::adopted_level_stays_by_default(by_default(record("NONE", Deletion)), "NONE", "warn")]
+#[case::apply_needs_no_record(Record { resets: Resets::Tightening, ..record("NONE", Edit) }, "NONE", "remove Config")]
 #[case::same_as_inherited(without_resets(record("BACKWARD", Edit)), "BACKWARD", "")]
 #[case::denied(Record { denied_levels: vec![Level::Backward], ..record("FULL inherited BACKWARD", Edit) }, "FULL", "note")]
 #[case::declared_elsewhere(beside(record("NONE over FULL", Edit), OtherDeclarations { sets_level: true, ..Default::default() }), "NONE", "")]
@@ -119,10 +130,26 @@ fn reset_of_the_level_keeps_other_settings(#[case] declared: Value, #[case] own:
 }
 
 #[rstest]
+#[case::ours("", Some(true), "BACKWARD", "remove Config")]
+#[case::adopted("", None, "BACKWARD", "")]
+#[case::with_an_inherited_level("NONE inherited BACKWARD", Some(true), "NONE", "remove Config")]
+#[case::with_an_own_level("NONE over FULL", Some(true), "NONE", "set FULL")]
+fn removed_lenient(#[case] level: &str, #[case] lenient: Option<bool>, #[case] own: &str, #[case] expected: &str) {
+    let mut record = by_default(record(level, Edit));
+    record.applied.lenient = lenient;
+    record.copies = vec![entry(LEVEL, &json!("BACKWARD"))];
+
+    let plan = record.plan(&Settings::new(), &found(json!({LEVEL: own, POLICY: LENIENT, "normalize": true})));
+
+    assert_eq!(describe(&plan), expected);
+    assert_eq!(plan.resets.requested.get(POLICY), lenient.map(|_| &Value::Null));
+}
+
+#[rstest]
 #[case::edit(record("", Edit), "READONLY", "remove Mode")]
 #[case::global(record("", Global), "READONLY", "set READWRITE")]
 #[case::deletion(record("", Deletion), "READONLY", "warn")]
-#[case::by_default(without_resets(record("", Edit)), "READONLY", "warn")]
+#[case::by_default(by_default(record("", Edit)), "READONLY", "warn")]
 #[case::changed_by_another_client(record("", Edit), "IMPORT", "")]
 fn removed_read_only_mode(#[case] mut record: Record, #[case] own: &str, #[case] expected: &str) {
     record.applied.mode = Some(Mode::Readonly);

@@ -8,7 +8,7 @@ use super::record::SettingLeftBehind;
 use super::record_plan::RecordPlan;
 use super::tracker::LevelWrite;
 use super::{
-    Decision, FoundSettings, LevelChange, Record, Removal, SettingsGoal, Step, Tracker, doubts, found, logged,
+    Decision, FoundSettings, LevelChange, Record, Resets, SettingsGoal, Step, Tracker, doubts, found, logged,
     unanswered,
 };
 use crate::api::{AdviceStatus, AppliedSettings, Management, Mode, Reason};
@@ -136,19 +136,20 @@ impl<'a> Task<'a> {
                 applied = record.applied;
             } else if is_reset && matches!(decision, Decision::InSync(_)) {
                 // The registry shows an unset level like the inherited one.
-                applied = AppliedSettings { mode: applied.mode, ..AppliedSettings::default() };
+                applied =
+                    AppliedSettings { mode: applied.mode, lenient: applied.lenient, ..AppliedSettings::default() };
             }
-            needs_record = self.session.env.run.stores_statuses
-                && matches!(decision, Decision::Write(_))
-                && (record.resets || level_plan == LevelPlan::Loosen)
+            let has_new_level = (record.resets == Resets::All || level_plan == LevelPlan::Loosen)
                 && late.is_none()
                 && applied.pending_level.is_some_and(|level| record.applied.pending_level != Some(level));
+            needs_record = self.session.env.run.stores_statuses
+                && matches!(decision, Decision::Write(_))
+                && (has_new_level || applied.lenient > record.applied.lenient);
             if let Some(level) = tracker.expected_level(own_level, connection.timings.late_write_window) {
                 applied = record.expecting(level, applied);
             }
         }
-        let retained =
-            of_record.retained.iter().map(|retained| self.report(*retained, of_record.is_resettable)).collect();
+        let retained = of_record.retained.iter().map(|retained| self.report(*retained)).collect();
         Ok(Assessment { found, changes, decision, level_change, applied, needs_record, is_own_level, retained })
     }
 
@@ -214,21 +215,12 @@ impl<'a> Task<'a> {
         doubts
     }
 
-    fn report(&self, retained: SettingLeftBehind, is_level_resettable: bool) -> RetainedSetting {
+    fn report(&self, retained: SettingLeftBehind) -> RetainedSetting {
         let record = self.record.clone().unwrap_or_default();
         let mut advice = retained.advice(&self.scope.to_string(), record.removal);
-        // Only a record that stays in status lets the field act afterwards.
-        let keeps_record = self.session.env.run.stores_statuses && record.removal != Removal::Deletion;
-        let has_field = self.session.connection.resource.spec.resets_removed_settings();
         if matches!(retained, SettingLeftBehind::Level { instead_of, .. } if record.denied_levels.contains(&instead_of))
         {
             advice.message += ", once an access rule allows that level";
-        } else if keeps_record
-            && retained.is_warning()
-            && !has_field
-            && (is_level_resettable || matches!(retained, SettingLeftBehind::Mode(_)))
-        {
-            advice.message += ", or set resetRemovedSettings: true on the registry resource";
         }
         RetainedSetting { advice, is_warning: retained.is_warning() }
     }

@@ -59,16 +59,19 @@ pub async fn drive(
     }
 }
 
-/// Whether `resetRemovedSettings` would tighten the level if the resource were deleted. `applied` is from its status.
+/// Whether deleting the resource would tighten the level, or end LENIENT. `applied` is from its status.
 pub fn has_level_to_restore(config: &SubjectConfig, applied: Option<AppliedSettings>, env: &Env) -> bool {
     let Some(applied) = applied else { return false };
     let would_tighten = |registry: &SchemaRegistry| {
         let global = registry.status.as_ref().and_then(|status| status.compatibility);
-        let Some(earlier) = applied.earlier_own_level().or(global).or(applied.earlier_level) else { return false };
+        let is_ours = applied.earlier_level.is_some() || registry.spec.resets_removed_settings();
+        let earlier = applied.earlier_own_level().or(global).or(applied.earlier_level).filter(|_| is_ours);
         let is_inherited = applied.earlier_own_level().is_none();
-        let resets = registry.spec.resets_removed_settings() && registry.spec.management == Management::Full;
         // A subject's own NONE would outlast a temporary NONE that it inherits.
-        resets && applied.levels().any(|level| level.is_weaker_than(earlier) || (level == Level::None && is_inherited))
+        let is_loosened = earlier.is_some_and(|earlier| {
+            applied.levels().any(|level| level.is_weaker_than(earlier) || (level == Level::None && is_inherited))
+        });
+        (is_loosened || applied.lenient.is_some()) && registry.spec.management == Management::Full
     };
     let registry = key_of(config).registry(&config.spec.registry_ref);
     // A namespace's resources are deleted in any order.

@@ -9,6 +9,7 @@ use super::revision::{PlacedSchema, Revision};
 use crate::api::{ConfigDeletionPolicy, Level, Mode, SubjectConfigSpec};
 use crate::reconcile::bindings::entries::{MatchedEntry, is_in_context};
 use crate::reconcile::bindings::levels::{ConfigLevel, ConfigRole, DeclaredLevels, declared_levels};
+use crate::reconcile::bindings::request::LENIENT;
 use crate::reconcile::schema::evaluate::needs_own_comparison;
 use crate::reconcile::settings;
 use crate::registry::settings::Settings;
@@ -135,28 +136,8 @@ pub fn undeclared_level(placed: &PlacedSchema, predecessor: &PlacedSchema, level
     if is_replaced { None } else { Some(retained) }
 }
 
-/// The warning for an [`undeclared_level`].
-pub fn retained_message(placed: &PlacedSchema, level: Level) -> String {
-    let registry = placed.catalog.registry_of(&placed.resource);
-    let resets = registry.map_or(placed.project_resets, |registry| registry.spec.resets_removed_settings());
-    let remedy = retained_remedy(!resets && level == Level::None, registry.is_some());
-    let doubt = if registry.is_some() { "" } else { UNLESS_RESET };
-    format!("the level {level} is no longer declared, but the registry keeps it{doubt}; {remedy}")
-}
-
-/// The condition on a retained level if the input lacks the registry resource.
-pub const UNLESS_RESET: &str = " unless the operator's registry resource has resetRemovedSettings: true";
-
 /// What to do about a level that outlives its declaration.
-pub fn retained_remedy(would_field_help: bool, has_registry_resource: bool) -> String {
-    let place = if has_registry_resource {
-        "on the registry resource"
-    } else {
-        "on the registry resource, or for apply in registrar.yaml"
-    };
-    let field = if would_field_help { format!(", or set resetRemovedSettings: true {place}") } else { String::new() };
-    format!("declare the level that the subject should have{field}")
-}
+pub const RETAINED_REMEDY: &str = "declare the level that the subject should have";
 
 fn tightening_entries(placed: &PlacedSchema) -> Vec<MatchedEntry> {
     let mut entries = entries_for(placed);
@@ -164,19 +145,17 @@ fn tightening_entries(placed: &PlacedSchema) -> Vec<MatchedEntry> {
     entries
 }
 
-/// The predecessor's level, unless `resetRemovedSettings` makes the subject inherit again.
+/// The predecessor's level, unless its removal makes the subject inherit again.
 fn level_after_reset(placed: &PlacedSchema, old: &PlacedSchema, level_flag: Option<Level>) -> Option<Level> {
     let retained = retained_level(old)?;
-    let by_resource = placed.catalog.registry_of(&placed.resource).map(|own| own.spec.resets_removed_settings());
     let old_configs = subject_configs_for(old);
     let is_deletion = old_configs.len() > subject_configs_for(placed).len();
-    let is_opted_out = is_deletion && old_configs.iter().any(|config| config.deletion_policy.is_some());
-    // The operator does not read registrar.yaml.
-    if !by_resource.unwrap_or(placed.project_resets) || is_opted_out {
+    if is_deletion && old_configs.iter().any(|config| config.deletion_policy.is_some()) {
         return Some(retained);
     }
     // Only the operator has the record that lets an edit loosen the level.
-    let may_loosen = by_resource.is_some() && !is_deletion && entries_for(old).iter().all(|entry| !entry.may_loosen);
+    let has_field = placed.catalog.registry_of(&placed.resource).is_some_and(|own| own.spec.resets_removed_settings());
+    let may_loosen = has_field && !is_deletion && entries_for(old).iter().all(|entry| !entry.may_loosen);
     let is_reset = may_loosen || inherited_levels(placed, level_flag).iter().all(|level| level.implies(retained));
     if is_reset { None } else { Some(retained) }
 }
@@ -201,14 +180,18 @@ pub fn resource_with_unknown_level(placed: &PlacedSchema) -> Option<&Rc<Resource
     sources.into_iter().find(|resource| resource.source.has_unknown_level)
 }
 
-/// The subject's settings. Those of the base stay in the registry unless their SubjectConfig resets them.
+/// The subject's settings. Those of the base stay in the registry, apart from LENIENT and those that their SubjectConfig
+/// resets.
 pub fn subject_settings(placed: &PlacedSchema, predecessor: Option<&PlacedSchema>) -> Settings {
     let current = subject_configs_for(placed);
     let mut earlier = predecessor.map(subject_configs_for).unwrap_or_default();
     earlier.retain(|config| !current.is_empty() || config.deletion_policy != Some(ConfigDeletionPolicy::Reset));
-    // The last value of a setting wins: current SubjectConfigs beat earlier ones, and the first current one beats the
-    // rest.
-    earlier.into_iter().chain(current.into_iter().rev()).flat_map(settings::declared).collect()
+    let is_retained = current.is_empty() && earlier.iter().any(|config| config.deletion_policy.is_some());
+    let mut all: Settings = earlier.into_iter().flat_map(settings::declared).collect();
+    all.retain(|_, value| is_retained || value != LENIENT);
+    // The last value of a setting wins, so the first current SubjectConfig beats the rest.
+    all.extend(current.into_iter().rev().flat_map(settings::declared));
+    all
 }
 
 /// The level that stays in the registry after its declaration is removed.
@@ -247,7 +230,10 @@ pub fn levels_to_pass(
             let of_removed_global =
                 || predecessor.and_then(declared_global).filter(|_| declared_global(placed).is_none());
             let retained = retained.or_else(|| of_removed_global().filter(is_stricter));
-            let defaults = retained.map_or(inherited, |level| vec![level]);
+            let mut defaults = retained.map_or(inherited.clone(), |level| vec![level]);
+            // A level of another direction stays, and the change must pass the earlier one too.
+            let is_turned = |level: &Level| retained.is_some_and(|own| !own.implies(*level) && !level.implies(own));
+            defaults.extend(inherited.into_iter().filter(is_turned));
             defaults.into_iter().map(|level| entries.iter().fold(level, level_after)).collect()
         }
     };

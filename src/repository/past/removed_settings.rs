@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use super::levels::{UNLESS_RESET, assumed_global, declared_in, retained_remedy};
+use super::levels::{RETAINED_REMEDY, assumed_global, declared_in};
 use super::revision::Revision;
 use crate::api::{
     AdviceStatus, AppliedSettings, ConfigDeletionPolicy, DeletionPolicy, Level, LevelEntry, Mode, SchemaRegistry,
@@ -12,8 +12,9 @@ use crate::codes::LEVEL_RETAINED;
 use crate::matching::has_word;
 use crate::reconcile::levels::removed::removed_entries;
 use crate::reconcile::settings::record::{SettingLeftBehind, is_read_only};
-use crate::reconcile::settings::{Record, Removal, declared};
+use crate::reconcile::settings::{Record, Removal, Resets, declared};
 use crate::reconcile::{ObjectKey, is_paused};
+use crate::registry::Comparison;
 use crate::repository::inventory::FileState;
 use crate::repository::project::FILE_NAME;
 use crate::repository::resources::resource::{Resource, Role, TypedResource};
@@ -29,7 +30,7 @@ pub struct RemovedSetting {
     pub registry_resets: Option<bool>,
     /// Whether only `--global` is missing for a reset.
     pub needs_global_flag: bool,
-    /// Whether `resetRemovedSettings` covers this kind of removal.
+    /// Whether this kind of removal resets anything.
     is_resettable: bool,
     /// Whether the operator deals with it anyway, as by a deletion policy.
     is_handled_by_operator: bool,
@@ -54,19 +55,24 @@ impl RemovedSetting {
 
     /// The setting as the operator would treat it, which reads no registrar.yaml and carries out deletion policies.
     pub fn for_operator(mut self) -> Option<RemovedSetting> {
-        self.record.resets &= self.registry_resets != Some(false);
+        if self.registry_resets == Some(false) {
+            self.record.resets = self.record.resets.min(Resets::Tightening);
+        }
         (!self.is_handled_by_operator).then_some(self)
     }
 
     /// Leaves the global scope and the entries alone, as `apply` does without `--global`.
     pub fn withhold_global(&mut self) {
-        self.needs_global_flag = self.record.resets && self.subject().is_none();
-        self.record.resets &= !self.needs_global_flag;
+        self.needs_global_flag = self.record.resets != Resets::Nothing && self.subject().is_none();
+        if self.needs_global_flag {
+            self.record.resets = Resets::Nothing;
+        }
     }
 
     /// The part that concerns a level which is weaker than the inherited one.
     fn only_weaker_level(mut self) -> Option<RemovedSetting> {
         self.record.applied.mode = None;
+        self.record.applied.lenient = None;
         let is_weaker = |level: Level| level == Level::None || level.is_weaker_than(self.inherited);
         let has_weaker = match &mut self.scope {
             RemovedFrom::Entries(entries) => {
@@ -76,6 +82,16 @@ impl RemovedSetting {
             _ => self.record.applied.level.is_some_and(is_weaker),
         };
         has_weaker.then_some(self)
+    }
+
+    /// The resets as far as the files show them, as lines of a diff.
+    pub fn predicted_changes(&self) -> Vec<String> {
+        let Record { applied, resets, .. } = self.record;
+        let RemovedFrom::Subject(name) = &self.scope else { return Vec::new() };
+        let level = applied.level.filter(|level| level.is_weaker_than(self.inherited));
+        let of_level = level.map(|level| format!("~ {name}: {level} -> the earlier level"));
+        let of_policy = applied.lenient.map(|_| format!("~ {name}: LENIENT -> the inherited policy"));
+        of_level.into_iter().chain(of_policy).filter(|_| resets != Resets::Nothing).collect()
     }
 
     /// The warnings as far as the files show them. A Schema's verdict has the one about its subject's level.
@@ -92,14 +108,13 @@ impl RemovedSetting {
         };
         let mut warnings = Vec::new();
         // Without the registry, another direction may be what the subject always had.
-        for level in levels.into_iter().filter(|level| !resets && level.is_weaker_than(self.inherited)) {
-            let remedy = retained_remedy(self.is_resettable, self.registry_resets.is_some());
-            let may_be_reset = self.is_resettable && self.registry_resets.is_none();
-            let doubt = if may_be_reset { format!(",{UNLESS_RESET}") } else { String::new() };
-            let message = format!("{scope} keeps the level {level}, which is no longer declared{doubt}; {remedy}");
+        for level in
+            levels.into_iter().filter(|level| resets == Resets::Nothing && level.is_weaker_than(self.inherited))
+        {
+            let message = format!("{scope} keeps the level {level}, which is no longer declared; {RETAINED_REMEDY}");
             warnings.push(AdviceStatus { code: LEVEL_RETAINED.to_owned(), message, path: None });
         }
-        if !resets || removal == Removal::Deletion {
+        if resets != Resets::All || removal == Removal::Deletion {
             warnings.extend(applied.mode.map(|mode| SettingLeftBehind::Mode(mode).advice(&scope, removal)));
         }
         warnings
@@ -123,6 +138,14 @@ struct Declaration {
 }
 
 impl Declaration {
+    fn is_lenient(&self) -> bool {
+        self.resource.config().is_some_and(|config| Comparison::of(&declared(&config.spec)).is_lenient)
+    }
+
+    fn has_policy(&self) -> bool {
+        self.resource.config().is_some_and(|config| config.spec.compatibility_policy.is_some())
+    }
+
     fn may_have_level(&self) -> bool {
         self.level.is_some() || self.resource.source.has_unknown_level
     }
@@ -164,7 +187,7 @@ fn declarations(revision: &Revision) -> Declarations {
 /// `earlier` has the revisions whose settings the registry may have. A declaration may only have moved.
 ///
 /// The removals from `older` revisions should have been dealt with. But a run may have missed one, so a weaker
-/// level still counts.
+/// level still counts. Only `resetRemovedSettings` resets it, because somebody may have set it again since.
 pub fn removed_settings(
     earlier: &[&Revision],
     older: &[Revision],
@@ -178,7 +201,12 @@ pub fn removed_settings(
     let of_revision = |old: &Revision| removed_from_revision(old, head, &current);
     let mut found: Vec<_> = earlier.iter().flat_map(|old| of_revision(old)).collect();
     let missed = older.iter().flat_map(of_revision).filter(|setting| setting.is_resettable);
-    found.extend(missed.filter_map(RemovedSetting::only_weaker_level));
+    for mut setting in missed.filter_map(RemovedSetting::only_weaker_level) {
+        if setting.record.resets != Resets::All {
+            setting.record.resets = Resets::Nothing;
+        }
+        found.push(setting);
+    }
     found.retain(|setting| !matches!(&setting.scope, RemovedFrom::Subject(name) if is_declared_elsewhere(name)));
 
     let mut removed: Vec<RemovedSetting> = Vec::new();
@@ -187,6 +215,7 @@ pub fn removed_settings(
             let (one, other) = (known.record.applied, setting.record.applied);
             (&known.scope, &known.registry, one.level) == (&setting.scope, &setting.registry, other.level)
                 && (one.mode == other.mode || other.mode.is_none())
+                && one.lenient >= other.lenient
         };
         if !removed.iter().any(is_same) {
             removed.push(setting);
@@ -284,8 +313,9 @@ fn removed_from_scope(
     let has_level = now.iter().any(|new| new.may_have_level());
     let mut before = before.iter().filter(|declaration| declaration.resource.is_reported());
     let with_level = before.clone().find(|old| old.level.is_some() && !has_level);
+    let with_policy = before.clone().find(|old| old.is_lenient() && !now.iter().any(|new| new.has_policy()));
     let with_mode = before.find(|old| old.mode.is_some_and(is_read_only) && now.iter().all(|new| new.mode.is_none()));
-    let old = &with_level.or(with_mode)?.resource;
+    let old = &with_level.or(with_mode).or(with_policy)?.resource;
     let is_paused_now = |new: &&Declaration| {
         new.resource.schema().is_some_and(is_paused) || new.resource.config().is_some_and(is_paused)
     };
@@ -316,10 +346,11 @@ fn removed_from_scope(
     let applied = AppliedSettings {
         level: with_level.and_then(|old| old.level),
         mode: with_mode.and_then(|old| old.mode),
+        lenient: with_policy.map(|_| true),
         ..AppliedSettings::default()
     };
-    setting.record =
-        Record { applied, removal, resets: setting.is_resettable && setting.record.resets, ..Record::default() };
+    let resets = if setting.is_resettable { setting.record.resets } else { Resets::Nothing };
+    setting.record = Record { applied, removal, resets, ..Record::default() };
     for config in now.iter().filter_map(|new| new.resource.config()) {
         setting.record.others.settings.extend(declared(&config.spec));
     }
@@ -349,7 +380,8 @@ fn registry_in<'a>(head: &'a Revision, key: &ObjectKey) -> Option<&'a SchemaRegi
 fn setting_of(scope: RemovedFrom, resource: &Rc<Resource>, head: &Revision) -> RemovedSetting {
     let registry = resource.registry_key().unwrap_or_else(|| resource.key.clone());
     let registry_resets = registry_in(head, &registry).map(|registry| registry.spec.resets_removed_settings());
-    let resets = registry_resets == Some(true) || head.inventory.project_of(resource).reset_removed_settings;
+    let has_field = registry_resets == Some(true) || head.inventory.project_of(resource).reset_removed_settings;
+    let resets = if has_field { Resets::All } else { Resets::Tightening };
     let has_schema = matches!(&scope, RemovedFrom::Subject(name) if head.schemas_of_subject(name).next().is_some());
     let inherited = if scope == RemovedFrom::Global { Level::Backward } else { assumed_global(head) };
     RemovedSetting {

@@ -36,8 +36,6 @@ pub struct PlacedSchema {
     pub catalog: Rc<Catalog>,
     /// The default compatibility level, usually from registrar.yaml.
     pub project_level: Option<Level>,
-    /// Whether its registrar.yaml has `resetRemovedSettings`.
-    pub project_resets: bool,
     pub project_policies: Arc<[SchemaPolicy]>,
 }
 
@@ -149,7 +147,6 @@ impl Revision {
                     subject,
                     catalog: catalog.clone(),
                     project_level,
-                    project_resets: project.reset_removed_settings,
                     project_policies: project.policies.clone(),
                 });
             }

@@ -1,4 +1,4 @@
-//! A level whose declaration is removed is reset with `resetRemovedSettings`, and otherwise stays with a warning.
+//! A level whose declaration is removed is put back if that tightens it, and otherwise stays with a warning.
 
 use rstest::rstest;
 use serde_json::{Value, json};
@@ -7,6 +7,7 @@ use test_support::harness::{TIMEOUT, until};
 
 use crate::fixture::judge::engine;
 use crate::fixture::orders::{V1, WITH_CURRENCY};
+use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::Stage;
 use crate::fixture::timings::SHORTEST_DRIFT_CHECK;
 use crate::fixture::world::{World, shared};
@@ -66,6 +67,16 @@ impl<'a> Levels<'a> {
         }
     }
 
+    /// Declares a NONE that another client has set before.
+    async fn adopt_none(&self, place: &str) {
+        self.stage.registry.set_level(&self.subject, "NONE").await;
+        self.declare(place, Some("NONE")).await;
+        let kind = if place == "schema" { "Schema" } else { "SubjectConfig" };
+        let is_recorded = |seen: &Snapshot| seen.text("/status/appliedSettings/level") == "NONE";
+        let adopted = self.stage.until(kind, "orders", "recorded", TIMEOUT, is_recorded).await;
+        assert!(adopted.object["metadata"]["finalizers"].is_null(), "{adopted}");
+    }
+
     /// Waits for the Warning that a level was loosened, on the resource of that place.
     pub async fn until_loosened(&self, place: &str, levels: &str) {
         let (kind, name, event) = match place {
@@ -86,7 +97,7 @@ async fn revert_of_a_loosening_restores_the_level(
     #[values(Flavour::Confluent, Flavour::Karapace)] flavour: Flavour,
 ) {
     let namespace = format!("reset-{place}-{flavour:?}").to_lowercase();
-    let levels = Levels::new(shared().await, &namespace, flavour, true).await;
+    let levels = Levels::new(shared().await, &namespace, flavour, false).await;
     levels.declare(place, Some("NONE")).await;
     levels.until_loosened(place, "from BACKWARD to NONE").await;
 
@@ -101,7 +112,7 @@ async fn revert_of_a_loosening_restores_the_level(
 #[rstest]
 #[tokio::test]
 async fn earlier_level_of_the_subject_returns(#[values("schema", "config")] place: &str) {
-    let levels = Levels::new(shared().await, &format!("reset-own-{place}"), Flavour::Confluent, true).await;
+    let levels = Levels::new(shared().await, &format!("reset-own-{place}"), Flavour::Confluent, false).await;
     levels.stage.registry.set_level(&levels.subject, "FULL_TRANSITIVE").await;
     levels.declare(place, Some("NONE")).await;
     levels.until_loosened(place, "from FULL_TRANSITIVE to NONE").await;
@@ -114,12 +125,9 @@ async fn earlier_level_of_the_subject_returns(#[values("schema", "config")] plac
 
 #[rstest]
 #[tokio::test]
-async fn without_the_field_a_removed_level_stays_with_a_warning(
-    #[values("schema", "config", "entry", "global")] place: &str,
-) {
+async fn level_that_the_subject_already_had_stays(#[values("schema", "config")] place: &str) {
     let levels = Levels::new(shared().await, &format!("retain-{place}"), Flavour::Confluent, false).await;
-    levels.declare(place, Some("NONE")).await;
-    levels.until_loosened(place, "to NONE").await;
+    levels.adopt_none(place).await;
     levels.fake.clear_log();
 
     levels.declare(place, None).await;
@@ -129,13 +137,46 @@ async fn without_the_field_a_removed_level_stays_with_a_warning(
     assert!(event.contains("the level NONE"), "{event}");
     levels.stage.pass_drift_checks().await;
     assert!(levels.fake.log().iter().all(|logged| !logged.request.is_write()));
-    // The warning names the field, except where the resource and its record are gone.
-    assert_eq!(event.contains("resetRemovedSettings"), place != "config", "{event}");
-    let levels = Levels { resets: true, ..levels };
-    if place != "config" {
-        levels.connect(json!({})).await;
-        levels.until_level("BACKWARD").await;
+    levels.stage.end().await;
+}
+
+#[rstest]
+#[tokio::test]
+async fn change_passes_both_directions_after_the_revert_of_one(#[values("schema", "config")] place: &str) {
+    let levels = Levels::new(shared().await, &format!("turned-{place}"), Flavour::Confluent, false).await;
+    let stage = &levels.stage;
+    levels.declare(place, Some("FORWARD")).await;
+    levels.until_loosened(place, "from BACKWARD to FORWARD").await;
+    levels.declare(place, None).await;
+    stage.pass_drift_checks().await;
+
+    stage.apply(&stage.schema("orders", WITH_CURRENCY)).await;
+
+    stage.until_message("Schema", "orders", "the subject's earlier level requires BACKWARD").await;
+    assert_eq!(levels.level().await, "FORWARD");
+    stage.apply_schema("orders", WITH_CURRENCY, json!({"compatibility": "FORWARD"})).await;
+    stage.until_version("orders", 2).await;
+    levels.stage.end().await;
+}
+
+#[rstest]
+#[tokio::test]
+async fn revert_ends_lenient(#[values("edit", "deletion")] removal: &str) {
+    let levels = Levels::new(shared().await, &format!("lenient-{removal}"), Flavour::Confluent, false).await;
+    let Levels { stage, subject, .. } = &levels;
+    stage.apply_config("orders", json!({"compatibilityPolicy": "LENIENT"})).await;
+    stage.until_config_is("orders", "True", "InSync").await;
+
+    match removal {
+        "edit" => stage.apply_config("orders", json!({"normalize": true})).await,
+        _ => stage.delete("SubjectConfig", "orders").await,
     }
+
+    until("no LENIENT", TIMEOUT, async || match stage.registry.effective_config(subject).await {
+        config if config["compatibilityPolicy"] == "LENIENT" => Err(config),
+        _ => Ok(()),
+    })
+    .await;
     levels.stage.end().await;
 }
 
@@ -158,8 +199,7 @@ async fn removed_read_only_mode_is_reset_or_reported(#[values(true, false)] rese
 #[tokio::test]
 async fn level_that_another_client_has_changed_is_not_reset() {
     let levels = Levels::new(shared().await, "reset-foreign", Flavour::Confluent, false).await;
-    levels.declare("schema", Some("NONE")).await;
-    levels.until_level("NONE").await;
+    levels.adopt_none("schema").await;
     levels.declare("schema", None).await;
     levels.stage.until_event("Schema", "orders", "Warning LevelRetained").await;
     levels.stage.registry.set_level(&levels.subject, "FORWARD").await;
@@ -175,7 +215,7 @@ async fn level_that_another_client_has_changed_is_not_reset() {
 
 #[tokio::test]
 async fn none_of_a_subject_config_does_not_outlast_a_global_none() {
-    let levels = Levels::new(shared().await, "reset-both", Flavour::Confluent, true).await;
+    let levels = Levels::new(shared().await, "reset-both", Flavour::Confluent, false).await;
     levels.declare("global", Some("NONE")).await;
     levels.declare("config", Some("NONE")).await;
     levels.stage.until_config_is("orders", "True", "InSync").await;
@@ -190,7 +230,7 @@ async fn none_of_a_subject_config_does_not_outlast_a_global_none() {
 
 #[tokio::test]
 async fn pause_does_not_keep_a_looser_subject_config_from_being_deleted() {
-    let levels = Levels::new(shared().await, "reset-paused", Flavour::Confluent, true).await;
+    let levels = Levels::new(shared().await, "reset-paused", Flavour::Confluent, false).await;
     let stage = &levels.stage;
     levels.declare("config", Some("NONE")).await;
     stage
@@ -210,8 +250,7 @@ async fn pause_does_not_keep_a_looser_subject_config_from_being_deleted() {
 #[tokio::test]
 async fn warning_for_a_deleted_resource_survives_an_edit_of_the_registry_resource() {
     let levels = Levels::new(shared().await, "retain-edited", Flavour::Confluent, false).await;
-    levels.declare("config", Some("NONE")).await;
-    levels.stage.until_config_is("orders", "True", "InSync").await;
+    levels.adopt_none("config").await;
     levels.fake.fail("GET /config/{}", usize::MAX, Fault::Hold);
 
     levels.declare("config", None).await;

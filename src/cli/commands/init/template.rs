@@ -89,10 +89,6 @@ pub fn render_project_file(layout: &Layout, releases: Option<&str>, directory: &
             global_level.map(|level| format!("globalCompatibility: {level}")),
         ),
         (
-            "`apply` resets a level that is no longer declared, unless that would loosen it.",
-            always("resetRemovedSettings: true"),
-        ),
-        (
             "`apply` first registers the texts of these git tags, for the producers that use them.",
             releases.map(|pattern| format!("releases: {}", quoted(pattern))),
         ),

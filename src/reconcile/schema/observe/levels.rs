@@ -7,7 +7,7 @@
 
 use tokio::time::Instant;
 
-use crate::api::{Level, Management, Mode, Reason, Schema, SchemaStatus, SubjectConfig};
+use crate::api::{AppliedSettings, Level, Management, Mode, Reason, Schema, SchemaStatus, SubjectConfig};
 use crate::reconcile::bindings::entries::MatchedEntry;
 use crate::reconcile::bindings::levels::{ConfigLevel, ConfigRole, declared_levels};
 use crate::reconcile::levels::owner::{bypassed_global, entry_for, request_level};
@@ -86,6 +86,8 @@ pub async fn observe(
     // After a write, the status no longer has the newest record.
     let applied = observed.settings.levels.applied.or(before.applied_settings);
     let applied = applied.or_else(|| overrides::late_level_record(before, &state.settings));
+    let is_undeclared = declarations.written.is_none() && entry.is_none();
+    let applied = applied.or_else(|| records::left_by_deleted(target.subject, registry, env).filter(|_| is_undeclared));
     // The level that a first declaration replaces may be a copy that the SubjectConfig keeps.
     let copies_of_config = || config.as_ref()?.status.as_ref()?.inherited_settings.as_deref();
     let has_written = applied.is_some_and(|applied| applied.level.is_some());
@@ -139,6 +141,14 @@ pub async fn observe(
             }
         }
         (written, None) => levels.owner = written.map(|(_, config)| config),
+    }
+
+    if is_undeclared && levels.due.is_none() {
+        let of_config = config.as_ref().and_then(|config| config.status.as_ref()?.applied_settings);
+        let in_force = level.and_then(|in_force| in_force.own);
+        let mut retained = levels.applied.into_iter().chain(of_config).filter(|record| record.level == in_force);
+        let earlier = retained.find_map(AppliedSettings::level_of_other_direction);
+        levels.required.extend(earlier.map(|earlier| (earlier, Declarer::Earlier)));
     }
 
     let is_declared = levels.owner.is_some() || levels.due.is_some() || !levels.required.is_empty() || global.is_some();

@@ -78,7 +78,7 @@ fn level_and_source(
         // The engine rejected the change at a declared level that the registry does not enforce.
         let declarer = match observed.settings.required_by {
             Some(Declarer::Schema) => "Schema",
-            Some(Declarer::Assumed) => "Assumed",
+            Some(Declarer::Assumed | Declarer::Earlier) => "Assumed",
             Some(Declarer::Entry { .. }) => REGISTRY_LEVELS,
             Some(Declarer::Config(_)) | None => "SubjectConfig",
         };
