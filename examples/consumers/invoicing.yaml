@@ -6,7 +6,6 @@ metadata:
   name: invoicing
 spec:
   subject: signups-value
-  enforcement: Block
   contact: "#team-billing"
   schema: |
     {"type": "record", "name": "Signup", "fields": [

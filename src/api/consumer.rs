@@ -102,10 +102,10 @@ pub struct SchemaConsumerSpec {
     #[schemars(range(min = 1, max = i32::MAX))]
     pub oldest_version: Option<i32>,
 
-    /// The effect on a change that breaks this consumer. Warn (default): it is registered and reported. Block: it is not
-    /// registered until this consumer is updated or deleted.
-    #[serde(default)]
-    pub enforcement: Enforcement,
+    /// The effect on a change that breaks this consumer. Unset or Block: it is not registered until this consumer is
+    /// updated or deleted. Warn: it is registered and reported.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub enforcement: Option<Enforcement>,
 
     /// With Block, the effect on a change that may break this consumer. An example is a Protobuf field that gets another
     /// name. Unset or Warn: it is registered with the advice MayBreakConsumer. Hold: it is not registered.
@@ -121,6 +121,13 @@ pub struct SchemaConsumerSpec {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 128))]
     pub contact: Option<String>,
+}
+
+impl SchemaConsumerSpec {
+    /// The enforcement that the consumer has where it may block.
+    pub(crate) fn enforcement(&self) -> Enforcement {
+        self.enforcement.unwrap_or(Enforcement::Block)
+    }
 }
 
 /// A schema that a consumer's text uses.
@@ -191,7 +198,7 @@ pub struct SchemaConsumerStatus {
     #[schemars(length(max = 100))]
     pub references: Vec<ReferenceStatus>,
 
-    /// The enforcement in effect. It is Warn if spec.enforcement is Block, but no access rule allows that, or if
+    /// The enforcement in effect. It is also Warn if no access rule lets the consumer block, or if
     /// this cluster does not write to the registry.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub enforcement: Option<Enforcement>,

@@ -495,7 +495,7 @@ other_findings! {
         reporter: Operator, audience: Author,
         remedy: "with Flagger, [select both values](../guides/consumers.md#with-flagger)",
     }
-    /// On a consumer with `enforcement: Block`: its subject has no version, and `transientSubjects` gives up its ids.
+    /// On a blocking consumer: its subject has no version, and `transientSubjects` gives up its ids.
     SUBJECT_TRANSIENT = "SubjectTransient" {
         reporter: Operator, audience: Author,
         remedy: "if the consumer needs old messages, narrow [that pattern](../concepts/ids.md#subjects-that-applications-purge)",

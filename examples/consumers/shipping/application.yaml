@@ -20,7 +20,6 @@ metadata:
   name: shipping
 spec:
   subject: orders-value
-  enforcement: Block
   schemaFrom:
     configMapKeyRef: {name: shipping-schemas, key: order.avsc}
   pods:

@@ -96,7 +96,7 @@ pub fn check_enforcement(catalog: &Catalog, resource: &Resource, subject_schema:
     let Some(subject) = &entry.subject else { return };
     let Some(declared) = resource.consumer() else { return };
     let Some(effective) = catalog.with_effective_enforcement(resource, Some(subject_schema), subject) else { return };
-    if declared.spec.enforcement == Enforcement::Block && effective.enforcement != Enforcement::Block {
+    if declared.spec.enforcement == Some(Enforcement::Block) && effective.enforcement != Enforcement::Block {
         let AdviceStatus { code, message, .. } = block_not_allowed();
         entry.warn(&code, message, resource.document.locate_field("/spec/enforcement"));
     }

@@ -12,7 +12,8 @@ use super::manifests::{add_registry, producer_schema, valid_manifests};
 use super::preflight::CheckedResources;
 use super::{consumer_entries, offer};
 use crate::api::{
-    DriftPolicy, EarlierVersion, LastApplied, ManagedKind, Reason, SchemaRegistrySpec, SchemaStatus, ViolationStatus,
+    DriftPolicy, EarlierVersion, Enforcement, LastApplied, ManagedKind, Reason, SchemaRegistrySpec, SchemaStatus,
+    ViolationStatus,
 };
 use crate::codes::{self, SUBJECT_NOT_MANAGED};
 use crate::gate::counterexample::SearchBudget;
@@ -223,7 +224,7 @@ async fn add_statuses_from_base(
     before.configs.clear();
     before.consumers.retain(|consumer| !consumer.spec.references.is_empty());
     for consumer in &mut before.consumers {
-        consumer.spec.enforcement = Default::default();
+        consumer.spec.enforcement = Some(Enforcement::Warn);
     }
 
     let specs: HashMap<_, _> = before.schemas.iter().map(|schema| (key_of(schema), &schema.spec)).collect();

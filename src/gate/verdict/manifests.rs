@@ -91,7 +91,10 @@ fn effective_consumer(catalog: &Catalog, resource: &Rc<Resource>) -> Option<Sche
     // The dry run reports an invalid subject.
     let subject = catalog.subject_of(resource)?.unwrap_or_default();
     let mut consumer = SchemaConsumer { metadata: object_metadata(&resource.key), ..resource.consumer()?.clone() };
-    consumer.spec.enforcement = catalog.with_effective_enforcement(resource, subject_schema, &subject)?.enforcement;
+    let effective = catalog.with_effective_enforcement(resource, subject_schema, &subject)?.enforcement;
+    if effective != consumer.spec.enforcement() {
+        consumer.spec.enforcement = Some(effective);
+    }
     Some(consumer)
 }
 

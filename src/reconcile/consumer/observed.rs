@@ -31,7 +31,7 @@ pub struct Observed {
     /// None without a valid text.
     pub fingerprint: Option<Fingerprint>,
     /// The declared `spec.enforcement`.
-    pub enforcement: Enforcement,
+    pub enforcement: Option<Enforcement>,
     /// The advice that follows from the spec alone.
     pub spec_advice: Vec<AdviceStatus>,
     pub owner: Option<OwningSchema>,

@@ -61,8 +61,9 @@ pub fn find(consumer: &SchemaConsumer, status: &SchemaConsumerStatus, env: &Env)
     };
     // A dry run observes every registry.
     let is_written_here = !env.run.carries_out_plans || env.with_producer(&key, only_observes) != Some(true);
-    let enforcement = env
-        .with_producer(&key, |producer| env.enforcement(consumer.spec.enforcement, &claim.object.namespace, producer));
+    let enforcement = env.with_producer(&key, |producer| {
+        env.enforcement(consumer.spec.enforcement(), &claim.object.namespace, producer)
+    });
     env.with_schema(&key, |schema| {
         let own = schema.status.as_ref();
         let conditions = own.map_or(&[][..], |status| &status.conditions);

@@ -77,7 +77,12 @@ pub fn status(observed: &Observed, before: &SchemaConsumerStatus) -> Option<Sche
         observed_uid: observed.uid.clone(),
         subject: observed.subject.clone(),
         alias_of: observed.alias_of.clone(),
-        enforcement: Some(observed.owner.as_ref().map_or(observed.enforcement, |owner| owner.enforcement)),
+        enforcement: observed
+            .owner
+            .as_ref()
+            .map(|owner| owner.enforcement)
+            .or(observed.enforcement)
+            .or(Some(Enforcement::Block)),
         waiting_change: observed.owner.as_ref().and_then(|owner| owner.waiting_change.clone()),
         conditions: deadline(observed, before).record(conditions(
             &verdict,
@@ -193,7 +198,8 @@ pub fn block_not_allowed() -> AdviceStatus {
 fn enforcement_advice(observed: &Observed) -> Option<AdviceStatus> {
     let has_verdict = matches!(observed.result, ConsumerCheck::AsBefore | ConsumerCheck::Read(_));
     match &observed.owner {
-        _ if observed.enforcement != Enforcement::Block => None,
+        // Only a consumer that asks to block is told that it cannot.
+        _ if observed.enforcement != Some(Enforcement::Block) => None,
         Some(owner) if !owner.is_written_here => {
             let message = "enforcement: Block cannot hold changes, because this cluster does not write to the \
                            registry; declare this consumer in the cluster that does";
@@ -288,7 +294,7 @@ pub fn verdict(observed: &Observed, before: &SchemaConsumerStatus) -> Option<Ver
 
 fn transient_advice(observed: &Observed) -> Option<AdviceStatus> {
     let ConsumerCheck::Failed(Fault::SubjectMissing(subject), _) = &observed.result else { return None };
-    if !observed.is_subject_transient || observed.enforcement != Enforcement::Block {
+    if !observed.is_subject_transient || observed.enforcement == Some(Enforcement::Warn) {
         return None;
     }
     let message = format!(

@@ -55,7 +55,7 @@ impl ConsumerIndex {
         let stamp = stamp(consumer);
         // The status has the effective enforcement, which is Warn if no access rule lets the consumer block.
         let is_demoted = consumer.status.as_ref().is_some_and(|status| status.enforcement == Some(Enforcement::Warn));
-        let is_blocking = consumer.spec.enforcement == Enforcement::Block && !is_demoted;
+        let is_blocking = consumer.spec.enforcement() == Enforcement::Block && !is_demoted;
         let replacement_wait = is_blocking.then(|| Timings::of(&consumer.metadata).grace);
         let before = self.entries.insert(key.clone(), IndexedConsumer { stamp, replacement_wait });
         self.undecodable.remove(&key);

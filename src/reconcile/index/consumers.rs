@@ -113,14 +113,14 @@ impl Env {
 
     /// The enforcement of a cached consumer towards a Schema. One that cannot be decoded is assumed to ask for Block.
     pub fn enforcement_of(&self, consumer: &ObjectKey, producer: &Producer<'_>) -> Enforcement {
-        let declared = self.with_consumer(consumer, |cached: &SchemaConsumer| cached.spec.enforcement);
+        let declared = self.with_consumer(consumer, |cached: &SchemaConsumer| cached.spec.enforcement());
         self.enforcement(declared.unwrap_or(Enforcement::Block), &consumer.namespace, producer)
     }
 
     /// Whether a consumer asks for Block, and the access rules deny it that, or the use of its registry.
     pub fn is_denied_blocking(&self, key: &ObjectKey, producer: &Producer<'_>) -> bool {
         let registry_if_blocking = |cached: &SchemaConsumer| {
-            (cached.spec.enforcement == Enforcement::Block).then(|| key.registry(&cached.spec.registry_ref))
+            (cached.spec.enforcement() == Enforcement::Block).then(|| key.registry(&cached.spec.registry_ref))
         };
         let Some(registry) = self.with_consumer(key, registry_if_blocking).flatten() else { return false };
         self.enforcement_of(key, producer) != Enforcement::Block

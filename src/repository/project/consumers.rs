@@ -30,7 +30,7 @@ pub struct ProjectConsumer {
     /// The directories that hold the files which it uses. Unset: the project's directory, nearest file first.
     #[serde(default, deserialize_with = "super::yaml::list")]
     pub import_paths: Vec<PathBuf>,
-    /// Warn (default) or Block.
+    /// Block (default) or Warn.
     pub enforcement: Option<Enforcement>,
     /// Warn (default) or Hold.
     pub when_unsure: Option<WhenUnsure>,

@@ -80,7 +80,7 @@ impl Catalog {
             Some(producer) => self.may_block(resource, producer, subject),
             None => !is_from_cluster(resource) || blocks_in_cluster(resource),
         };
-        let enforcement = if may_block { spec.enforcement } else { Enforcement::Warn };
+        let enforcement = if may_block { spec.enforcement() } else { Enforcement::Warn };
         Some(Consumer::new(resource.key.clone(), Some(spec), enforcement))
     }
 

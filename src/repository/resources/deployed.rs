@@ -18,7 +18,7 @@ pub fn blocks_in_cluster(resource: &Resource) -> bool {
     let Some(consumer) = resource.consumer() else { return false };
     let current_status =
         consumer.status.as_ref().filter(|status| status.observed_generation == consumer.metadata.generation);
-    let enforcement = current_status.and_then(|status| status.enforcement).unwrap_or(consumer.spec.enforcement);
+    let enforcement = current_status.and_then(|status| status.enforcement).unwrap_or(consumer.spec.enforcement());
     is_active(resource) && enforcement == Enforcement::Block
 }
 
@@ -28,7 +28,7 @@ pub fn is_active(resource: &Resource) -> bool {
     // A blocking consumer still counts while its SchemaRegistry is missing. With a ClusterSchemaRegistry it does not,
     // because there RegistryNotFound may also mean that the namespace is not admitted.
     let counts_without_registry =
-        spec.enforcement == Enforcement::Block && resource.registry_key().is_some_and(|key| !key.is_cluster_scoped());
+        spec.enforcement() == Enforcement::Block && resource.registry_key().is_some_and(|key| !key.is_cluster_scoped());
     !reports_reason(resource, Reason::AccessDenied)
         && (counts_without_registry || !reports_reason(resource, Reason::RegistryNotFound))
 }

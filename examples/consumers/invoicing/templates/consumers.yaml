@@ -5,7 +5,6 @@ kind: SchemaConsumer
 metadata:
   name: {{ $.Release.Name }}-{{ $name }}
 spec:
-  enforcement: Block
   pods:
     selector:
       matchLabels: {app: {{ quote $.Release.Name }}}

@@ -9,6 +9,7 @@ metadata:
   name: {{ $.Release.Name }}-{{ $name }}-next
   annotations: {{- include "invoicing.beforeRollout" 0 | nindent 4 }}
 spec:
+  enforcement: Warn
   {{- include "invoicing.reads" (list $ $read) | nindent 2 }}
 {{- end }}
 ---
