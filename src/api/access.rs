@@ -33,7 +33,8 @@ pub struct AccessRule {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Allow {
-    /// The permitted compatibility levels. compatibilityGroup weakens the check, and needs NONE here. Unset: all.
+    /// The permitted compatibility levels. compatibilityGroup weakens the check, and needs NONE here. Unset: all,
+    /// but no write may loosen a subject to below spec.global, or below the level of a Schema in another namespace.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 7))]
     pub levels: Option<Vec<Level>>,

@@ -195,6 +195,7 @@ impl<'a> Judge<'a> {
     /// Checks a set without a registry. Policies run on a second thread, because they compare each change once more.
     fn check_set_offline(&mut self, set: &DeploymentSet) -> CheckedResources {
         let mut checked = self.preflight(set, &set.own);
+        self.reject_denied_loosenings(set, &mut checked, /* is_live */ false);
         let (sender, receiver) = mpsc::channel::<(usize, OfflineReview<'_>)>();
         let reviews = thread::scope(|threads| {
             let worker =
@@ -308,6 +309,7 @@ impl<'a> Judge<'a> {
         });
         let policies = self.given_policies(&set.catalog);
         notes.extend(live::review_against_registry(&set.catalog, &mut checked, base, policies, remote).await?);
+        self.reject_denied_loosenings(set, &mut checked, /* is_live */ true);
         if !given.is_empty() {
             for (resource, entry) in &mut checked {
                 if let Some(verdict) = given.get(&resource.id) {
@@ -481,6 +483,16 @@ impl<'a> Judge<'a> {
                 }
             }
             warnings::add_setting_warnings(resource, &old, entry);
+        }
+    }
+
+    fn reject_denied_loosenings(&self, set: &DeploymentSet, checked: &mut CheckedResources, is_live: bool) {
+        let Some((base, _)) = self.base else { return };
+        let before = LazyCell::new(|| ResourceMatcher::new(&base.tip.inventory.resources));
+        let has_setting = |resource: &Resource| resource.level().is_some() || resource.config().is_some();
+        for (resource, entry) in checked.iter_mut().filter(|(resource, _)| has_setting(resource)) {
+            let old = before.counterpart_of(resource).map(|old| &**old);
+            preflight::reject_denied_loosening(&set.catalog, resource, old, is_live, entry);
         }
     }
 

@@ -3,11 +3,12 @@
 use std::rc::Rc;
 
 use super::change::{Action, Change};
-use crate::api::Reason;
+use crate::api::{Level, Reason};
 use crate::codes;
 use crate::compat::diff::listed;
 use crate::reconcile::ObjectKey;
 use crate::reconcile::bindings::access::{Denied, denial};
+use crate::reconcile::bindings::floors::SettingsWrite;
 use crate::reconcile::bindings::registries::{Access, may_override};
 use crate::reconcile::bindings::subject_pattern::find_ambiguous;
 use crate::repository::formats::validate::Validator;
@@ -204,6 +205,36 @@ fn access_denial(catalog: &Catalog, resource: &Resource, subject: &Subject) -> O
     }
     let Access::Denied { by, why } = catalog.access_of(resource, subject)? else { return None };
     Some(Problem { reason: Reason::AccessDenied, message: denial(&by, resource.managed_kind()?, why), field: "/spec" })
+}
+
+/// Rejects a level or a group that the change adds or edits, if the access rules deny its write. `old` is the same
+/// resource in the base. `is_live` says whether `entry` has the registry's level.
+pub fn reject_denied_loosening(
+    catalog: &Catalog,
+    resource: &Resource,
+    old: Option<&Resource>,
+    is_live: bool,
+    entry: &mut Change,
+) {
+    let in_registry = || entry.loosenings.first().map(|(_, change)| change.from).or(resource.level());
+    let group =
+        |resource: &Resource| resource.config()?.spec.compatibility_group.clone().filter(|name| !name.is_empty());
+    let write = SettingsWrite {
+        from: if is_live { in_registry() } else { old.and_then(Resource::level) },
+        to: resource.level(),
+        adds_group: group(resource).is_some() && group(resource) != old.and_then(group),
+    };
+    if (write.to == write.from && !write.adds_group)
+        || entry.action == Action::Rejected
+        || resource.is_outside_project()
+    {
+        return;
+    }
+    let Some(Ok(subject)) = entry.subject.as_deref().map(Subject::parse) else { return };
+    let floors = catalog.floors_of(resource, &subject);
+    if let Some(why) = floors.and_then(|floors| floors.denial(write, floors.global.or(Some(Level::Backward)))) {
+        entry.reject(Reason::AccessDenied, why, resource.document.locate_field("/spec"));
+    }
 }
 
 /// Whether the subject has a SubjectConfig that the Schema's override may not bypass.

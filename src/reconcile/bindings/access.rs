@@ -94,7 +94,7 @@ fn covers(rule: &AccessRule, context: Option<&str>, namespace: &Namespace, subje
 }
 
 /// Returns the first setting of the request that the rule forbids, as a message names it. By default, a rule allows
-/// every compatibility level, but no mode, no HardDelete and no override.
+/// every compatibility level that undercuts none, but no mode, no HardDelete and no override.
 fn forbidden_value(rule: &AccessRule, request: &Request) -> Option<String> {
     let allow = rule.allow.clone().unwrap_or_default();
     let allows_level = |level: &Level| allow.levels.as_ref().is_none_or(|levels| levels.contains(level));
@@ -110,6 +110,9 @@ fn forbidden_value(rule: &AccessRule, request: &Request) -> Option<String> {
     // A setting that bypasses the compatibility check needs the same permission as the level NONE.
     if request.has_group && !allows_level(&Level::None) {
         return Some("compatibilityGroup".to_owned());
+    }
+    if request.undercuts && allow.levels.is_none() {
+        return Some("this level".to_owned());
     }
     if let Some(mode) = request.mode
         && !allow.modes.as_ref().is_some_and(|modes| modes.contains(&mode))

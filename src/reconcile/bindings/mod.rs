@@ -4,6 +4,7 @@
 
 pub mod access;
 pub mod entries;
+pub mod floors;
 pub mod levels;
 pub mod registries;
 pub mod request;

@@ -6,6 +6,7 @@
 use std::borrow::Cow;
 
 use super::access::{self, Denied, SharedWithProduction};
+use super::floors::Floors;
 use super::request::Request;
 use crate::api::{AccessRule, Management, Role, SchemaRegistry};
 use crate::matching::{Namespace, relative_to};
@@ -174,6 +175,15 @@ impl<'a> Bindings<'a> {
             Ok(()) => Access::Granted,
             Err(unknown) => Access::Unknown(unknown),
         }
+    }
+
+    /// The floors for a resource with this request, without those of Schemas. None if it may set any level that it declares.
+    pub fn floors(&self, namespace: Option<&Namespace>, request: Request) -> Option<Floors> {
+        let Access::Denied { by, .. } = self.access(namespace, &Request { undercuts: true, ..request }) else {
+            return None;
+        };
+        let global = self.sources().find_map(|(source, _)| source.object.spec.global.as_ref()?.compatibility);
+        Some(Floors { by, global, schemas: Vec::new() })
     }
 
     /// The ClusterSchemaRegistries whose clients would find the own one's drafts if they shared a server. None unless the

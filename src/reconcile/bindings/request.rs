@@ -19,6 +19,8 @@ pub struct Request {
     pub has_group: bool,
     /// Whether it declares `compatibilityPolicy: LENIENT`.
     pub is_lenient: bool,
+    /// Whether it loosens the subject to below a level that others rely on. No declaration alone shows that.
+    pub undercuts: bool,
     pub mode: Option<Mode>,
     pub deletion: AnyDeletionPolicy,
     /// Whether it has `spec.override`, which registers an incompatible version.
@@ -78,6 +80,7 @@ impl Managed for SubjectConfig {
             level: spec.compatibility,
             has_group: spec.compatibility_group.as_ref().is_some_and(|group| !group.is_empty()),
             is_lenient: spec.compatibility_policy.as_deref() == Some(LENIENT),
+            undercuts: false,
             mode: spec.mode,
             overrides: false,
             deletion: match spec.deletion_policy.unwrap_or_default() {

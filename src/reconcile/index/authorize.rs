@@ -4,8 +4,9 @@ use std::sync::Arc;
 
 use kube::core::PartialObjectMetaExt;
 
-use crate::api::{Reason, SchemaRegistry};
+use crate::api::{ManagedKind, Reason, SchemaRegistry};
 use crate::reconcile::bindings::access::denial;
+use crate::reconcile::bindings::floors::Floors;
 use crate::reconcile::bindings::registries::{Access, UnknownRules};
 use crate::reconcile::bindings::request::Request;
 use crate::reconcile::{Connection, Env, Managed, RegistryFailure, Result, is_paused, key_of};
@@ -41,6 +42,26 @@ impl Env {
             }
             Access::Unknown(unknown) => Err(unknown.into()),
         }
+    }
+
+    /// The levels below which a resource may not loosen its subject.
+    pub(crate) fn floors(&self, registry: &SchemaRegistry, object: &impl Managed, subject: &Subject) -> Option<Floors> {
+        let request = object.request(subject);
+        if self.run.is_authorized || (request.level.is_none() && !request.has_group) {
+            return None;
+        }
+        let namespace = key_of(object).namespace;
+        let cluster_registries = self.resources.cluster_registries();
+        let bindings = self.bindings(registry, &cluster_registries);
+        let mut floors = bindings.floors(self.namespace(&namespace).as_ref(), request)?;
+
+        for key in self.claimants(ManagedKind::Schema, subject.without_default_context(), &bindings.id) {
+            if key.namespace != namespace {
+                let level = self.with_schema(&key, |schema| schema.spec.compatibility).flatten();
+                floors.schemas.push((key, level));
+            }
+        }
+        Some(floors)
     }
 
     /// Evaluates the access rules of `registry`, and of the ClusterSchemaRegistries that point to the same registry.

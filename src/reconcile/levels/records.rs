@@ -24,11 +24,12 @@ pub fn of_resource(
     let has_removal = (request.level.is_none() && applied.levels().next().is_some())
         || (request.mode.is_none() && applied.mode.is_some())
         || (!request.is_lenient && applied.lenient.is_some());
+    let floors = env.floors(registry, object, subject);
     if has_removal || object.meta().deletion_timestamp.is_some() {
-        return for_removal(object, subject, registry, applied, copies, env);
+        return Record { floors, ..for_removal(object, subject, registry, applied, copies, env) };
     }
     let copies = copies.unwrap_or_default().to_vec();
-    Record { applied, resets: Resets::Recorded.or_asked_by(&registry.spec), copies, ..Record::default() }
+    Record { applied, resets: Resets::Recorded.or_asked_by(&registry.spec), floors, copies, ..Record::default() }
 }
 
 /// A record with everything that a reset depends on.

@@ -32,6 +32,8 @@ pub enum Decision {
     Planned,
     /// The next write would loosen the level, which has to wait.
     Wait(ReasonToWait),
+    /// The access rules forbid the next write, for this reason.
+    Denied(String),
     /// The next write waits for another one, which got no answer.
     Unanswered,
     /// The effective mode forbids changing the config.
@@ -52,6 +54,7 @@ impl Decision {
             Decision::Write(_) => "write",
             Decision::Planned => "observed_only",
             Decision::Wait(_) => "loosening_waits",
+            Decision::Denied(_) => "denied",
             Decision::Unanswered => "awaits_unanswered_write",
             Decision::ReadOnly(_) => "read_only",
             Decision::Readback => "awaiting_readback",

@@ -2,6 +2,7 @@
 
 use crate::api::{AdviceStatus, AppliedSettings, Level, Mode, SchemaRegistrySpec};
 use crate::codes::{LEVEL_RETAINED, MODE_RETAINED};
+use crate::reconcile::bindings::floors::Floors;
 use crate::registry::settings::Settings;
 
 /// What a resource has applied to a scope, and what may be done if that is no longer declared.
@@ -12,6 +13,7 @@ pub struct Record {
     pub resets: Resets,
     /// The levels that the access rules do not let the resource set.
     pub denied_levels: Vec<Level>,
+    pub floors: Option<Floors>,
     /// Whether the same apply may still bring another declaration.
     pub is_in_grace: bool,
     pub others: OtherDeclarations,

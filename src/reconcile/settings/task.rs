@@ -12,12 +12,13 @@ use super::{
     unanswered,
 };
 use crate::api::{AdviceStatus, AppliedSettings, Management, Mode, Reason};
+use crate::reconcile::bindings::floors::SettingsWrite;
 use crate::reconcile::connection::writer::Guard;
 use crate::reconcile::unanswered::{Content, MAY_ARRIVE, is_awaited};
 use crate::reconcile::{FAILURE_TRIES, FailedWrite, RegistryFailure, Result, Session, Writer, context_of, one_line};
-use crate::registry::LevelInForce;
 use crate::registry::admin::{LEVEL, Section, SettingsScope, WriteResult, level_of};
 use crate::registry::settings::Settings;
+use crate::registry::{Comparison, LevelInForce};
 use crate::schema::Subject;
 
 /// The maximum number of writes in one reconcile: one for the mode, and two to remove a config on Apicurio.
@@ -115,6 +116,11 @@ impl<'a> Task<'a> {
         {
             decision = Decision::Wait(doubt.clone());
         }
+        if matches!(decision, Decision::Write(_) | Decision::Planned | Decision::Wait(_))
+            && let Some(why) = self.denial(&changes, &found)
+        {
+            decision = Decision::Denied(why);
+        }
         if matches!(&decision, Decision::Write(step) if self.has_to_wait(step, tracker)) {
             decision = Decision::Unanswered;
         }
@@ -132,7 +138,7 @@ impl<'a> Task<'a> {
         let mut applied = of_record.applied;
         let mut needs_record = false;
         if let Some(record) = record {
-            if connection.management == Management::Observe {
+            if connection.management == Management::Observe || matches!(decision, Decision::Denied(_)) {
                 applied = record.applied;
             } else if is_reset && matches!(decision, Decision::InSync(_)) {
                 // The registry shows an unset level like the inherited one.
@@ -151,6 +157,19 @@ impl<'a> Task<'a> {
         }
         let retained = of_record.retained.iter().map(|retained| self.report(*retained)).collect();
         Ok(Assessment { found, changes, decision, level_change, applied, needs_record, is_own_level, retained })
+    }
+
+    /// Why the access rules forbid these changes.
+    fn denial(&self, changes: &Changes, found: &FoundSettings) -> Option<String> {
+        let floors = self.record.as_ref()?.floors.as_ref()?;
+        let effective = found.effective();
+        let group = Comparison::of(&changes.requested).group;
+        let write = SettingsWrite {
+            from: level_of(&effective),
+            to: level_of(&changes.requested),
+            adds_group: group.is_some() && group != Comparison::of(&effective).group,
+        };
+        floors.denial(write, level_of(&found.next_parent()))
     }
 
     /// Whether another write may still arrive. The level that an override has replaced returns regardless.
@@ -323,6 +342,7 @@ impl<'a> Task<'a> {
                 let reason = if doubt.is_brief { Reason::Progressing } else { Reason::WaitingForConfig };
                 RegistryFailure::transient(reason, message)
             }
+            Decision::Denied(why) => RegistryFailure::permanent(Reason::AccessDenied, why.clone()),
             Decision::Unanswered => {
                 let message = format!("waiting to set {what} of {scope}, because {MAY_ARRIVE}");
                 RegistryFailure::transient(Reason::AwaitingReadback, message)

@@ -36,9 +36,12 @@ pub(crate) fn is_unsettled_where(config: &SubjectConfig, is_paused: bool, manage
 
 /// Whether a SubjectConfig's spec is in force: it is not paused, denied or being deleted.
 pub(crate) fn is_active(config: &SubjectConfig, env: &Env) -> bool {
-    let is_denied = config.status.as_ref().is_some_and(|status| has_reason(&status.conditions, Reason::AccessDenied));
     let is_paused = env.paused_by(config, &config.spec.registry_ref).is_some();
-    !(is_paused || is_denied || config.metadata.deletion_timestamp.is_some())
+    !(is_paused || is_denied(config) || config.metadata.deletion_timestamp.is_some())
+}
+
+pub(crate) fn is_denied(config: &SubjectConfig) -> bool {
+    config.status.as_ref().is_some_and(|status| has_reason(&status.conditions, Reason::AccessDenied))
 }
 
 /// The declared level, if the SubjectConfig is active.

@@ -7,6 +7,7 @@ use std::rc::Rc;
 use super::catalog::Catalog;
 use super::resource::Resource;
 use crate::matching::{Labels, NAME_LABEL, Namespace};
+use crate::reconcile::bindings::floors::Floors;
 use crate::reconcile::bindings::registries::{Access, Bindings, RegistryResource};
 use crate::reconcile::bindings::request::Request;
 use crate::reconcile::connection::registry_id::RegistryId;
@@ -90,13 +91,22 @@ impl Catalog {
     /// What the access rules say about a resource. None if its registry resource is not in the catalog.
     pub fn access_of(&self, user: &Resource, subject: &Subject) -> Option<Access> {
         let bindings = self.bindings_of(user)?;
-        let request = match (user.schema(), user.config()) {
-            (Some(schema), _) => schema.request(subject),
-            (_, Some(config)) => config.request(subject),
-            // A consumer only needs its namespace to be admitted.
-            _ => Request::default(),
-        };
-        Some(bindings.access(Some(&self.namespace_of(user)), &request))
+        Some(bindings.access(Some(&self.namespace_of(user)), &request_of(user, subject)))
+    }
+
+    /// The levels below which a resource may not loosen its subject.
+    pub fn floors_of(&self, user: &Resource, subject: &Subject) -> Option<Floors> {
+        let namespace = self.namespace_of(user);
+        let mut floors = self.bindings_of(user)?.floors(Some(&namespace), request_of(user, subject))?;
+        for schema in self.of_subject("Schema", subject.as_str()) {
+            // A namespace that the files do not show may be the same one.
+            let is_elsewhere =
+                namespace.name.as_ref().zip(self.namespace_of(schema).name).is_some_and(|(own, other)| *own != other);
+            if is_elsewhere && self.reach_same_registry(user, schema) == Some(true) {
+                floors.schemas.push((schema.key.clone(), schema.level()));
+            }
+        }
+        Some(floors)
     }
 
     /// Whether the access rules would deny a Schema if it had `spec.override`.
@@ -137,5 +147,14 @@ impl Catalog {
         // The API server adds this label to every Namespace.
         labels.insert(NAME_LABEL.to_owned(), name.to_owned());
         Some(labels)
+    }
+}
+
+fn request_of(user: &Resource, subject: &Subject) -> Request {
+    match (user.schema(), user.config()) {
+        (Some(schema), _) => schema.request(subject),
+        (_, Some(config)) => config.request(subject),
+        // A consumer only needs its namespace to be admitted.
+        _ => Request::default(),
     }
 }

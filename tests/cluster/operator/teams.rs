@@ -168,3 +168,35 @@ async fn check_of_a_correction_against_the_cluster_says_how_to_pass_without_cred
     repository.expect("check --cluster --against-git HEAD", 0, "0 warnings").await;
     stage.end().await;
 }
+
+#[tokio::test]
+async fn rule_without_levels_lets_no_team_loosen_what_others_rely_on() {
+    let (world, fake) = (World::lease("floors").await, Fake::start(Flavour::Confluent).await);
+    let team = Stage::bare(&world, "floors", &fake.url()).await;
+    let other = Stage::bare(&world, "floors-other", &fake.url()).await;
+    let main = with_spec(registry(&team, for_everyone(&["*"])), json!({"global": {"compatibility": "BACKWARD"}}));
+    team.apply(&main).await;
+    let at = |name, level: &str| with_spec(with_spec(team.schema(name, V1), shared()), json!({"compatibility": level}));
+    team.apply(&at("orders", "FULL_TRANSITIVE")).await;
+    team.until_version("orders", 1).await;
+    let subject = team.subject("orders");
+
+    let foreign = with_spec(with_spec(other.config("orders", "FULL"), shared()), json!({"subject": subject}));
+    other.apply(&foreign).await;
+    let denied = other.until_config_is("orders", "False", "AccessDenied").await;
+    assert!(denied.message().contains(r#"FULL_TRANSITIVE of Schema "floors/orders""#), "{denied}");
+    team.apply(&at("orders", "NONE")).await;
+    team.until_message("Schema", "orders", "the global level BACKWARD").await;
+    assert_eq!(team.registry.level(&subject).await.as_deref(), Some("FULL_TRANSITIVE"));
+
+    // The advice works, and a level that is in force outlasts the permission.
+    let listed = json!({"access": [{"namespaceSelector": {}, "allow": {"levels": ["NONE"]}}]});
+    team.apply(&with_spec(main.clone(), listed)).await;
+    team.until_schema_is("orders", "True", "InSync").await;
+    other.delete("SubjectConfig", "orders").await;
+    team.apply(&main).await;
+    assert_eq!(team.recheck("orders").await.reason(), "InSync");
+    assert_eq!(team.registry.level(&subject).await.as_deref(), Some("NONE"));
+    other.end_without_vetting().await;
+    team.end_without_vetting().await;
+}

@@ -52,7 +52,7 @@ fn random_access(platform: &Stage<'_>, tenant: &Stage<'_>, random: &mut Rng) -> 
         {
             "namespaceSelector": only(platform),
             "resources": ["SubjectConfig", "SchemaConsumer"],
-            "allow": {"block": random.bool()},
+            "allow": {"block": random.bool(), "levels": ["FULL", "FORWARD"]},
         },
     ])
 }

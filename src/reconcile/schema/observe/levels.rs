@@ -16,7 +16,9 @@ use crate::reconcile::schema::observed::Levels;
 use crate::reconcile::schema::{ConfigView, Declarer, LevelTarget, Observed, SchemaState, Update, overrides};
 use crate::reconcile::settings::task::Assessment;
 use crate::reconcile::settings::{CopyRecord, Decision, SettingsGoal, Task, declared, only_level};
-use crate::reconcile::subject_config::readiness::{declared_level, is_converged, is_unsettled, sets_its_level};
+use crate::reconcile::subject_config::readiness::{
+    declared_level, is_converged, is_denied, is_unsettled, sets_its_level,
+};
 use crate::reconcile::unanswered::is_awaited;
 use crate::reconcile::{ObjectKey, RegistryFailure, Result, key_of};
 use crate::registry::Comparison;
@@ -58,7 +60,7 @@ pub async fn observe(
     let mut config_levels = Vec::new();
     if let Some(config) = &config {
         (view, level) = observe_config(config, observed, level, target).await?;
-        if let Some(level) = config.spec.compatibility {
+        if let Some(level) = config.spec.compatibility.filter(|_| !is_denied(config)) {
             config_levels.push(ConfigLevel { key: key_of(config), level, standing: ConfigRole::Owner });
         }
     }

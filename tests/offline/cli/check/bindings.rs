@@ -264,3 +264,34 @@ async fn status_without_a_verdict_does_not_rule_out_a_correction() {
 
     repository.expect(CHECK, 0, "RegistryRefChanged").await;
 }
+
+#[rstest]
+#[case::below_the_global_level(global("BACKWARD"), None, "shop", "NONE", 1)]
+#[case::above_it(global("BACKWARD"), None, "shop", "FULL", 0)]
+#[case::level_is_not_edited(global("BACKWARD"), Some("NONE"), "shop", "NONE", 0)]
+#[case::below_the_schema_of_another_team(json!({}), None, "other", "BACKWARD", 1)]
+#[case::own_subject(json!({}), None, "shop", "NONE", 0)]
+#[case::listed(json!({"access": [{"namespaceSelector": {}, "allow": {"levels": ["NONE", "FULL"]}}]}), None, "other", "NONE", 0)]
+#[tokio::test]
+async fn access_rule_denies_a_level_that_undercuts_another(
+    #[case] fields: Value,
+    #[case] before: Option<&str>,
+    #[case] namespace: &str,
+    #[case] level: &str,
+    #[case] code: i32,
+) {
+    let main = json!({"registryRef": {"kind": "ClusterSchemaRegistry", "name": "main"}});
+    let of_schema = with(main.clone(), json!({"compatibility": "FULL", "schema": record("Order", "id:int")}));
+    let config = |level| {
+        resource("SubjectConfig", Some(namespace), "orders", with(main.clone(), json!({"compatibility": level})))
+    };
+    let workspace = committed(&[
+        ("platform.yaml", &shared(fields)),
+        ("orders.yaml", &resource("Schema", Some("shop"), "orders", of_schema)),
+        ("config.yaml", &before.map(config).unwrap_or_default()),
+    ]);
+
+    workspace.write("config.yaml", config(level));
+
+    workspace.expect(CHECK, code, if code == 1 { "in allow.levels" } else { "" }).await;
+}
