@@ -1,18 +1,21 @@
 //! The flags and the output of `apply`.
 
+use std::path::Path;
 use std::time::Duration;
 
 use super::check::CheckArguments;
 use crate::cli::output;
 use crate::cli::output::render::{Format, render_report};
 use crate::gate::history::applied_ref::{AppliedRef, WriteRight};
-use crate::gate::history::tags;
 use crate::gate::history::trigger::Trigger;
+use crate::gate::history::{pull_request, tags};
 use crate::gate::plan::permissions::Permissions;
 use crate::gate::report::Report;
 use crate::gate::verdict::change::Action;
 use crate::gate::{apply, check};
 use crate::repository::error::CommandError;
+use crate::repository::paths;
+use crate::repository::tree::git;
 
 #[derive(clap::Args, Debug)]
 #[command(
@@ -21,7 +24,6 @@ use crate::repository::error::CommandError;
     mut_arg("against", |flag| flag.help("A directory or file with the manifests that were last applied. It stands in for git history")),
     mut_arg("against_git", |flag| flag.help("The git revision that was last applied").long_help("The git revision that was last applied. Subjects that were added since count as new. Default, also if it is empty or all zeros: the parent of HEAD, or HEAD if a schema has uncommitted changes")),
     mut_arg("allow_empty_base", |flag| flag.help("Accepts an --against that is empty")),
-    group(clap::ArgGroup::new("pipeline").args(["applied_ref", "catch_up"]).multiple(true)),
     mut_arg("cluster", |flag| flag.hide_short_help(true)),
     mut_arg("level", |flag| flag.hide(true)),
     mut_arg("profile", |flag| flag.hide(true)),
@@ -34,12 +36,12 @@ pub struct ApplyArguments {
     /// Until the ref exists, --against-git stands in for it.
     #[arg(long, value_name = "REF", conflicts_with = "against")]
     pub applied_ref: Option<String>,
-    /// With --applied-ref or --catch-up: a further branch that may write; * is any text. Repeatable.
+    /// A further branch that may write; * is any text. Repeatable.
     ///
-    /// On GitHub and GitLab, a run only checks unless it is for a tag, the default branch, a protected branch, or the
+    /// With --applied-ref on GitHub and GitLab, a run only checks unless it is for a tag, the default branch, a protected branch, or the
     /// branch that has applied the recorded commit, while that is not merged. A pull request only checks there, and on
     /// Azure Pipelines, Bitbucket, CircleCI and Jenkins. With releases, a tag that is not merged must be a release.
-    #[arg(long, hide_short_help = true, value_name = "NAME", requires = "pipeline")]
+    #[arg(long, hide_short_help = true, value_name = "NAME")]
     pub branch: Vec<String>,
     /// Confirms that no message carries an id that this registry has lost.
     ///
@@ -92,7 +94,8 @@ pub fn run(arguments: &ApplyArguments) -> Result<u8, CommandError> {
             applied_ref.right_to_write(&trigger, &arguments.branch, || tags::patterns_for(&options))?
         }
         None if catch_up && !disposable => WriteRight::without_ref(&trigger, &arguments.branch),
-        None => WriteRight::Granted,
+        None if disposable => WriteRight::Granted,
+        None => require_merge(&trigger, &arguments.branch, &first_path)?,
     };
     if let WriteRight::Denied(warning) = &right {
         if let Some(applied_ref) = applied_ref {
@@ -120,6 +123,22 @@ pub fn run(arguments: &ApplyArguments) -> Result<u8, CommandError> {
         output::print(&render_report(&report, input.output)?)?;
     }
     report.error.map_or(advanced.map(|_| code), Err)
+}
+
+/// Fails in a pull request's job, unless it runs after the merge.
+fn require_merge(trigger: &Trigger, branches: &[String], path: &Path) -> Result<WriteRight, CommandError> {
+    let is_merged = || git::repository_root(&paths::absolute(path)).is_ok_and(|top| pull_request::is_merged(&top));
+    if !matches!(WriteRight::without_ref(trigger, branches), WriteRight::Denied(_)) || is_merged() {
+        return Ok(WriteRight::Granted);
+    }
+    let for_branch = match trigger {
+        Trigger::PullRequestFrom(branch) => format!("; if the registry follows this branch, add --branch {branch:?}"),
+        _ => String::new(),
+    };
+    Err(CommandError::Usage(format!(
+        "this job is for a pull request that is not merged, so nothing was written; run check or plan here, and apply \
+         after the merge; if the registry is only for tests, add --disposable{for_branch}"
+    )))
 }
 
 /// A resource that was left unwritten is an error only if no rejection explains that.

@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 
 use wildmatch::WildMatch;
 
+use super::pull_request::{USUAL_DEFAULT_BRANCHES, default_branch_of_clone};
 use super::tag_names::is_release;
 use super::trigger::{Protection, Trigger};
 use crate::repository::error::CommandError;
@@ -16,8 +17,6 @@ use crate::repository::tree::git;
 
 const IF_DEPLOYED: &str =
     "if the registry should follow that branch, name it with --branch, or in the Action's input \"branches\"";
-
-const USUAL_DEFAULT_BRANCHES: [&str; 2] = ["main", "master"];
 
 /// Each text is a warning.
 pub enum WriteRight {
@@ -39,11 +38,10 @@ impl WriteRight {
         }
     }
 
-    /// For `--catch-up`, which asks no remote for its default branch.
+    /// For a run without `--applied-ref`, which asks no remote for its default branch.
     pub fn without_ref(trigger: &Trigger, allowed: &[String]) -> WriteRight {
         let is_named = |branch: &str| {
-            let default = git::run(paths::current_directory(), &["symbolic-ref", "refs/remotes/origin/HEAD"]);
-            default.is_ok_and(|name| name.strip_prefix("refs/remotes/origin/") == Some(branch))
+            default_branch_of_clone(paths::current_directory()).as_deref() == Some(branch)
                 || USUAL_DEFAULT_BRANCHES.contains(&branch)
                 || is_allowed(branch, allowed)
         };

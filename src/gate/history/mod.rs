@@ -8,6 +8,7 @@ pub mod applied_ref;
 pub mod commits;
 pub mod drafts;
 pub mod pasts;
+pub mod pull_request;
 pub mod rejections;
 pub mod returns;
 pub mod reverts;

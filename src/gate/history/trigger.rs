@@ -47,7 +47,34 @@ fn is_pull_request(value: impl Fn(&str) -> String) -> bool {
         || (is_set("JENKINS_URL") && value("CHANGE_ID").parse::<u32>().is_ok())
 }
 
+/// The branch into which a pull request is merged, on GitHub, GitLab, Bitbucket, Azure and Jenkins.
+const TARGET_BRANCHES: [&str; 7] = [
+    "GITHUB_BASE_REF",
+    "CI_MERGE_REQUEST_TARGET_BRANCH_NAME",
+    "CI_EXTERNAL_PULL_REQUEST_TARGET_BRANCH_NAME",
+    "BITBUCKET_PR_DESTINATION_BRANCH",
+    "SYSTEM_PULLREQUEST_TARGETBRANCH",
+    "CHANGE_TARGET",
+    "ghprbTargetBranch",
+];
+
+/// The target branch of a pull request, or else the default branch, if a variable names it.
+pub fn target_branch(variable: impl Fn(&str) -> Option<String>) -> Option<String> {
+    let value = |name: &str| variable(name).filter(|value| !value.is_empty());
+    let of_queue = || {
+        let built = value("GITHUB_REF")?;
+        Some(built.strip_prefix("refs/heads/gh-readonly-queue/")?.rsplit_once('/')?.0.to_owned())
+    };
+    let branch =
+        TARGET_BRANCHES.into_iter().find_map(value).or_else(of_queue).or_else(|| value("CI_DEFAULT_BRANCH"))?;
+    Some(branch.trim_start_matches("refs/heads/").to_owned())
+}
+
 impl Trigger {
+    pub fn is_pull_request(&self) -> bool {
+        matches!(self, Trigger::PullRequest | Trigger::PullRequestFrom(_))
+    }
+
     pub fn from_variables(variable: impl Fn(&str) -> Option<String>) -> Trigger {
         let value = |name: &str| variable(name).unwrap_or_default();
         if is_pull_request(value) {
@@ -102,9 +129,19 @@ mod tests {
     #[case::jenkins("CHANGE_ID=7 CHANGE_TARGET=main", Trigger::PullRequest)]
     #[case::ticket("JENKINS_URL=a CHANGE_ID=CHG7", Trigger::Other)]
     fn trigger_follows_from_the_variables(#[case] variables: &str, #[case] expected: Trigger) {
-        let variable = |name: &str| {
-            variables.split(' ').find_map(|pair| pair.strip_prefix(name)?.strip_prefix('=')).map(str::to_owned)
-        };
-        assert_eq!(Trigger::from_variables(variable), expected);
+        assert_eq!(Trigger::from_variables(|name| value_in(variables, name)), expected);
+    }
+
+    #[rstest::rstest]
+    #[case::none("GITHUB_BASE_REF=", None)]
+    #[case::azure("SYSTEM_PULLREQUEST_TARGETBRANCH=refs/heads/release/1", Some("release/1"))]
+    #[case::queue("GITHUB_REF=refs/heads/gh-readonly-queue/release/1/pr-7-abc", Some("release/1"))]
+    #[case::target_comes_first("CI_DEFAULT_BRANCH=main CI_MERGE_REQUEST_TARGET_BRANCH_NAME=a", Some("a"))]
+    fn target_follows_from_the_variables(#[case] variables: &str, #[case] expected: Option<&str>) {
+        assert_eq!(target_branch(|name| value_in(variables, name)).as_deref(), expected);
+    }
+
+    fn value_in(variables: &str, name: &str) -> Option<String> {
+        variables.split(' ').find_map(|pair| pair.strip_prefix(name)?.strip_prefix('=')).map(str::to_owned)
     }
 }

@@ -334,6 +334,29 @@ async fn pull_request_only_checks_in_either_kind_of_pipeline(
     assert_eq!(setting.sizes("orders-value").len(), 1 + usize::from(is_written));
 }
 
+#[rstest]
+#[case::draft("GITHUB_EVENT_NAME=pull_request GITHUB_BASE_REF=master", "", 2)]
+#[case::target_is_not_in_the_clone("CI_MERGE_REQUEST_IID=7 CI_MERGE_REQUEST_TARGET_BRANCH_NAME=develop", "", 2)]
+#[case::after_the_merge("git branch --force master; GITHUB_EVENT_NAME=pull_request GITHUB_BASE_REF=master", "", 0)]
+#[case::disposable("GITHUB_EVENT_NAME=pull_request", "--disposable", 0)]
+#[case::circle("CIRCLE_PULL_REQUEST=url CIRCLE_BRANCH=draft", "", 2)]
+#[case::circle_on_a_named_branch("CIRCLE_PULL_REQUEST=url CIRCLE_BRANCH=draft", "--branch draft", 0)]
+#[tokio::test]
+async fn pull_request_without_a_flag_writes_only_after_its_merge(
+    #[case] start: &str,
+    #[case] flags: &str,
+    #[case] code: i32,
+) {
+    let setting = Setting::with_history(&[A]).await;
+    setting.workspace.git("checkout --quiet -b draft");
+    setting.commit_orders(B);
+
+    let output = bash(&setting.workspace, &format!("{start} schema-registrar {}", setting.line(flags)), &[]).await;
+
+    assert_eq!((output.code, output.stderr.contains("add --disposable")), (code, code == 2), "{}", output.stderr);
+    assert_eq!(setting.sizes("orders-value").len(), if code == 0 { 2 } else { 1 });
+}
+
 #[tokio::test]
 async fn pull_request_with_catch_up_keeps_its_base_and_fills_a_disposable_registry() {
     let setting = Setting::new().await;
