@@ -6,6 +6,7 @@
 pub mod apply;
 pub mod check;
 pub mod counterexample;
+pub mod default_base;
 pub mod diagnostic;
 pub mod history;
 pub mod input;

@@ -8,8 +8,8 @@ use crate::cli::connect::{ClusterFlags, RegistryFlags};
 use crate::cli::output::render::{Format, render_report};
 use crate::cli::{output, values};
 use crate::compat::model::profile::Profile;
-use crate::gate::check;
 use crate::gate::input::options::Options;
+use crate::gate::{check, default_base};
 use crate::repository::error::CommandError;
 
 #[derive(clap::Args, Debug)]
@@ -100,8 +100,9 @@ pub fn run(arguments: &CheckArguments, is_plan: bool) -> Result<u8, CommandError
     // `plan` shows the operator's view and the pipeline's, which must rest on the same state.
     let answers = is_plan.then(Arc::default);
     let connect = async || arguments.connection.connect_with_answers(answers.clone()).await;
-    let uses_fail_on_of_projects = !is_plan && arguments.fail_on.iter().all(String::is_empty);
-    let report = check::run(&Options { uses_fail_on_of_projects, ..arguments.options() }, is_plan, &connect)?;
+    let options = Options { uses_fail_on_of_projects: !is_plan, ..arguments.options() };
+    let report =
+        if is_plan { check::run(&options, is_plan, &connect)? } else { default_base::check(&options, &connect)? };
     output::print(&render_report(&report, arguments.output)?)?;
     Ok(report.exit_code(is_plan))
 }

@@ -240,3 +240,40 @@ async fn different_event_with_mostly_the_same_fields_counts_as_new() {
     it.write("viewed-value.avsc", event("Viewed", "page:string"));
     it.expect(CHECK, 0, "1 new, 1 removed").await;
 }
+
+/// `master` has an int, and the checked-out branch has made it a string.
+#[rstest]
+#[case::pull_request(&[("GITHUB_EVENT_NAME", "pull_request"), ("GITHUB_BASE_REF", "master")], 1, "not BACKWARD")]
+#[case::default_branch(&[("CIRCLE_PR_NUMBER", "7")], 1, "not BACKWARD")]
+#[case::target_is_missing(&[("BITBUCKET_PR_ID", "7"), ("BITBUCKET_PR_DESTINATION_BRANCH", "next")], 2, "git fetch origin")]
+#[case::elsewhere(&[], 0, "1 valid")]
+#[tokio::test]
+async fn pull_request_is_compared_with_its_target_without_a_flag(
+    #[case] variables: &[(&str, &str)],
+    #[case] code: i32,
+    #[case] part: &str,
+) {
+    let workspace = committed(&[("orders-value.avsc", &avro("id:int"))]);
+    workspace.git("checkout --quiet -b draft");
+    workspace.write("orders-value.avsc", avro("id:string"));
+    workspace.commit();
+    let mut command = workspace.command("check");
+    command.envs(variables.iter().copied());
+
+    let ran = test_support::harness::tools::run("schema-registrar", command, "").await;
+
+    let output = ran.stdout + &ran.stderr;
+    assert!(ran.code == code && output.contains(part), "{}: {output}", ran.code);
+}
+
+#[tokio::test]
+async fn uncommitted_edit_is_compared_with_head_and_hides_no_invalid_file() {
+    let workspace = committed(&[("orders-value.avsc", &avro("id:int"))]);
+    workspace.write("orders-value.avsc", avro("id:string"));
+    workspace.expect("check", 1, "not BACKWARD").await;
+
+    workspace.write("users-value.avsc", avro("id:strng"));
+    workspace.commit();
+    workspace.write("orders-value.avsc", avro("id:string a:int=0"));
+    workspace.expect("check", 1, "strng").await;
+}
