@@ -21,7 +21,7 @@ inputs:
   environment:
     description: Checks only this environment.
   fail-on:
-    description: error, advice, or a comma-separated list of advice codes. By default, a check takes failOn from registrar.yaml.
+    description: error, advice, or a comma-separated list of advice codes. A check adds them to failOn of registrar.yaml.
 runs:
   using: composite
   steps:

@@ -1,6 +1,5 @@
 # Checks each merge request, and shows the findings as a test report.
 # Set the variable REGISTRAR_REPOSITORY to this project's git URL.
-# If your registrar.yaml has failOn, remove --fail-on below, which would replace it.
 schemas:
   image: rust:1
   rules:
@@ -28,7 +27,7 @@ schemas:
       fi
       git -c credential.helper='!f() { echo username=gitlab-ci-token; echo "password=$CI_JOB_TOKEN"; }; f' \
         fetch --quiet "$target" "$CI_MERGE_REQUEST_TARGET_BRANCH_NAME"
-      schema-registrar check --render --against-git FETCH_HEAD --fail-on StaleOutput,NotDeployed -o junit | tee schemas.xml
+      schema-registrar check --render --against-git FETCH_HEAD -o junit | tee schemas.xml
   artifacts:
     when: always
     reports:

@@ -9,4 +9,3 @@ subject: "{default}"
 rules:
   - {files: "schemas/Receipt.avsc", subject: "shop.receipts-value"}
 adoption: IfAdditive
-failOn: [StaleOutput, NotDeployed, SubjectChanged, InvalidElsewhere, BreaksRevertedVersion]

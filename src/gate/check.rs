@@ -58,7 +58,7 @@ pub fn run(options: &Options, is_plan: bool, connect: &dyn Connect) -> Result<Re
     }
 
     if options.uses_fail_on_of_projects {
-        report.apply_fail_on_of_projects(options, &input.projects);
+        report.mark_failing_warnings(options, &input.projects);
     }
     report.finish(/* is_apply */ false);
     // The process is about to end, and freeing a large repository piece by piece takes a tenth of the command's time.

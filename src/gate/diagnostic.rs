@@ -1,6 +1,7 @@
 //! An error or a warning about a place in a file.
 
 use serde::Serialize;
+use sha2::{Digest, Sha256};
 
 use crate::repository::formats::pinpoint::Location;
 
@@ -43,7 +44,10 @@ pub struct Diagnostic {
     /// The path by which an acknowledgement names it, if it is a loss of data.
     #[serde(skip)]
     pub loss: Option<String>,
-    /// Whether `failOn` in its registrar.yaml selects it.
+    /// The path by which an acknowledgement names it, if it is a break in a part of the input that got no verdict.
+    #[serde(skip)]
+    pub found_break: Option<String>,
+    /// Whether it fails `check` by default, or `failOn` in its registrar.yaml selects it.
     #[serde(skip)]
     pub fails_project: bool,
 }
@@ -74,8 +78,14 @@ impl Diagnostic {
             never_fails: false,
             is_violation: false,
             loss: None,
+            found_break: None,
             fails_project: false,
         }
+    }
+
+    /// Marks a warning that reports this break. Its digest names it, so that an acknowledgement passes no later one.
+    pub fn with_break(self, violation: &str) -> Diagnostic {
+        Diagnostic { found_break: Some(hex::encode(&Sha256::digest(violation)[..4])), ..self }
     }
 
     /// Whether it fails the command: it is an error, or `failOn` or a value of `--fail-on` selects it.

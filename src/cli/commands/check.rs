@@ -60,8 +60,8 @@ pub struct CheckArguments {
     pub output: Format,
     /// The findings that cause exit code 1.
     ///
-    /// Either error, advice for all warnings too, or the codes of some warnings. Default: error, and for check also
-    /// failOn of registrar.yaml.
+    /// Either error, advice for all warnings too, or the codes of some warnings. For check, they add to failOn of
+    /// registrar.yaml, and to the warnings that fail it by default.
     #[arg(long, value_name = "WHAT", value_delimiter = ',', value_parser = values::parse_fail_on)]
     pub fail_on: Vec<String>,
     /// Also prints every file, warning, difference and override.

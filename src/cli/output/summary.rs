@@ -23,8 +23,7 @@ fn nonzero_counts(totals: &[(&str, usize)]) -> String {
 /// Counts the resources, and the warnings that are printed.
 pub fn totals_line(report: &Report, causes: &Causes<'_>) -> String {
     let failing = causes.warnings().filter(|warning| report.has_failing_findings(warning)).count();
-    let setting = if report.fail_on.iter().all(String::is_empty) { "failOn" } else { "--fail-on" };
-    let failing = if failing == 0 { String::new() } else { format!(" ({failing} selected by {setting})") };
+    let failing = if failing == 0 { String::new() } else { format!(" ({failing} failing)") };
     let (resources, parts) =
         (count_with_noun(report.all_entries().count(), "resource"), nonzero_counts(&report.action_totals()));
     format!(

@@ -8,6 +8,7 @@ use super::read::CheckInput;
 use crate::codes;
 use crate::gate::diagnostic::Diagnostic;
 use crate::repository::formats::pinpoint::Location;
+use crate::repository::past::revision::PlacedSchema;
 use crate::repository::paths;
 use crate::repository::resources::resource::Role;
 
@@ -17,8 +18,10 @@ pub fn warnings(input: &CheckInput) -> Vec<Diagnostic> {
     let removed: HashSet<_> = input.removed_schemas.schemas.iter().map(|old| &old.schema.resource.key.name).collect();
 
     let mut warnings = Vec::new();
-    for resource in files.head.schemas.iter().map(|placed| &placed.resource) {
+    for PlacedSchema { resource, subject, .. } in &files.head.schemas {
+        let mut acknowledged = files.head.inventory.project_of(resource).acknowledgements_of(subject);
         if resource.source.role == Role::Included
+            && acknowledged.all(|entry| entry.code != codes::NOT_DEPLOYED)
             && removed.contains(&resource.key.name)
             && let Some(manifest) = files.head.generated_file(resource)
             && !gaps.included_manifests.contains(&manifest)

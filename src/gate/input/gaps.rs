@@ -16,7 +16,7 @@ use crate::api::Level;
 use crate::codes;
 use crate::gate::diagnostic::{Diagnostic, Severity};
 use crate::repository::coverage::judged::JudgedTexts;
-use crate::repository::coverage::levels::{UnreadLevel, unread_levels};
+use crate::repository::coverage::levels::{OverlayLevel, UnreadLevel, unread_levels};
 use crate::repository::coverage::policies::declares_policies;
 use crate::repository::coverage::revisions::{changed_generated_revisions, changed_revisions};
 use crate::repository::coverage::texts::{
@@ -47,6 +47,8 @@ pub struct Gaps {
     pub unchecked_texts: usize,
     /// The compatibility levels in files that no environment reads.
     pub unread_levels: Vec<UnreadLevel>,
+    /// The levels of the overlays that were not rendered.
+    pub overlay_levels: Vec<OverlayLevel>,
     /// The names of the files outside the checked paths that have policies.
     pub unread_policies: Vec<String>,
     /// The files that some environment reads.
@@ -106,6 +108,9 @@ impl CoveragePass<'_> {
         gaps.unread_policies = self.unread_policies(&read_files);
 
         let found = &self.environments.found;
+        for overlay in found.selected.iter().filter(|environment| !self.options.render && environment.chart.is_none()) {
+            gaps.overlay_levels.extend(OverlayLevel::all_of(inputs_of(overlay, self.change.head), self.change.head));
+        }
         let files_in_scope = found.listing.iter().filter(|file| self.is_in_scope(file));
         gaps.unread_levels =
             unread_levels(files_in_scope, self.change.head, &read_files, &found.deployed.resolved_names);

@@ -31,7 +31,6 @@ enum InPlaceVerdict {
     New,
     Compatible,
     Incompatible(Explained),
-    /// No acknowledgement can be read here, so it is no error.
     LosesData(String),
     NotComparable,
 }
@@ -39,7 +38,7 @@ enum InPlaceVerdict {
 /// Returns an error for a break in a Schema resource, and otherwise a warning with the result of the comparison.
 pub fn finding_for_text(text: &UnjudgedText, file_content: &str, comparison: &InPlaceComparison<'_>) -> Diagnostic {
     let (declared_level, break_is_error) = match text.current.owner {
-        // Only a text that is known to be in a Schema resource can fail the check.
+        // Only a text that is known to be in a Schema resource gets an error. Another may be acknowledged.
         EnclosingResource::NestedSchema(level) => (level, true),
         EnclosingResource::TemplatedSchema(level) => (level, comparison.renders),
         EnclosingResource::Unknown => (None, false),
@@ -47,7 +46,9 @@ pub fn finding_for_text(text: &UnjudgedText, file_content: &str, comparison: &In
     let level = declared_level.unwrap_or(comparison.default_level);
     let location = location_of(text, file_content);
 
-    let result = match compare(text, level, comparison.profile) {
+    let verdict = compare(text, level, comparison.profile);
+    let is_break = matches!(verdict, InPlaceVerdict::Incompatible(_) | InPlaceVerdict::LosesData(_));
+    let result = match verdict {
         InPlaceVerdict::Incompatible(violation) if break_is_error => return rejection(violation, level, location),
         InPlaceVerdict::Incompatible(violation) => format!("it is not {level} compatible: {}", violation.message),
         InPlaceVerdict::LosesData(loss) => format!("it loses data: {loss}"),
@@ -58,7 +59,8 @@ pub fn finding_for_text(text: &UnjudgedText, file_content: &str, comparison: &In
         InPlaceVerdict::NotComparable => "it cannot be compared as it is written".to_owned(),
     };
     let message = format!("this schema text changed, but got no verdict; {result}; {}", comparison.advice);
-    Diagnostic::warning(codes::FILE_SKIPPED, message, location)
+    let warning = Diagnostic::warning(codes::FILE_SKIPPED, message, location);
+    if is_break { warning.with_break(&result) } else { warning }
 }
 
 fn location_of(text: &UnjudgedText, file_content: &str) -> Location {

@@ -32,7 +32,7 @@ pub struct Options {
     pub cluster: Option<ClusterReader>,
     /// The values of `--fail-on`.
     pub fail_on: Vec<String>,
-    /// Whether `failOn` of registrar.yaml applies instead.
+    /// Whether `failOn` of registrar.yaml applies too.
     pub uses_fail_on_of_projects: bool,
     pub verbose: bool,
 }
@@ -48,10 +48,9 @@ impl Options {
         if !self.uses_fail_on_of_projects {
             return self.fail_on.clone();
         }
-        match projects.all().iter().find(|project| file.starts_with(project.directory())) {
-            Some(own) => own.fail_on.clone(),
-            None => projects.all().iter().flat_map(|project| project.fail_on.clone()).collect(),
-        }
+        let own = projects.all().iter().find(|project| file.starts_with(project.directory()));
+        let of_projects = own.map_or(projects.all(), std::slice::from_ref).iter().flat_map(|project| &project.fail_on);
+        self.fail_on.iter().chain(of_projects).cloned().collect()
     }
 
     /// Whether the input is compared with one registry or one cluster.

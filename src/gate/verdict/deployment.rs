@@ -10,22 +10,26 @@ use super::preflight::CheckedResources;
 use crate::api::Level;
 use crate::codes;
 use crate::gate::diagnostic::Diagnostic;
-use crate::repository::coverage::levels::{UnreadCause, UnreadLevel};
+use crate::repository::coverage::levels::{OverlayLevel, UnreadCause, UnreadLevel};
 use crate::repository::past::levels;
 use crate::repository::past::revision::PlacedSchema;
 use crate::repository::past::schema_past::SchemaPast;
 use crate::repository::paths;
 use crate::repository::resources::resource::Resource;
 
-/// Warns of each new Schema of an environment that is a removed one under another subject.
-pub fn warn_of_moved_subjects(checked: &mut CheckedResources, removed: &CheckedResources) {
+/// Warns of each new Schema of an environment that is a removed one under another subject, unless it returns to that.
+pub fn warn_of_moved_subjects(
+    checked: &mut CheckedResources,
+    removed: &CheckedResources,
+    had_subject: impl Fn(&Resource) -> bool,
+) {
     for (new, entry) in checked {
         if new.kind != "Schema" || entry.action != Action::Create {
             continue;
         }
         let Some((_, old_entry)) = removed.iter().find(|(old, _)| looks_like_same_schema(old, new)) else { continue };
         let (Some(from), Some(to)) = (&old_entry.subject, &entry.subject) else { continue };
-        if from != to {
+        if from != to && !had_subject(new) {
             let message = format!(
                 "the subject changes from {from:?} to {to:?}, which starts without versions; to keep the old one, set spec.subject"
             );
@@ -108,6 +112,22 @@ pub fn stricter_unread_levels(
         warnings.push(Diagnostic::warning(codes::FILE_SKIPPED, message, location.clone()));
     }
     warnings
+}
+
+/// Reports a level of an overlay that was not rendered, if it rejects the change.
+pub fn break_at_overlay(
+    placed: &PlacedSchema,
+    past: &SchemaPast,
+    assumptions: Assumptions,
+    overlay: &OverlayLevel,
+) -> Option<Diagnostic> {
+    let (level, subject) = (overlay.level, &placed.subject);
+    let result = SchemaReview::new(placed, past, assumptions)?.compatibility_with(past.versions(), Some(level));
+    let Compatibility::Incompatible { first_violation } = result else { return None };
+    let message = format!(
+        "this level {level} rejects the change of subject {subject:?}: {first_violation}; add --render for a verdict"
+    );
+    Some(Diagnostic::warning(codes::FILE_SKIPPED, message, overlay.location.clone()).with_break(&first_violation))
 }
 
 pub fn warn_of_substituted_text(resource: &Resource, entry: &mut Change) {

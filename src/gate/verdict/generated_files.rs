@@ -64,6 +64,10 @@ fn stale_output(head: &Inventory, is_wanted: impl Fn(&Resource) -> bool) -> Vec<
     let mut warnings = Vec::new();
     for resource in head.resources.iter().filter(|resource| is_wanted(resource)) {
         let Some(project) = &resource.source.project else { continue };
+        let mut acknowledged = project.acknowledgements_of(resource.document.text("/spec/subject"));
+        if acknowledged.any(|entry| entry.code == codes::STALE_OUTPUT) {
+            continue;
+        }
         let problem = match resource.source.role {
             Role::Generated => {
                 let expected = shadowed.get(&(&*project.file, &resource.key)).copied();

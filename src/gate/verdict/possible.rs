@@ -1,7 +1,7 @@
 //! Turns the result of a *possible* environment into a warning. No IO.
 //!
 //! A possible environment may or may not be deployed, such as a chart's values file that no deployer names. Its
-//! problems are therefore not errors.
+//! problems are therefore not errors, although a break fails `check` until it is acknowledged.
 
 use std::path::Path;
 
@@ -25,7 +25,8 @@ pub fn unreported_problem(name: &str, file: &Path, own: &UnitResult, judged: &[U
         }
         let summary = if entry.summary.is_empty() { String::new() } else { format!(" ({})", entry.summary) };
         let result = format!("{} {:?} has a problem there{summary}: {problem}", entry.kind, entry.name);
-        return Some(file_skipped(file, format!("environment {name:?} is not checked; {ADVICE}; {result}")));
+        let warning = file_skipped(file, format!("environment {name:?} is not checked; {ADVICE}; {result}"));
+        return Some(if entry.is_incompatible { warning.with_break(problem) } else { warning });
     }
     None
 }

@@ -157,7 +157,7 @@ impl Review<'_> {
         let head = &unit.head;
         let base = unit.base.as_ref();
         let before = base.and_then(Base::inventory_before_change);
-        self.add_deployment_warnings(unit, &mut checked, &removed);
+        self.add_deployment_warnings(unit, &pasts, &mut checked, &removed);
         if !self.asks_a_registry() {
             notes.extend(self.offline_notes(unit, &checked, &policy_scopes));
         }
@@ -239,14 +239,26 @@ impl Review<'_> {
         removed
     }
 
-    fn add_deployment_warnings(&self, unit: &ReviewUnit, checked: &mut CheckedResources, removed: &CheckedResources) {
+    fn add_deployment_warnings(
+        &self,
+        unit: &ReviewUnit,
+        pasts: &[SchemaPast],
+        checked: &mut CheckedResources,
+        removed: &CheckedResources,
+    ) {
         warnings::warn_of_forced_deletions(&self.input.flux_kustomizations, checked);
         if let Some(base) = &unit.base {
             old_warnings::mark_forced_deletions(checked, &base.tip);
         }
         match unit.environment {
             Some(_) if unit.is_guessed_from_copies => deployment::warn_of_conflicting_copies(checked),
-            Some(_) => deployment::warn_of_moved_subjects(checked, removed),
+            Some(_) => {
+                let with_past = unit.head.schemas.iter().zip(pasts).filter(|(placed, past)| {
+                    past.versions().last().is_some_and(|latest| placed.has_subject_of(&latest.snapshot))
+                });
+                let returning: HashSet<_> = with_past.map(|(placed, _)| placed.resource.id).collect();
+                deployment::warn_of_moved_subjects(checked, removed, |resource| returning.contains(&resource.id));
+            }
             None => self.warn_of_undeployed_schemas(unit, checked),
         }
     }
@@ -321,6 +333,12 @@ impl Review<'_> {
             let of_tools = self.input.gaps.iter().flat_map(|gaps| &gaps.unread_levels);
             let unread = of_resources.iter().chain(of_tools.filter(|_| placed.resource.source.role == Role::Manifest));
             findings.extend(deployment::stricter_unread_levels(placed, past, self.assumptions(), unread.collect()));
+
+            let manifest = head.generated_file(&placed.resource).unwrap_or_else(|| placed.path().to_owned());
+            let overlays = self.input.gaps.iter().flat_map(|gaps| &gaps.overlay_levels);
+            for overlay in overlays.filter(|overlay| overlay.may_apply_to(&manifest, &placed.resource.key.name)) {
+                findings.extend(deployment::break_at_overlay(placed, past, self.assumptions(), overlay));
+            }
         }
         findings
     }

@@ -168,15 +168,15 @@ fn warn_of_changed_subject(placed: &PlacedSchema, past: &SchemaPast, entry: &mut
 
     let file = old.resource.document.file_name();
     let state = if past.has_returned { "it had before" } else { "starts without versions" };
-    let mut message = format!(
+    let message = format!(
         "the subject of this file changes from {from:?} (in {file}) to {to:?}, which {state}; to keep the old one, set it in a rule in registrar.yaml"
     );
-    if placed.resource.source.project.is_some() {
-        message += &format!(
-            "; if it was wrong, add {{subject: {to:?}, code: SubjectChanged, reason: corrected}} to the list \"acknowledge\" there"
-        );
-    }
-    entry.warn(codes::SUBJECT_CHANGED, message, location_in_text(&placed.catalog, &placed.resource, None));
+    let location = location_in_text(&placed.catalog, &placed.resource, None);
+    // A return is usually the revert of a mistake, which must pass.
+    entry.findings.push(Diagnostic {
+        is_tentative: past.has_returned,
+        ..Diagnostic::warning(codes::SUBJECT_CHANGED, message, location)
+    });
 }
 
 /// A moved file is compared with its old text, although the registry would accept anything for its new subject.

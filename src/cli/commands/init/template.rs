@@ -14,9 +14,6 @@ fn quoted(text: &str) -> String {
     escape_controls_in_json(&serde_json::Value::from(text).to_string())
 }
 
-/// The warnings after which a release would stall, or would not be the one that was reviewed.
-const FAIL_ON: &str = "[StaleOutput, NotDeployed, SubjectChanged, InvalidElsewhere, BreaksRevertedVersion]";
-
 const IDS_INSTEAD_OF_LOOKUPS: &str =
     r#"{subject: "*", code: NotFindable, path: lookup, reason: "Go and Node producers are given their ids"}"#;
 
@@ -104,10 +101,6 @@ pub fn render_project_file(layout: &Layout, releases: Option<&str>, directory: &
         (
             "Takes over a subject that a producer has registered, if the file only adds to it.",
             always("adoption: IfAdditive").filter(|_| is_beside_application),
-        ),
-        (
-            "The warnings that fail `check`. `schema-registrar explain CODE` describes each.",
-            always(&format!("failOn: {FAIL_ON}")),
         ),
         (
             "Advice that you have considered.",

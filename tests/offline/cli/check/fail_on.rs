@@ -1,7 +1,7 @@
-//! `failOn` in registrar.yaml is the default of `check --fail-on`.
+//! `check` fails on what it knows to be wrong. `failOn` in registrar.yaml and `--fail-on` add to that.
 
 use rstest::rstest;
-use test_support::harness::workspace::Workspace;
+use test_support::harness::workspace::{Workspace, manifest};
 
 use crate::cli::repository::{CHECK, avro, committed};
 
@@ -23,7 +23,7 @@ fn renamed_field(projects: &[(&str, &str)]) -> Workspace {
 #[case::all("[advice]", "", 1, "warning[RenameWithoutAlias]")]
 #[case::other_code("[StaleOutput]", "", 0, "warning[RenameWithoutAlias]")]
 #[case::empty_flag("[RenameWithoutAlias]", " --fail-on=", 1, "")]
-#[case::flag_replaces_it("[RenameWithoutAlias]", " --fail-on error", 0, "")]
+#[case::flag_adds_to_it("[RenameWithoutAlias]", " --fail-on FileSkipped", 1, "")]
 #[case::typing_error("[StaleOutptu]", "", 2, r#"registrar.yaml:2:10: failOn has "StaleOutptu"; expected error, advice, or the code of a warning; did you mean StaleOutput?"#)]
 #[tokio::test]
 async fn key_selects_the_warnings_that_fail(
@@ -61,4 +61,59 @@ async fn key_makes_check_compute_the_codes_about_tables() {
     let workspace = committed(&[("registrar.yaml", project), ("a-value.avsc", &avro("id:int"))]);
     workspace.write("a-value.avsc", avro("id:long"));
     workspace.expect(CHECK, 1, "ColumnWidened").await;
+}
+
+fn acknowledge_as_printed(workspace: &Workspace, output: &str) {
+    let (_, rest) = output.split_once("add {").expect("a line");
+    let (entry, _) = rest.split_once('}').expect("its end");
+    workspace.write("registrar.yaml", format!("acknowledge: [{{{entry}}}]\n"));
+}
+
+#[tokio::test]
+async fn stale_manifest_fails_its_own_change_and_no_later_one() {
+    let project = "include: [schemas]\noutput: deploy\n";
+    let workspace = committed(&[("registrar.yaml", project), ("schemas/a-value.avsc", &avro("id:int"))]);
+    workspace.expect("generate", 0, "").await;
+    workspace.commit();
+
+    workspace.write("schemas/a-value.avsc", avro("id:long"));
+
+    workspace.expect(CHECK, 1, "warning[StaleOutput]").await;
+    workspace.commit();
+    workspace.expect(CHECK, 0, "").await;
+    workspace.expect("check", 1, "warning[StaleOutput]").await;
+}
+
+#[tokio::test]
+async fn break_in_a_values_file_fails_until_that_break_is_acknowledged() {
+    let values = |fields| format!("schemas:\n  orders: |\n    {}\n", avro(fields).replace('\n', ""));
+    let workspace = committed(&[("a-value.avsc", &avro("id:int")), ("values.yaml", &values("id:int"))]);
+
+    workspace.write("values.yaml", values("id:string"));
+
+    acknowledge_as_printed(&workspace, &workspace.expect(CHECK, 1, "it is not BACKWARD compatible").await);
+    workspace.expect(CHECK, 0, "warning[FileSkipped]").await;
+    workspace.write("values.yaml", values("id:int a:int"));
+    workspace.expect(CHECK, 1, "it is not BACKWARD compatible").await;
+}
+
+#[rstest]
+#[case::every_schema("{kind: Schema}", 1)]
+#[case::this_schema("{kind: Schema, name: orders}", 1)]
+#[case::another_schema("{kind: Schema, name: users}", 0)]
+#[tokio::test]
+async fn break_at_the_level_of_an_overlay_fails_without_rendering(#[case] target: &str, #[case] code: i32) {
+    let patch = "'[{op: add, path: /spec/compatibility, value: FULL}]'";
+    let workspace = committed(&[
+        ("base/kustomization.yaml", "resources: [orders.yaml]"),
+        ("base/orders.yaml", &manifest("orders", "", &avro("id:int a:int"))),
+        (
+            "prod/kustomization.yaml",
+            &format!("resources: [../base]\npatches:\n  - target: {target}\n    patch: {patch}\n"),
+        ),
+    ]);
+
+    workspace.write("base/orders.yaml", manifest("orders", "", &avro("id:int")));
+
+    workspace.expect(CHECK, code, if code == 1 { "this level FULL rejects the change" } else { "" }).await;
 }

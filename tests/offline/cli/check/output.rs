@@ -73,8 +73,8 @@ async fn a_subject_config_that_loosens_its_level_is_a_warning(#[case] level: &st
 }
 
 #[rstest]
-#[case::selected("NumberReused", 1, "selected by --fail-on")]
-#[case::in_a_list("EnumGrew,numberreused", 1, "selected by --fail-on")]
+#[case::selected("NumberReused", 1, "failing)")]
+#[case::in_a_list("EnumGrew,numberreused", 1, "failing)")]
 #[case::another_code("EnumGrew", 0, "warning[NumberReused]")]
 #[case::misspelt("NumberChange", 2, "did you mean NumberChanged?")]
 #[tokio::test]

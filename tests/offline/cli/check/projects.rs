@@ -42,7 +42,7 @@ async fn a_changed_file_outside_include_is_a_warning() {
     it.expect(&format!("{CHECK} --fail-on advice --verbose"), 0, "1 skipped").await;
     it.write("more/b-value.avsc", avro(BROKEN));
     it.expect(CHECK, 0, "more/b-value.avsc:1:1: warning[FileSkipped]").await;
-    it.expect(&format!("{CHECK} --fail-on FileSkipped"), 1, "1 selected by --fail-on").await;
+    it.expect(&format!("{CHECK} --fail-on FileSkipped"), 1, "1 failing)").await;
     it.write("registrar.yaml", "include: [s, more]");
     it.expect(CHECK, 1, "more/b-value.avsc:2:16: error[TYPE_MISMATCH]").await;
     it.write("more/b-value.avsc", avro(GOOD));

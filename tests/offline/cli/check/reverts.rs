@@ -54,7 +54,7 @@ fn order(fields: &str) -> String {
     "compatibility: FORWARD", [order("id:int"), order("id:int a:int"), order("id:int")], 1, "not FORWARD"
 )]
 #[case::edit_breaks_the_reverted_text(
-    BACKWARD, [order("id:int"), order("id:int a:string=\"\""), order("id:int"), order("id:int a:int=0")], 0, "warning[BreaksRevertedVersion]"
+    BACKWARD, [order("id:int"), order("id:int a:string=\"\""), order("id:int"), order("id:int a:int=0")], 1, "warning[BreaksRevertedVersion]"
 )]
 #[case::loss_of_the_revert_does_not_count_again(
     BACKWARD, [with_default(&["A"], ""), with_default(&["A", "B"], ""), with_default(&["A"], ""), with_default(&["A"], "new")], 0, "0 warnings"
