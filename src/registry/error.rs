@@ -251,18 +251,6 @@ impl RegistryError {
         }
     }
 
-    /// Whether the registry gave no answer, or a gateway says so. An unknown host, a TLS error or a reset
-    /// connection is more likely a wrong setting, which must not pass for an outage.
-    pub(crate) fn is_silence(&self) -> bool {
-        match self {
-            RegistryError::Unreachable { cause, .. } => !matches!(cause, Cause::Dns | Cause::Tls | Cause::Reset),
-            RegistryError::Overloaded { status, .. } | RegistryError::Failing { status, code: None, .. } => {
-                (502..=504).contains(status)
-            }
-            _ => false,
-        }
-    }
-
     /// Whether the error may be specific to the requested subject.
     pub fn is_of_subject(&self) -> bool {
         matches!(
@@ -469,17 +457,6 @@ mod tests {
     fn unconfirmed_write_is_reported_to_other_resources_as_an_outage(#[case] why: Unknown, #[case] reason: Reason) {
         assert_eq!(unknown(why).about_registry().reason(), reason);
         assert_eq!(lost(504, None).about_registry().reason(), reason);
-    }
-
-    #[rstest]
-    #[case::refused(unreachable(Cause::Refused), true)]
-    #[case::timeout(unreachable(Cause::Timeout), true)]
-    #[case::gateway(overloaded(503), true)]
-    #[case::unknown_host(unreachable(Cause::Dns), false)]
-    #[case::plain_http_on_a_tls_port(unreachable(Cause::Reset), false)]
-    #[case::too_many_requests(overloaded(429), false)]
-    fn only_a_missing_answer_is_silence(#[case] error: RegistryError, #[case] expected: bool) {
-        assert_eq!(error.is_silence(), expected);
     }
 
     #[rstest]

@@ -12,7 +12,7 @@ use crate::cli::output::columns::align_columns;
 use crate::cli::output::files::write_atomically;
 use crate::cli::output::{self, Format, escape_controls_in_json, message_line};
 use crate::gate::lookup::input::{self, Input};
-use crate::gate::lookup::wait::{Conclusion, Limits, look_up_all};
+use crate::gate::lookup::wait::look_up_all;
 use crate::gate::matching::local::LocalSchema;
 use crate::gate::matching::outcome::{FoundVersion, Likeness, LookupOutcome};
 use crate::repository::error::CommandError;
@@ -39,10 +39,7 @@ pub struct LookupArguments {
     /// The schema context of the subjects.
     #[arg(long, value_name = "NAME", env = "SCHEMA_REGISTRAR_CONTEXT", value_parser = parse_context)]
     context: Option<String>,
-    /// Not recommended. Passes with a warning if the registry has given no answer for this long, so that an image whose schema was rejected can replace every good pod.
-    #[arg(long, value_name = "SECONDS", conflicts_with = "ids_to", value_parser = clap::value_parser!(u32).range(..=86_400))]
-    allow_outage: Option<u32>,
-    /// Once all are found, writes a file for each subject with its id.
+    /// Once all are found, writes a file for each subject with its id. Otherwise it removes those files.
     #[arg(long, value_name = "DIR")]
     ids_to: Option<PathBuf>,
     /// The output format.
@@ -82,17 +79,13 @@ async fn look_up(arguments: &LookupArguments) -> Result<u8, CommandError> {
     let context = arguments.context.as_deref().filter(|name| !name.is_empty());
     let Input { schemas, warnings } = input::read(&arguments.paths, arguments.subject.as_ref(), context)?;
     warnings.iter().for_each(|warning| output::print_warning(warning));
-    if arguments.ids_to.is_some() {
-        schemas.iter().try_for_each(|schema| id_file_name(&schema.subject, context).map(drop))?;
+    if let Some(directory) = &arguments.ids_to {
+        remove_ids(directory, &schemas, context)?;
     }
 
     let connection = arguments.connection.connect_without_probe()?;
-    let seconds = |count: u32| Duration::from_secs(count.into());
-    let limits = Limits { wait: seconds(arguments.wait), allowed_outage: arguments.allow_outage.map(seconds) };
-    let outcomes = match look_up_all(&connection, &schemas, limits, announce).await? {
-        Conclusion::Answered(outcomes) => outcomes,
-        Conclusion::AllowedOutage(error) => return report_outage(&error, arguments.output),
-    };
+    let announce = |line: &str| eprintln!("waiting up to {} s: {}", arguments.wait, message_line(line));
+    let outcomes = look_up_all(&connection, &schemas, Duration::from_secs(arguments.wait.into()), announce).await?;
     let results: Vec<_> = schemas.iter().zip(&outcomes).collect();
     let found: Vec<_> =
         results.iter().filter_map(|(schema, outcome)| Some((*schema, outcome.as_ref().ok()?))).collect();
@@ -119,21 +112,6 @@ async fn look_up(arguments: &LookupArguments) -> Result<u8, CommandError> {
         }
     }
     Ok(u8::from(!is_complete))
-}
-
-fn announce(limit: Option<Duration>, line: &str) {
-    let limit = limit.map_or("without a limit".to_owned(), |limit| format!("up to {} s", limit.as_secs()));
-    eprintln!("waiting {limit}: {}", message_line(line));
-}
-
-fn report_outage(error: &CommandError, format: Format) -> Result<u8, CommandError> {
-    let error = message_line(&error.to_string());
-    eprintln!("warning: {error}; passing because of --allow-outage, although no schema is known to be registered");
-    if matches!(format, Format::Json) {
-        let report = json!({"found": false, "schemas": [], "outage": error});
-        output::print(&escape_controls_in_json(&format!("{report:#}\n")))?;
-    }
-    Ok(0)
 }
 
 fn table(found: &[(&LocalSchema, &FoundVersion)]) -> String {
@@ -174,6 +152,17 @@ fn json_entry(schema: &LocalSchema, outcome: &LookupOutcome) -> Value {
         Err(missing) => entry["message"] = json!(missing.message(schema)),
     }
     entry
+}
+
+/// An id from an earlier run may stand for another text, so it must not outlast a lookup that fails or is stopped.
+fn remove_ids(directory: &Path, schemas: &[LocalSchema], context: Option<&str>) -> Result<(), CommandError> {
+    for schema in schemas {
+        let file = directory.join(id_file_name(&schema.subject, context)?);
+        if file.is_file() {
+            std::fs::remove_file(&file).map_err(|error| CommandError::for_file(&file, error))?;
+        }
+    }
+    Ok(())
 }
 
 fn write_ids(

@@ -15,63 +15,33 @@ use crate::repository::error::CommandError;
 /// The longest pause delays the start of a pod, so it is short.
 const PAUSE: Backoff = Backoff { first: Duration::from_millis(250), longest: Duration::from_secs(3), jitter: 0.3 };
 
-#[derive(Clone, Copy)]
-pub struct Limits {
-    pub wait: Duration,
-    /// After this long without any answer, the schemas count as registered.
-    pub allowed_outage: Option<Duration>,
-}
-
-impl Limits {
-    /// The longest wait, if there is a limit, and when it began.
-    fn in_force(self, start: Instant, silent_since: Option<Instant>, has_missing: bool) -> (Option<Duration>, Instant) {
-        match (self.allowed_outage, silent_since) {
-            // An exit would restart the container, and the next outage would then let a rejected build through.
-            (Some(_), _) if has_missing => (None, start),
-            (Some(allowed), Some(since)) => (Some(allowed), since),
-            _ => (Some(self.wait), start),
-        }
-    }
-}
-
-pub enum Conclusion {
-    /// The outcome of each schema.
-    Answered(Vec<LookupOutcome>),
-    /// The last error of an outage that has lasted for the allowed time.
-    AllowedOutage(CommandError),
-}
-
-/// `announce` is called once for each missing schema and for an outage, with the longest wait if there is a limit.
+/// Returns the outcome of each schema. `announce` is called once for each missing schema, and for an outage.
 pub async fn look_up_all(
     connection: &Connection,
     schemas: &[LocalSchema],
-    limits: Limits,
-    announce: impl Fn(Option<Duration>, &str),
-) -> Result<Conclusion, CommandError> {
+    wait: Duration,
+    announce: impl Fn(&str),
+) -> Result<Vec<LookupOutcome>, CommandError> {
     let start = Instant::now();
     let mut lookups: Vec<_> = schemas.iter().map(Lookup::new).collect();
     let mut is_error_announced = false;
     let mut retries = 0;
     loop {
         let result = poll(connection, &mut lookups).await;
-        let silent_since = connection.silent_since().filter(|_| matches!(result, Err(PollError::Outage(_))));
-        let (limit, since) = limits.in_force(start, silent_since, lookups.iter().any(Lookup::is_missing));
-        let remaining = limit.map_or(Duration::MAX, |limit| limit.saturating_sub(since.elapsed()));
+        let remaining = wait.saturating_sub(start.elapsed());
 
         match result {
             Ok(()) => {
                 if remaining.is_zero() || lookups.iter().all(Lookup::is_found) {
-                    return Ok(Conclusion::Answered(lookups.into_iter().filter_map(|lookup| lookup.outcome).collect()));
+                    return Ok(lookups.into_iter().filter_map(|lookup| lookup.outcome).collect());
                 }
-                lookups.iter_mut().filter_map(Lookup::announcement).for_each(|line| announce(limit, &line));
+                lookups.iter_mut().filter_map(Lookup::announcement).for_each(|line| announce(&line));
             }
-            Err(PollError::Permanent(error)) if limit.is_some() => return Err(error),
-            Err(PollError::Outage(error)) if remaining.is_zero() => {
-                return conclude_outage(error, limits, silent_since.is_some());
-            }
-            Err(PollError::Outage(error) | PollError::Permanent(error)) => {
+            Err(PollError::Permanent(error)) => return Err(error),
+            Err(PollError::Outage(error)) if remaining.is_zero() => return Err(with_remedy(error, wait)),
+            Err(PollError::Outage(error)) => {
                 if !std::mem::replace(&mut is_error_announced, true) {
-                    announce(limit, &error.to_string());
+                    announce(&error.to_string());
                 }
             }
         }
@@ -80,20 +50,17 @@ pub async fn look_up_all(
     }
 }
 
-fn conclude_outage(error: CommandError, limits: Limits, is_silent: bool) -> Result<Conclusion, CommandError> {
-    if is_silent && limits.allowed_outage.is_some() {
-        return Ok(Conclusion::AllowedOutage(error));
-    }
+fn with_remedy(error: CommandError, wait: Duration) -> CommandError {
     // The message of an unknown answer has its own advice.
     if matches!(&error, CommandError::Registry(failure) if failure.reason == Reason::RegistryError) {
-        return Err(error);
+        return error;
     }
-    let remedy = if limits.wait.is_zero() {
+    let remedy = if wait.is_zero() {
         "check --registry, or add --wait"
     } else {
         "check --registry, and that the registry is up"
     };
-    Err(CommandError::Usage(format!("{error}; {remedy}")))
+    CommandError::Usage(format!("{error}; {remedy}"))
 }
 
 struct Lookup<'a> {
@@ -160,31 +127,4 @@ fn classify(failure: RegistryFailure, schema: &LocalSchema, connection: &Connect
         (Reason::RegistryUnauthorized, false) if uses_oauth2 => CommandError::OAuth2(failure),
         (_, false) => CommandError::Registry(failure),
     })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// All times are seconds since the start.
-    #[rstest::rstest]
-    #[case::outage_is_not_allowed(None, Some(5), false, Some(600))]
-    #[case::registry_answers(Some(60), None, false, Some(600))]
-    #[case::outage_counts_from_the_last_answer(Some(60), Some(5), false, Some(65))]
-    #[case::outage_after_a_missing_schema(Some(60), Some(5), true, None)]
-    #[case::missing_schema(None, None, true, Some(600))]
-    fn wait_ends_at_the_limit_in_force(
-        #[case] allowed_outage: Option<u64>,
-        #[case] silent_since: Option<u64>,
-        #[case] has_missing: bool,
-        #[case] end: Option<u64>,
-    ) {
-        let start = Instant::now();
-        let at = |seconds| start + Duration::from_secs(seconds);
-        let limits = Limits { wait: Duration::from_secs(600), allowed_outage: allowed_outage.map(Duration::from_secs) };
-
-        let (limit, since) = limits.in_force(start, silent_since.map(at), has_missing);
-
-        assert_eq!(limit.map(|limit| since + limit), end.map(at));
-    }
 }

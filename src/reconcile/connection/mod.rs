@@ -147,8 +147,6 @@ struct ConnectionState {
     global_error: Option<RegistryFailure>,
     /// When the last call ended.
     last_response: Option<Instant>,
-    /// When the first of the calls ended that have all had no answer since.
-    silent_since: Option<Instant>,
 }
 
 impl Connection {
@@ -309,8 +307,6 @@ impl Connection {
         let failure = result.as_ref().err().map(|error| self.describe(&error.about_registry()));
         let mut state = self.state();
         state.last_response = Some(Instant::now());
-        let is_silent = result.as_ref().is_err_and(RegistryError::is_silence);
-        state.silent_since = is_silent.then(|| state.silent_since.unwrap_or_else(Instant::now));
         match result {
             // While Kafka is down only writes time out, so each trial read would close the breaker again. The read-back
             // shows whether the registry is reachable.
@@ -432,11 +428,6 @@ impl Connection {
 
     pub fn last_response(&self) -> Option<Instant> {
         self.state().last_response
-    }
-
-    /// Since when the registry has given no answer. None if the last call had one.
-    pub(crate) fn silent_since(&self) -> Option<Instant> {
-        self.state().silent_since
     }
 
     /// When the next trial call may be made, while the breaker is open.
@@ -571,20 +562,6 @@ mod tests {
         assert!(connection.is_breaker_open(), "one call that ends well was under way before");
         connection.store_server(server());
         assert_eq!((connection.is_breaker_open(), connection.failure()), (false, None));
-    }
-
-    #[tokio::test(start_paused = true)]
-    async fn silence_starts_again_after_any_answer() {
-        let connection = connection();
-        let down =
-            Err(RegistryError::Unreachable { host: "registry:8081".into(), cause: Cause::Refused, explanation: None });
-        let mut seconds_of_silence = Vec::new();
-        for result in [&down, &down, &Ok(()), &down] {
-            connection.record(result);
-            tokio::time::advance(Duration::from_secs(1)).await;
-            seconds_of_silence.push(connection.silent_since().map(|since| since.elapsed().as_secs()));
-        }
-        assert_eq!(seconds_of_silence, [Some(1), Some(2), None, Some(1)]);
     }
 
     #[test]

@@ -1,7 +1,6 @@
 //! `lookup` finds the version that a file is, waits for it, and never writes.
 
 mod images;
-mod outages;
 
 use reqwest::Method;
 use rstest::rstest;
@@ -350,4 +349,16 @@ async fn sigterm_ends_a_request_that_hangs() {
 
     assert_eq!(process.terminate(TIMEOUT).await.code(), Some(2));
     assert!(!setting.workspace.0.join("ids").exists());
+}
+
+#[tokio::test]
+async fn failed_lookup_leaves_no_id_of_an_earlier_text() {
+    let (setting, _fake) = Setting::with_orders(Flavour::Confluent, &[A], B).await;
+    setting.workspace.write("ids/orders-value", "1");
+    setting.workspace.write("ids/other-value", "2");
+
+    setting.expect("schemas --ids-to ids", 1, "not found").await;
+
+    assert!(!setting.workspace.0.join("ids/orders-value").exists());
+    assert_eq!(setting.workspace.read("ids/other-value"), "2");
 }
