@@ -8,17 +8,15 @@ mod timing;
 use std::path::Path;
 use std::process::Command;
 
+use test_support::harness::programs;
 use test_support::harness::workspace::{Workspace, manifest, record};
-use test_support::harness::{Preset, programs};
-use timing::{medians, processor_time, seconds};
+use timing::{medians, seconds};
 
 const ENVIRONMENTS: usize = 10;
 
 fn write_schema(workspace: &Workspace, directory: &str, number: usize, version: usize) {
     let fields: Vec<_> = (0..10 + version).map(|field| format!("field{field}:int=0")).collect();
-    let settings = Preset::alternating(number as u64).spec_lines("Schema").replace('\n', "\n  ");
-    let settings = format!("{settings}compatibility: FULL_TRANSITIVE");
-    let text = manifest(&format!("s{number}"), &settings, &record("R", &fields.join(" ")));
+    let text = manifest(&format!("s{number}"), "compatibility: FULL_TRANSITIVE", &record("R", &fields.join(" ")));
     workspace.write(&format!("{directory}/s{number}.yaml"), text);
 }
 
@@ -85,31 +83,6 @@ fn history() {
     time_check(&workspace, "--against-git HEAD", 50);
 }
 
-/// Each commit has edited one of the 20 files that the change edits.
-fn recommended_settings() {
-    let workspaces = [Preset::Defaults, Preset::Recommended].map(|preset| {
-        let workspace = Workspace::new();
-        let write = |number: usize, version: usize| {
-            let fields: Vec<_> = (0..10 + version).map(|field| format!("field{field}:int=0")).collect();
-            workspace.write(&format!("schemas/s{number}-value.avsc"), record(&format!("R{number}"), &fields.join(" ")));
-        };
-        workspace.write("registrar.yaml", preset.project_file("include: [schemas]"));
-        (0..2000).for_each(|number| write(number, 0));
-        for commit in 0..60 {
-            write(commit % 20, 1 + commit / 20);
-            workspace.commit();
-        }
-        (0..20).for_each(|number| write(number, 9));
-        workspace
-    });
-    let check = |at: usize| processor_time(workspaces[at].command("check --against-git HEAD"), "20 changed");
-    let [defaults, recommended] = medians(11, [&|| check(0), &|| check(1)]);
-    println!(
-        "2000 files and 60 commits: the settings of init take {:.2} times the processor time",
-        recommended / defaults
-    );
-}
-
 /// A file of four messages. All but the first file import that one.
 fn protobuf_file(number: usize, version: usize) -> String {
     let (import, shared) = if number > 0 { ("import \"shop/m0.proto\";\n", "  M0x0 common = 2;\n") } else { ("", "") };
@@ -136,9 +109,7 @@ fn against_buf() {
             .for_each(|number| workspace.write(&format!("proto/shop/m{number}.proto"), protobuf_file(number, version)))
     };
     workspace.write("buf.yaml", "version: v2\nmodules: [{path: proto}]\nbreaking: {use: [WIRE]}\n");
-    if Preset::Recommended.unless_overridden() == Preset::Recommended {
-        workspace.write("registrar.yaml", Preset::Recommended.project_file("include: [proto]\n"));
-    }
+    workspace.write("registrar.yaml", "include: [proto]\n");
     write(0);
     workspace.commit();
     write(1);
@@ -210,7 +181,6 @@ fn main() {
     manifests();
     policies();
     history();
-    recommended_settings();
     against_buf();
     environments();
     many_kustomizations();

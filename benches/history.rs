@@ -10,7 +10,7 @@ mod timing;
 
 use test_support::fake::{Fake, Flavour};
 use test_support::harness::workspace::{Workspace, record};
-use timing::{medians, processor_time};
+use timing::{medians, seconds};
 use tokio::runtime::Runtime;
 
 const FILES: usize = 9;
@@ -167,12 +167,23 @@ fn print(command: &str, key: &str, [without, with]: [f64; 2], [long_without, lon
     );
 }
 
+/// The processor time of a command and of the git processes that it runs, in hundredths of a second.
+pub fn processor_time(command: std::process::Command, expected: &str) -> f64 {
+    let of_children = || {
+        let stat = std::fs::read_to_string("/proc/self/stat").expect("Linux");
+        stat.split(' ').skip(15).take(2).map(|ticks| ticks.parse::<f64>().expect("a number")).sum::<f64>()
+    };
+    let before = of_children();
+    seconds(command, expected);
+    of_children() - before
+}
+
 fn main() {
     let runtime = Runtime::new().expect("a runtime");
     apply_without_writes(&runtime);
 
-    let [short, long] = [80, 800].map(|commits| check(["", "readyWhen: Registered"], commits));
-    print("check", "readyWhen", short, long);
+    let [short, long] = [80, 800].map(|commits| check(["readyWhen: Latest", ""], commits));
+    print("check", "the search for a revert", short, long);
 
     let [short, long] = [80, 800].map(|commits| apply(commits, &runtime));
     print("apply of a release", "releases", short[0], long[0]);

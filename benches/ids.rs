@@ -12,7 +12,7 @@ use schema_registrar::api::Schema;
 use serde_json::{Value, json};
 use test_support::fake::{Fake, Flavour};
 use test_support::harness::workspace::Workspace;
-use test_support::harness::{self, ApiServer, Operator, Preset, S3, chart, s3};
+use test_support::harness::{self, ApiServer, Operator, S3, chart, s3};
 
 #[path = "common/command.rs"]
 mod command;
@@ -45,7 +45,6 @@ async fn connect(server: &ApiServer, fake: &Fake, store: &S3) {
     .await;
     let backup = json!({"url": "s3://backups/bench", "endpoint": store.endpoint(), "secretRef": {"name": "store"}});
     let spec = json!({"urls": [fake.url()], "backup": backup});
-    let spec = Preset::Recommended.unless_overridden().spec("SchemaRegistry", spec);
     apply(server, json!({"apiVersion": "schemaregistrar.dev/v1alpha1", "kind": "SchemaRegistry", "metadata": {"name": "default"}, "spec": spec})).await;
 }
 
@@ -60,7 +59,7 @@ async fn until_all_are_backed_up(server: &ApiServer, count: usize) {
 }
 
 async fn create(api: &Api<Schema>, number: usize) {
-    let spec = Preset::alternating(number as u64).spec("Schema", json!({"schema": text(number, 64)}));
+    let spec = json!({"schema": text(number, 64)});
     let spec = serde_json::from_value(spec).expect("a spec");
     api.create(&Default::default(), &Schema::new(&format!("s{number}"), spec)).await.expect("it is created");
 }

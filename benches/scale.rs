@@ -11,7 +11,7 @@ use kube::api::{Patch, PatchParams};
 use schema_registrar::api::{Schema, SchemaConsumer};
 use serde_json::{Value, json};
 use test_support::fake::{Fake, Flavour};
-use test_support::harness::{self, ApiServer, Operator, Preset, chart};
+use test_support::harness::{self, ApiServer, Operator, chart};
 
 const FIELDS: usize = 64;
 const LEADER: &str = "schema_registrar_leader ";
@@ -33,7 +33,7 @@ async fn create(api: &Api<Schema>, at: usize) {
 }
 
 async fn create_with_spec(api: &Api<Schema>, at: usize, spec: Value) {
-    let spec = serde_json::from_value(Preset::alternating(at as u64).spec("Schema", spec)).expect("a spec");
+    let spec = serde_json::from_value(spec).expect("a spec");
     api.create(&Default::default(), &Schema::new(&format!("s{at}"), spec)).await.expect("it is created");
 }
 
@@ -49,7 +49,7 @@ async fn connect(server: &ApiServer, fake: &Fake) {
 }
 
 async fn connect_in(server: &ApiServer, fake: &Fake, namespace: &str) {
-    let spec = Preset::Recommended.unless_overridden().spec("SchemaRegistry", json!({"urls": [fake.url()]}));
+    let spec = json!({"urls": [fake.url()]});
     let registry = json!({"apiVersion": "schemaregistrar.dev/v1alpha1", "kind": "SchemaRegistry", "metadata": {"name": "default"}, "spec": spec});
     server.kubectl(&["apply", "--namespace", namespace, "-f-"], &registry.to_string()).await.ok();
 }
@@ -214,7 +214,6 @@ async fn measure_pods() {
         server.kubectl(&["create", "namespace", &namespace(team)], "").await.ok();
     }
     let spec = json!({"urls": [fake.url()], "access": [{"namespaceSelector": {}}]});
-    let spec = Preset::Recommended.unless_overridden().spec("ClusterSchemaRegistry", spec);
     let registry = json!({"apiVersion": "schemaregistrar.dev/v1alpha1", "kind": "ClusterSchemaRegistry", "metadata": {"name": "main"}, "spec": spec});
     server.kubectl(&["apply", "-f-"], &registry.to_string()).await.ok();
     fake.store_verbatim("events", "AVRO", &text(0, FIELDS));

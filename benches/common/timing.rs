@@ -26,14 +26,3 @@ pub fn medians<const N: usize>(runs: usize, measurements: [&dyn Fn() -> f64; N])
         all[runs / 2]
     })
 }
-
-/// The processor time of a command and of the git processes that it runs, in hundredths of a second.
-pub fn processor_time(command: Command, expected: &str) -> f64 {
-    let of_children = || {
-        let stat = std::fs::read_to_string("/proc/self/stat").expect("Linux");
-        stat.split(' ').skip(15).take(2).map(|ticks| ticks.parse::<f64>().expect("a number")).sum::<f64>()
-    };
-    let before = of_children();
-    seconds(command, expected);
-    of_children() - before
-}

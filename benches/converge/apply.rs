@@ -5,10 +5,9 @@ use std::process::Stdio;
 use std::time::{Duration, Instant};
 
 use serde_json::{Value, json};
-use test_support::harness::Preset;
 use test_support::harness::workspace::Workspace;
 
-use super::cost::{group_by_preset, median};
+use super::cost::median;
 use super::{RUNS, Servers, WARM_UPS, delete_subjects, loops, run_name, subject, text};
 
 const SCHEMAS: usize = 500;
@@ -21,8 +20,7 @@ pub(crate) async fn measure(servers: &Servers) {
         for number in 0..SCHEMAS {
             workspace.write(&format!("schemas/{}.avsc", subject(&name, number)), text(&name, number));
         }
-        let preset = Preset::alternating(round as u64);
-        workspace.write("registrar.yaml", preset.project_file("include: [schemas]\ncompatibility: FULL\n"));
+        workspace.write("registrar.yaml", "include: [schemas]\ncompatibility: FULL\n");
         workspace.commit();
         let line = format!("apply --registry {}", servers.url);
         let (first, peak_mib) = run(&workspace, &line).await;
@@ -33,9 +31,9 @@ pub(crate) async fn measure(servers: &Servers) {
         let bare = loops::register_with_level(servers, SCHEMAS).await;
         let kind = if round <= WARM_UPS { "warm-up" } else { "run" };
         println!(
-            "{kind} {round}, {preset:?}: first {first:.2} s, unchanged {unchanged:.2} s, one edit {edited:.2} s, loop {bare:.2} s"
+            "{kind} {round}: first {first:.2} s, unchanged {unchanged:.2} s, one edit {edited:.2} s, loop {bare:.2} s"
         );
-        rounds.push((preset, [bare, first, first / bare, unchanged, edited, edited / bare, peak_mib.max(edited_mib)]));
+        rounds.push([bare, first, first / bare, unchanged, edited, edited / bare, peak_mib.max(edited_mib)]);
     }
     let names = [
         "bare loop, seconds",
@@ -46,11 +44,9 @@ pub(crate) async fn measure(servers: &Servers) {
         "one edit, ratio",
         "peak memory, MiB",
     ];
-    for (preset, rounds) in group_by_preset(&rounds[WARM_UPS..]) {
-        println!("\n{preset:?}, median of {}, for {SCHEMAS} files", rounds.len());
-        for (at, name) in names.into_iter().enumerate() {
-            println!("{name:<26}{:>12.2}", median(rounds.iter().map(|round| round[at]).collect()));
-        }
+    println!("\nmedian of {RUNS}, for {SCHEMAS} files");
+    for (at, name) in names.into_iter().enumerate() {
+        println!("{name:<26}{:>12.2}", median(rounds[WARM_UPS..].iter().map(|round| round[at]).collect()));
     }
 }
 

@@ -1,7 +1,5 @@
 //! Measurements of one run, and the table of medians.
 
-use test_support::harness::Preset;
-
 #[derive(Clone, Copy, Debug)]
 pub struct Cost {
     /// From the start to the last Schema's status.
@@ -28,8 +26,8 @@ const FIGURES: [Figure; 5] = [
 
 /// Prints the medians side by side, and each variant's median time relative to the register-only loop of the same
 /// round.
-pub fn print_table(preset: Preset, rounds: &[[Cost; 3]]) {
-    let title = format!("{preset:?}, median of {}", rounds.len());
+pub fn print_table(rounds: &[[Cost; 3]]) {
+    let title = format!("median of {}", rounds.len());
     println!("\n{title:<26}{:>12}{:>12}{:>12}", "operator", "register", "with status");
     let row = |name: &str, figure: &dyn Fn(&[Cost; 3], usize) -> f64| {
         let [operator, register, report] = [0, 1, 2].map(|at| median(rounds.iter().map(|it| figure(it, at)).collect()));
@@ -39,15 +37,6 @@ pub fn print_table(preset: Preset, rounds: &[[Cost; 3]]) {
         row(name, &|round, at| figure(&round[at]));
     }
     row("time ratio", &|round, at| round[at].seconds / round[1].seconds);
-}
-
-/// The results of each preset that has any.
-pub fn group_by_preset<T: Copy>(rounds: &[(Preset, T)]) -> Vec<(Preset, Vec<T>)> {
-    let groups = [Preset::Defaults, Preset::Recommended].map(|wanted| {
-        let results = rounds.iter().filter(|(preset, _)| *preset == wanted).map(|(_, result)| *result);
-        (wanted, Vec::from_iter(results))
-    });
-    groups.into_iter().filter(|(_, results)| !results.is_empty()).collect()
 }
 
 pub fn median(mut figures: Vec<f64>) -> f64 {

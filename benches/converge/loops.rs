@@ -8,7 +8,6 @@ use kube::api::{Patch, PatchParams};
 use reqwest::header::CONTENT_TYPE;
 use schema_registrar::api::Schema;
 use serde_json::{Value, json};
-use test_support::harness::Preset;
 
 use super::cost::Cost;
 use super::{SCHEMAS, Servers, clean_up, delete_subjects, fill, harness, run_name, subject, text};
@@ -47,10 +46,10 @@ pub(crate) async fn register_with_level(servers: &Servers, count: usize) -> f64 
 }
 
 /// The least that an operator does: registers, reads the version back and writes a status.
-pub(crate) async fn register_and_report(servers: &Servers, preset: Preset) -> Cost {
+pub(crate) async fn register_and_report(servers: &Servers) -> Cost {
     let (name, http) = (run_name("report"), harness::http());
     let (bodies, api) = (bodies(&name), Api::namespaced(servers.client.clone(), &name));
-    fill(servers, &name, preset).await;
+    fill(servers, &name).await;
     let seconds =
         time_each(async |number| one(&http, &servers.url, &api, subject(&name, number), number, &bodies[number]).await)
             .await;

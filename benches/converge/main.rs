@@ -1,5 +1,5 @@
 //! Measures the time and cost for 1,000 new Schemas of 4 KiB to become Ready on real servers, against two bare loops on
-//! 16 connections. Five interleaved runs alternate between the presets, and `make bench` prints the medians of each.
+//! 16 connections. `make bench` prints the medians of five interleaved runs.
 //!
 //! The registry is Apicurio, or the one at `REGISTRY_URL`. It first gets 10,000 versions. Each run permanently deletes the
 //! subjects that it created, so that all runs start from that number.
@@ -26,10 +26,10 @@ use kube::runtime::{WatchStreamExt, watcher};
 use kube::{Api, Client, ResourceExt};
 use schema_registrar::api::{Schema, condition, find_condition};
 use serde_json::json;
-use test_support::harness::{self, ApiServer, Operator, Preset, Registry};
+use test_support::harness::{self, ApiServer, Operator, Registry};
 
 use calls::Calls;
-use cost::{Cost, group_by_preset, print_table};
+use cost::{Cost, print_table};
 use existing::ExistingVersions;
 
 const SCHEMAS: usize = 1000;
@@ -66,22 +66,19 @@ async fn main() {
 async fn measure_operator(servers: &Servers) {
     let mut rounds = Vec::new();
     for round in 1..=WARM_UPS + RUNS {
-        let preset = Preset::alternating(round as u64);
-        let operator = operator_run(servers, preset, round == WARM_UPS + RUNS).await;
+        let operator = operator_run(servers, round == WARM_UPS + RUNS).await;
         let registering = loops::register(servers).await;
-        let reporting = loops::register_and_report(servers, preset).await;
+        let reporting = loops::register_and_report(servers).await;
         println!(
-            "{} {round}, {preset:?}: operator {:.2} s, register {:.2} s, with status {:.2} s",
+            "{} {round}: operator {:.2} s, register {:.2} s, with status {:.2} s",
             if round <= WARM_UPS { "warm-up" } else { "run" },
             operator.seconds,
             registering.seconds,
             reporting.seconds
         );
-        rounds.push((preset, [operator, registering, reporting]));
+        rounds.push([operator, registering, reporting]);
     }
-    for (preset, rounds) in group_by_preset(&rounds[WARM_UPS..]) {
-        print_table(preset, &rounds);
-    }
+    print_table(&rounds[WARM_UPS..]);
 }
 
 async fn start() -> Servers {
@@ -102,9 +99,9 @@ async fn start() -> Servers {
     Servers { api, _apicurio: apicurio, url, client }
 }
 
-async fn operator_run(servers: &Servers, preset: Preset, prints_calls: bool) -> Cost {
+async fn operator_run(servers: &Servers, prints_calls: bool) -> Cost {
     let namespace = run_name("operator");
-    fill(servers, &namespace, preset).await;
+    fill(servers, &namespace).await;
     let writes = api_writes(servers, OPERATOR);
     let kubeconfig = servers.api.service_account("registrar", "schema-registrar").await;
     let changes = watch_changes(servers, &namespace).await;
@@ -150,26 +147,26 @@ fn run_name(kind: &str) -> String {
 }
 
 /// Creates a namespace with a SchemaRegistry and unreconciled Schemas.
-async fn fill(servers: &Servers, namespace: &str, preset: Preset) {
+async fn fill(servers: &Servers, namespace: &str) {
     servers.api.kubectl(&["create", "namespace", namespace], "").await.ok();
     let registry = json!({
         "apiVersion": "schemaregistrar.dev/v1alpha1", "kind": "SchemaRegistry",
         "metadata": { "name": "default", "namespace": namespace },
-        "spec": preset.spec("SchemaRegistry", json!({ "urls": [servers.url] })),
+        "spec": { "urls": [servers.url] },
     });
     servers.api.kubectl(&["create", "-f", "-"], &registry.to_string()).await.ok();
     let api: Api<Schema> = Api::namespaced(servers.client.clone(), namespace);
-    let creates = (0..SCHEMAS).map(|number| create(&api, namespace, number, preset));
+    let creates = (0..SCHEMAS).map(|number| create(&api, namespace, number));
     let mut creates = stream::iter(creates).buffer_unordered(32);
     while creates.next().await.is_some() {}
 }
 
-async fn create(api: &Api<Schema>, namespace: &str, number: usize, preset: Preset) {
+async fn create(api: &Api<Schema>, namespace: &str, number: usize) {
     let spec = json!({ "subject": subject(namespace, number), "schema": text(namespace, number) });
     let schema = json!({
         "apiVersion": "schemaregistrar.dev/v1alpha1", "kind": "Schema",
         "metadata": { "name": format!("s{number}") },
-        "spec": preset.spec("Schema", spec),
+        "spec": spec,
     });
     let schema = serde_json::from_value(schema).expect("the benchmark's Schema fits");
     api.create(&PostParams::default(), &schema).await.expect("a Schema is created");

@@ -8,4 +8,3 @@ registryRef: {kind: ClusterSchemaRegistry, name: main}
 subject: "{default}"
 rules:
   - {files: "schemas/Receipt.avsc", subject: "shop.receipts-value"}
-adoption: IfAdditive

@@ -4,7 +4,6 @@ kind: Schema
 metadata:
   name: shop.receipts-value
 spec:
-  adoption: IfAdditive
   registryRef:
     kind: ClusterSchemaRegistry
     name: main

@@ -5,7 +5,7 @@ use schema_registrar::api::Level;
 use serde_json::{Value, json};
 use test_support::fake::{Answer, Fake, Fault, Flavour};
 use test_support::harness::workspace::{Workspace, consumer, record};
-use test_support::harness::{Preset, S3, TIMEOUT, s3, until};
+use test_support::harness::{S3, TIMEOUT, s3, until};
 
 use super::producer::{check, check_out_platform, commit, example, render_all};
 use super::root;
@@ -39,7 +39,7 @@ fn on_main(mut fields: Value) -> Value {
 async fn team<'a>(world: &'a World, namespace: &str, level: &str) -> (Stage<'a>, Fake) {
     let fake = Fake::start(Flavour::Confluent).await;
     fake.judge(engine(Flavour::Confluent));
-    let stage = Stage::bare(world, namespace, &fake.url()).await.with_preset(Preset::Recommended);
+    let stage = Stage::bare(world, namespace, &fake.url()).await;
     stage.apply(&registry("main", level, &fake.url())).await;
     stage.kubectl("wait --timeout=150s --for=condition=Ready rcregistry/main").await;
     (stage, fake)

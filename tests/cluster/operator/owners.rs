@@ -4,7 +4,6 @@ use std::time::Duration;
 
 use serde_json::json;
 use test_support::fake::{Fake, Flavour};
-use test_support::harness::Preset;
 
 use crate::fixture::orders::{V1, WITH_COUPON};
 use crate::fixture::stage::{Stage, with_spec};
@@ -13,7 +12,7 @@ use crate::fixture::world::shared;
 #[tokio::test]
 async fn correcting_a_forgotten_resource_does_not_take_the_subject_from_its_owner() {
     let fake = Fake::start(Flavour::Confluent).await;
-    let stage = Stage::bare(shared().await, "forgotten-rival", &fake.url()).await.with_preset(Preset::Recommended);
+    let stage = Stage::bare(shared().await, "forgotten-rival", &fake.url()).await;
     stage.connect_and_wait(json!({})).await;
     let subject = stage.subject("orders");
     let forgotten = [stage.schema("forgotten", V1), stage.config("forgotten", "BACKWARD_TRANSITIVE")]

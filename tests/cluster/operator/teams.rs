@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 use test_support::fake::{Fake, Fault, Flavour};
 use test_support::harness::workspace::{Workspace, record};
-use test_support::harness::{Preset, TIMEOUT, until};
+use test_support::harness::{TIMEOUT, until};
 
 use crate::behaviour::predictions::{plan_command, prediction};
 use crate::fixture::orders::V1;
@@ -27,10 +27,10 @@ fn for_everyone(patterns: &[&str]) -> Value {
 #[tokio::test]
 async fn one_rule_gives_each_namespace_only_its_own_subjects() {
     let (world, fake) = (World::lease("teams").await, Fake::start(Flavour::Confluent).await);
-    let team = Stage::bare(&world, "retail", &fake.url()).await.with_preset(Preset::Recommended);
+    let team = Stage::bare(&world, "retail", &fake.url()).await;
     let main = registry(&team, for_everyone(&["{namespace}.*"]));
     team.apply(&main).await;
-    let europe = Stage::bare(&world, "retail-eu", &fake.url()).await.with_preset(Preset::Recommended);
+    let europe = Stage::bare(&world, "retail-eu", &fake.url()).await;
 
     // The older claim does not make the other namespace the owner.
     let foreign = with_spec(with_spec(team.schema("foreign", V1), shared()), json!({"subject": "retail-eu.orders"}));
@@ -68,7 +68,7 @@ async fn one_rule_gives_each_namespace_only_its_own_subjects() {
 #[tokio::test]
 async fn forgotten_registry_ref_is_corrected_in_place_and_is_then_immutable() {
     let (world, fake) = (World::lease("forgot").await, Fake::start(Flavour::Confluent).await);
-    let stage = Stage::bare(&world, "forgot", &fake.url()).await.with_preset(Preset::Recommended);
+    let stage = Stage::bare(&world, "forgot", &fake.url()).await;
     stage.apply(&with_spec(registry(&stage, for_everyone(&["{namespace}.*"])), json!({"context": "eu"}))).await;
     let references = json!({"references": [{"name": "Money", "schemaRef": {"name": "money"}}]});
     let forgotten = [

@@ -29,7 +29,7 @@ fn summary(line: &Value) -> String {
 async fn every_write_is_one_line_with_unique_keys() {
     let (world, fake) = (World::lease("audit").await, Fake::start(Flavour::Confluent).await);
     world.restart_operator_with(&["--log-format=json"], &[]).await;
-    let stage = Stage::bare(&world, "audit", &fake.url()).await.with_preset(Preset::Recommended);
+    let stage = Stage::bare(&world, "audit", &fake.url()).await.with_preset(Preset::OptionalKeys);
     fake.ids_from(41);
     stage.connect_and_wait(json!({"global": {"compatibility": "FULL"}})).await;
     // A request that is repeated is still one write.

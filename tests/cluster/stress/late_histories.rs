@@ -69,7 +69,7 @@ async fn converge(stage: &Stage<'_>, all: &[Declared]) {
 async fn random_late_writes_are_undone() {
     let mut random = Rng::with_seed(number("HISTORY_SEED", 1));
     let fake = Fake::start(Flavour::Confluent).await;
-    let stage = Stage::bare(shared().await, "late-histories", &fake.url()).await.with_preset(Preset::Recommended);
+    let stage = Stage::bare(shared().await, "late-histories", &fake.url()).await.with_preset(Preset::OptionalKeys);
     stage.set_timings(|timings| timings.drift_check = Some(Duration::from_secs(3)));
     stage.connect_and_wait(json!({"identity": stage.namespace, "driftCheckSeconds": SHORTEST_DRIFT_CHECK})).await;
     let first = |name: String| Declared { text: record(&name, FIELDS[0]), name, level: None };

@@ -160,9 +160,9 @@ fn entry<'a>(report: &'a Value, subject: &str) -> &'a Value {
 
 #[rstest::rstest]
 #[case(1, Flavour::Confluent, Preset::Defaults, "")]
-#[case(2, Flavour::Karapace, Preset::Recommended, "")]
-#[case(3, Flavour::Confluent, Preset::Recommended, "releases: 'v*'")]
-#[case(4, Flavour::Karapace, Preset::Recommended, "releases: 'v*'")]
+#[case(2, Flavour::Karapace, Preset::OptionalKeys, "")]
+#[case(3, Flavour::Confluent, Preset::OptionalKeys, "releases: 'v*'")]
+#[case(4, Flavour::Karapace, Preset::OptionalKeys, "releases: 'v*'")]
 #[tokio::test]
 async fn apply_does_what_plan_has_shown(
     #[case] case: u64,

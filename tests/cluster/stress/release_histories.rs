@@ -130,7 +130,7 @@ async fn play(namespace: &str, url: &str) {
     let seed = number("HISTORY_SEED", 1);
     println!("HISTORY_SEED={seed}");
     let mut random = Rng::with_seed(seed);
-    let stage = Stage::bare(shared().await, namespace, url).await.with_preset(Preset::Recommended);
+    let stage = Stage::bare(shared().await, namespace, url).await.with_preset(Preset::OptionalKeys);
     stage.connect_and_wait(json!({})).await;
     let mut history = History { stage, repository: Workspace::new(), released: Vec::new() };
     history.commit(&Text::default(), "first").await;

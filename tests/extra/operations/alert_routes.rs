@@ -100,7 +100,7 @@ impl Cluster {
         if kind != "ClusterSchemaRegistry" {
             spec["registryRef"] = json!({"kind": "ClusterSchemaRegistry", "name": "main"});
         }
-        let spec = Preset::Recommended.spec(kind, spec);
+        let spec = Preset::OptionalKeys.spec(kind, spec);
         let resource = json!({"apiVersion": "schemaregistrar.dev/v1alpha1", "kind": kind, "metadata": {"name": name}, "spec": spec});
         self.0.kubectl(&["apply", "--namespace", namespace, "-f-"], &resource.to_string()).await.ok();
     }

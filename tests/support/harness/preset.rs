@@ -1,42 +1,39 @@
-//! The two sets of settings that users run: the released defaults, and what `init` and the guides recommend.
-//!
-//! `tests/offline/cli/recommended.rs` compares the latter with `init` and the manual.
+//! The two sets of settings that the random histories alternate between: the defaults, and the optional keys.
 
 use serde_json::{Map, Value};
 
-/// What `init` writes beside an application, apart from its paths and rules.
 const PROJECT: &str = "\
 resetRemovedSettings: true
 normalize: [PROTOBUF]
 avroTypes: Inline
 subject: '{default}'
+readyWhen: Registered
 adoption: IfAdditive
-failOn: [StaleOutput, NotDeployed, SubjectChanged, InvalidElsewhere, BreaksRevertedVersion]
 ";
 const REGISTRY_SPEC: &str = "resetRemovedSettings: true\n";
-const SCHEMA_SPEC: &str = "adoption: IfAdditive\n";
+const SCHEMA_SPEC: &str = "readyWhen: Registered\nadoption: IfAdditive\n";
 
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub enum Preset {
     #[default]
     Defaults,
-    Recommended,
+    OptionalKeys,
 }
 
 impl Preset {
-    /// The preset of a numbered case, round or resource: odd numbers get the recommended settings.
+    /// The preset of a numbered case, round or resource: odd numbers get the optional keys.
     pub fn alternating(number: u64) -> Preset {
-        let preset = if number.is_multiple_of(2) { Preset::Defaults } else { Preset::Recommended };
+        let preset = if number.is_multiple_of(2) { Preset::Defaults } else { Preset::OptionalKeys };
         preset.unless_overridden()
     }
 
     /// This preset, or the one that the variable `PRESET` selects for a whole run.
-    pub fn unless_overridden(self) -> Preset {
+    fn unless_overridden(self) -> Preset {
         match std::env::var("PRESET").unwrap_or_default().as_str() {
             "" => self,
             "defaults" => Preset::Defaults,
-            "recommended" => Preset::Recommended,
-            other => panic!("PRESET is {other:?}; set it to defaults or recommended"),
+            "keys" => Preset::OptionalKeys,
+            other => panic!("PRESET is {other:?}; set it to defaults or keys"),
         }
     }
 
@@ -44,15 +41,15 @@ impl Preset {
     pub fn project_file(self, lines: &str) -> String {
         match self {
             Preset::Defaults => lines.to_owned(),
-            Preset::Recommended => format!("{PROJECT}{lines}"),
+            Preset::OptionalKeys => format!("{PROJECT}{lines}"),
         }
     }
 
     /// The settings in the spec of this kind of resource, as lines of YAML.
-    pub fn spec_lines(self, kind: &str) -> &'static str {
+    fn spec_lines(self, kind: &str) -> &'static str {
         match (self, kind) {
-            (Preset::Recommended, "SchemaRegistry" | "ClusterSchemaRegistry") => REGISTRY_SPEC,
-            (Preset::Recommended, "Schema") => SCHEMA_SPEC,
+            (Preset::OptionalKeys, "SchemaRegistry" | "ClusterSchemaRegistry") => REGISTRY_SPEC,
+            (Preset::OptionalKeys, "Schema") => SCHEMA_SPEC,
             _ => "",
         }
     }

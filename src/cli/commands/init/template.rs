@@ -51,7 +51,6 @@ pub fn render_project_file(layout: &Layout, releases: Option<&str>, directory: &
     let include = yaml_list("include", layout.roots.iter().map(|root| quoted(&root.path)));
     let environments = layout.environments.iter().map(|environment| environment_as_yaml(environment, directory));
     let global_level = layout.adoption.as_ref().and_then(Adoption::global_level);
-    let is_beside_application = layout.is_new && layout.recipe.has_applications();
     let needs_no_lookups = layout.is_new && layout.recipe.needs_no_lookups();
     let about_rules = match layout.adoption {
         Some(_) => "These subjects and levels were found in the registry. When you move a file, update its path here.",
@@ -97,10 +96,6 @@ pub fn render_project_file(layout: &Layout, releases: Option<&str>, directory: &
         (
             "What `check --render` judges separately, besides what Flux and Argo CD apply.",
             yaml_list("environments", environments),
-        ),
-        (
-            "Takes over a subject that a producer has registered, if the file only adds to it.",
-            always("adoption: IfAdditive").filter(|_| is_beside_application),
         ),
         (
             "Advice that you have considered.",

@@ -182,7 +182,7 @@ async fn record_with_the_same_name_that_no_file_inlines_is_refused(#[case] name:
 async fn subject_of_another_team_with_the_name_of_a_part_is_left_alone() {
     let setting = Setting::new().await;
     setting.register("Money.avsc", "Money", A);
-    setting.workspace.write("registrar.yaml", Preset::Recommended.project_file("include: [schemas]"));
+    setting.workspace.write("registrar.yaml", Preset::OptionalKeys.project_file("include: [schemas]"));
     setting.workspace.write(MONEY, record("Money", B));
     setting.commit_orders("total:Money");
 

@@ -15,7 +15,7 @@ impl Setting {
     /// The registry has release v0, whose text is `A`.
     pub async fn with_releases(flavour: Flavour, keys: &str) -> Setting {
         let setting = Setting::on(flavour).await;
-        setting.workspace.write("registrar.yaml", Preset::Recommended.project_file(keys));
+        setting.workspace.write("registrar.yaml", Preset::OptionalKeys.project_file(keys));
         setting.release("v0", A);
         setting.apply("--new-registry", 0, "1 new").await;
         setting
@@ -120,7 +120,7 @@ async fn hotfix_and_an_override_between_tags_skip_nothing(
     setting.release("v1", B);
     setting.hotfix("id:string h:int=0", "id:string b:int=0 h:int=0");
     setting.commit_with_override("id:int b:int=0 h:int=0").await;
-    setting.workspace.write("registrar.yaml", Preset::Recommended.project_file(KEYS));
+    setting.workspace.write("registrar.yaml", Preset::OptionalKeys.project_file(KEYS));
     setting.release("v2", "id:int b:int=0 h:int=0 c:int=0");
     setting.release("v3", "id:int b:int=0 h:int=0 c:int=0 d:int=0");
     if start == "empty" {

@@ -34,8 +34,8 @@ async fn new_schema_takes_nine_requests_and_an_unchanged_one_two() {
 
 #[rstest]
 #[case::defaults(Flavour::Confluent, Preset::Defaults, "", "")]
-#[case::pull_request(Flavour::Confluent, Preset::Recommended, "compatibility: FULL", "--against-git HEAD~1")]
-#[case::release(Flavour::Karapace, Preset::Recommended, "releases: 'v*'", "--against-git HEAD~2")]
+#[case::pull_request(Flavour::Confluent, Preset::OptionalKeys, "compatibility: FULL", "--against-git HEAD~1")]
+#[case::release(Flavour::Karapace, Preset::OptionalKeys, "releases: 'v*'", "--against-git HEAD~2")]
 #[tokio::test]
 async fn plan_reads_the_registry_once(
     #[case] flavour: Flavour,

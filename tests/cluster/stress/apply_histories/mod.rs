@@ -229,7 +229,7 @@ async fn apply_leaves_the_registry_that_the_operator_leaves(#[case] case: u64, #
         random: Rng::with_seed(seed),
         rejections: 0,
     };
-    if stage.preset == Preset::Recommended {
+    if stage.preset == Preset::OptionalKeys {
         history.workspace.write("registrar.yaml", stage.preset.project_file(""));
     }
     let mut commits = Vec::new();

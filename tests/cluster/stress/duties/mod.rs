@@ -43,7 +43,7 @@ async fn every_state_keeps_every_duty(#[values(Flavour::Confluent, Flavour::Kara
     fake.judge(engine(flavour));
     let url = std::env::var("DUTIES_REGISTRY_URL").unwrap_or_else(|_| fake.url());
     let namespace = format!("duties-{flavour:?}").to_lowercase();
-    let stage = Stage::bare(&world, &namespace, &url).await.with_preset(Preset::Recommended);
+    let stage = Stage::bare(&world, &namespace, &url).await.with_preset(Preset::OptionalKeys);
     stage.set_timings(|timings| {
         timings.missing_timeout = BRIEF;
         timings.drift_check = Some(Duration::from_secs(10));
@@ -89,7 +89,7 @@ async fn every_state_keeps_every_duty(#[values(Flavour::Confluent, Flavour::Kara
 #[tokio::test]
 async fn restart_with_100_rejected_schemas_writes_no_status_and_no_event() {
     let (world, fake) = (World::lease("rejected-restart").await, Fake::start(Flavour::Confluent).await);
-    let stage = Stage::bare(&world, "rejected-restart", &fake.url()).await.with_preset(Preset::Recommended);
+    let stage = Stage::bare(&world, "rejected-restart", &fake.url()).await.with_preset(Preset::OptionalKeys);
     stage.connect_and_wait(connection(600)).await;
     let names: Vec<_> = (0..100).map(|number| format!("s{number}")).collect();
     for name in &names {

@@ -45,19 +45,19 @@ impl Model {
         Model { seed, recent: Resource::all().map(|it| (it, vec![ABSENT])).collect(), past: BTreeMap::new() }
     }
 
-    /// One context has the recommended settings and the other the defaults. The seed decides which.
+    /// One context has the optional keys and the other the defaults. The seed decides which.
     pub fn preset(&self, context: Context) -> Preset {
         Preset::alternating(self.seed + context as u64)
     }
 
-    /// The values of a setting that `resetRemovedSettings` may undo: a resource has declared them, and then removed it.
+    /// The values of a setting that a removal may undo: a resource has declared them, and then removed it.
     pub fn resettable(&self, scope: Scope, name: &str) -> Vec<&Value> {
         let context = match scope {
             Scope::Root => return Vec::new(),
             Scope::Context(context) => context,
             Scope::Subject(subject) => subject.context,
         };
-        if self.preset(context) == Preset::Defaults || ![LEVEL, MODE].contains(&name) {
+        if name != LEVEL && (name != MODE || self.preset(context) == Preset::Defaults) {
             return Vec::new();
         }
         // A deletion resets nothing, because every SubjectConfig of a history has a deletion policy.

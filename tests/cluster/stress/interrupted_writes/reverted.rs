@@ -141,21 +141,19 @@ impl<'a> Case<'a> {
         json!([registry.effective_config(&subject).await["compatibilityLevel"], mode["mode"]])
     }
 
-    /// Waits until the write is undone or, without `resetRemovedSettings`, reported.
+    /// Waits until the write is undone. Without `resetRemovedSettings`, a mode is only reported.
     async fn until_handled(&self) {
         let (kind, name) = self.resource();
         if matches!(self.edit, Edit::Version | Edit::Import) {
             self.stage.until_version("orders", 3).await;
-        } else if self.stage.preset == Preset::Recommended {
+        } else if self.stage.preset == Preset::OptionalKeys || !matches!(self.edit, Edit::Mode | Edit::GlobalMode) {
             until("the reset", TIMEOUT, async || match self.settings().await {
                 settings if settings == json!(["BACKWARD", "READWRITE"]) => Ok(()),
                 settings => Err(format!("{} has {settings}", self.stage.namespace)),
             })
             .await;
         } else {
-            let code =
-                if matches!(self.edit, Edit::Mode | Edit::GlobalMode) { "ModeRetained" } else { "LevelRetained" };
-            self.stage.until(kind, name, code, TIMEOUT, |it| it.advice(code).is_some()).await;
+            self.stage.until(kind, name, "reported", TIMEOUT, |it| it.advice("ModeRetained").is_some()).await;
         }
     }
 
@@ -198,7 +196,7 @@ impl<'a> Case<'a> {
 #[rstest::rstest]
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn killed_write_is_undone_by_its_revert_and_the_next_edit_passes(
-    #[values(Preset::Defaults, Preset::Recommended)] preset: Preset,
+    #[values(Preset::Defaults, Preset::OptionalKeys)] preset: Preset,
 ) {
     use Edit::*;
     let world = World::lease(&format!("killed-{preset:?}").to_lowercase()).await;

@@ -90,7 +90,7 @@ impl Commit {
 
     /// Whether it has `resetRemovedSettings`.
     pub fn resets(self) -> bool {
-        self.preset == Preset::Recommended
+        self.preset == Preset::OptionalKeys
     }
 
     /// The fields of the Schema's spec, other than its subject and text.

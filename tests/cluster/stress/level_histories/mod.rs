@@ -1,7 +1,7 @@
 //! Levels follow git, and are never loosened in silence. Random histories declare a level in every way, and check:
 //!
 //! - The registry's level gets looser only if a commit asks for that, and then with a warning.
-//! - With `resetRemovedSettings`, the revert of a loosening undoes it. Without it, a removal changes nothing.
+//! - The revert of a loosening undoes it. Without `resetRemovedSettings`, a removal loosens nothing.
 //! - No commit needs a person, and a history that only tightens gets no warning.
 //!
 //! `HISTORY_SEED` selects other histories. With `REGISTRY_URL`, that disposable Confluent replaces the fakes.
@@ -97,7 +97,7 @@ impl History {
         let (after, log) = (self.level().await, &self.log);
         assert!(after >= before.min(commit.level()), "nothing asked for {after:?}:{log}");
         let is_removal = commit.own_level().is_none() && (commit.global.is_none() || commit.global == old.global);
-        assert!(commit.resets() || !is_removal || after == before, "a removal has set {after:?}:{log}");
+        assert!(commit.resets() || !is_removal || after >= before, "a removal has set {after:?}:{log}");
         if let Some(applied) = outputs.last() {
             assert!(
                 after >= before || outputs.iter().all(|output| output.contains("[LevelLoosened]")),
@@ -121,7 +121,7 @@ impl History {
         Box::pin(self.play(event)).await;
         self.deploy(Commit { config_name: self.current.config_name, ..original }).await;
         // A stricter level that git no longer declares need not return.
-        if original.resets() && is_loosened {
+        if is_loosened {
             self.until_level(|level| level >= before.min(original.level())).await;
         }
     }
@@ -208,7 +208,7 @@ async fn random_levels(
     let namespace = format!("levels-{deployer}-{}-{seed}", kind as u8);
     let stage = Stage::bare(shared().await, &namespace, &url).await;
     stage.registry.put("/config", json!({"compatibility": "BACKWARD"})).await;
-    let preset = if kind == Kind::WithoutResets { Preset::Defaults } else { Preset::Recommended };
+    let preset = if kind == Kind::WithoutResets { Preset::Defaults } else { Preset::OptionalKeys };
     let first = Commit { preset, ..Commit::default() };
     let pipeline = (deployer == "pipeline").then(|| Pipeline::new(&url, stage.subject(NAME)));
     if let Some(pipeline) = &pipeline {
