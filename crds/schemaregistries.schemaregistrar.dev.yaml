@@ -97,7 +97,7 @@ spec:
                           maxItems: 4
                           type: array
                         levels:
-                          description: "The permitted compatibility levels. compatibilityGroup weakens the check, and needs NONE here. Unset: all."
+                          description: "The permitted compatibility levels. compatibilityGroup weakens the check, and needs NONE here. Unset: all, but no write may loosen a subject to below spec.global, or below the level of a Schema in another namespace."
                           items:
                             enum:
                             - NONE
@@ -951,7 +951,7 @@ spec:
                 - name
                 x-kubernetes-list-type: map
               resetRemovedSettings:
-                description: "Whether a setting is reset when its declaration is removed. This covers levels and read-only modes, so that a git revert undoes them. Default false: the setting stays, with a warning unless it is a stricter level."
+                description: "Whether removing a declaration may also loosen a level, or lift a read-only mode. That can register a change that was rejected. Default false: a removal only undoes a loosening."
                 type: boolean
               role:
                 description: >-
@@ -1135,6 +1135,11 @@ spec:
                     - FULL
                     - FULL_TRANSITIVE
                     type: string
+                  lenient:
+                    description: >-
+                      Whether the resource has set compatibilityPolicy LENIENT. Absent if that was in
+                      force already.
+                    type: boolean
                   level:
                     description: The declared level that the registry was last seen to have.
                     enum:
@@ -1384,6 +1389,11 @@ spec:
                           - FULL
                           - FULL_TRANSITIVE
                           type: string
+                        lenient:
+                          description: >-
+                            Whether the resource has set compatibilityPolicy LENIENT. Absent if that was in
+                            force already.
+                          type: boolean
                         level:
                           description: The declared level that the registry was last seen to have.
                           enum:

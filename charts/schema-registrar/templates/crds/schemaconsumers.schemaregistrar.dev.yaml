@@ -75,8 +75,7 @@ spec:
                 minLength: 1
                 type: string
               enforcement:
-                default: Warn
-                description: "The effect on a change that breaks this consumer. Warn (default): it is registered and reported. Block: it is not registered until this consumer is updated or deleted."
+                description: "The effect on a change that breaks this consumer. Unset or Block: it is not registered until this consumer is updated or deleted. Warn: it is registered and reported."
                 enum:
                 - Warn
                 - Block
@@ -453,8 +452,8 @@ spec:
                 x-kubernetes-list-type: map
               enforcement:
                 description: >-
-                  The enforcement in effect. It is Warn if spec.enforcement is Block, but no
-                  access rule allows that, or if this cluster does not write to the registry.
+                  The enforcement in effect. It is also Warn if no access rule lets the consumer
+                  block, or if this cluster does not write to the registry.
                 enum:
                 - Warn
                 - Block

@@ -110,7 +110,7 @@ spec:
                 - IfAdditive
                 type: string
               compatibility:
-                description: "The compatibility level for changes of this schema. Without a SubjectConfig it is set as the subject's level. With one, a change must pass both. Unset: not managed. A removed level stays, unless the registry resource has resetRemovedSettings."
+                description: "The compatibility level for changes of this schema. Without a SubjectConfig it is set as the subject's level. With one, a change must pass both. Unset: not managed. Removing it puts a stricter earlier level back."
                 enum:
                 - NONE
                 - BACKWARD
@@ -196,7 +196,7 @@ spec:
                 - replacesFingerprint
                 type: object
               readyWhen:
-                description: "When the Schema is Ready. Latest (default): while this schema is the latest version. Registered: also while it is an earlier version, as after a git revert or another client's version. Use Registered for a Schema that is deployed with its producer."
+                description: "When the Schema is Ready. Unset: while this schema is the latest version, or an earlier one as after a git revert. Registered: also after another client has registered a newer version. Latest: only while it is the latest."
                 enum:
                 - Latest
                 - Registered
@@ -647,6 +647,11 @@ spec:
                     - FULL
                     - FULL_TRANSITIVE
                     type: string
+                  lenient:
+                    description: >-
+                      Whether the resource has set compatibilityPolicy LENIENT. Absent if that was in
+                      force already.
+                    type: boolean
                   level:
                     description: The declared level that the registry was last seen to have.
                     enum:
@@ -740,7 +745,7 @@ spec:
                     - FULL_TRANSITIVE
                     type: string
                   levelSource:
-                    description: "The source of the level: Subject, Global or RegistryDefault. Assumed: the registry has none. Planned: it would be set, but management is Observe. SubjectConfig: declared there, but not enforced by the registry. Schema: spec.compatibility is stricter than the registry. RegistryLevels: spec.levels of a registry resource. Unknown: the account may not read the level."
+                    description: "The source of the level: Subject, Global or RegistryDefault. Assumed: the registry has none, or it is the level before a removed one. Planned: it would be set, but management is Observe. SubjectConfig: declared there, but not enforced by the registry. Schema: spec.compatibility is stricter than the registry. RegistryLevels: spec.levels of a registry resource. Unknown: the account may not read the level."
                     maxLength: 64
                     type: string
                   levels:
@@ -1022,7 +1027,9 @@ spec:
                 - generation
                 type: object
               earlierVersion:
-                description: "The earlier version that readyWhen: Registered accepted. It is the one that schema-registrar lookup returns, and is kept while a later edit is not registered."
+                description: >-
+                  The earlier version at which the Schema is Ready. It is the one that
+                  schema-registrar lookup returns, and is kept while a later edit is not registered.
                 properties:
                   id:
                     description: The registry's id of the version.

@@ -346,7 +346,7 @@ spec:
                 type: object
                 x-kubernetes-map-type: atomic
               deletionPolicy:
-                description: "The effect of deleting this resource. Retain keeps the settings. Reset restores the inherited value of each setting that still has the declared one. Unset: like Retain, but resetRemovedSettings of the registry resource restores a stricter earlier level. Warning: with force enabled, Flux deletes this resource whenever an edit of it is invalid, so a typo runs this policy."
+                description: "The effect of deleting this resource. Retain keeps the settings. Reset restores the inherited value of each setting that still has the declared one. Unset: like Retain, but a level that this resource has loosened, or a LENIENT that it has set, is put back. Warning: with force enabled, Flux deletes this resource whenever an edit of it is invalid, so a typo runs this policy."
                 enum:
                 - Retain
                 - Reset
@@ -697,6 +697,11 @@ spec:
                     - FULL
                     - FULL_TRANSITIVE
                     type: string
+                  lenient:
+                    description: >-
+                      Whether the resource has set compatibilityPolicy LENIENT. Absent if that was in
+                      force already.
+                    type: boolean
                   level:
                     description: The declared level that the registry was last seen to have.
                     enum:
