@@ -3,7 +3,6 @@
 include: [schemas]
 output: manifests
 normalize: [PROTOBUF]
-avroTypes: Inline
 registryRef: {kind: ClusterSchemaRegistry, name: main}
 subject: "{default}"
 rules:

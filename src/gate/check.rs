@@ -1,11 +1,13 @@
 //! `check` and `plan`: validates resources, and compares them with a registry or an earlier revision.
 
 use std::collections::HashSet;
+use std::rc::Rc;
 
 use crate::compat::diff::listed;
 use crate::gate::input::dropped_output;
 use crate::gate::input::options::Options;
 use crate::gate::input::read::read_input;
+use crate::gate::input::registered_forms::read_for_registry;
 use crate::gate::plan::{preview, warnings};
 use crate::gate::remote::Connect;
 use crate::gate::report::{Report, fail_on};
@@ -25,7 +27,12 @@ pub fn run(options: &Options, is_plan: bool, connect: &dyn Connect) -> Result<Re
         disk = disk.with_absent_files(&paths::absolute(checked))?;
     }
     let of_promotion = if is_plan { preview::options_of_promotion(options) } else { None };
-    let input = read_input(of_promotion.as_ref().unwrap_or(options), &disk, options.asks_a_registry(is_plan), is_plan)?;
+    let to_read = of_promotion.as_ref().unwrap_or(options);
+    let input = if options.asks_a_registry(is_plan) {
+        read_for_registry(to_read, &disk, is_plan, connect)?
+    } else {
+        read_input(to_read, Rc::default(), &disk, /* is_live */ false, is_plan)?
+    };
     if options.uses_fail_on_of_projects {
         fail_on::require_known_values(&input.projects)?;
     }

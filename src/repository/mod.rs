@@ -3,6 +3,7 @@
 //! A [`tree::Tree`] lists the files of one revision, and `inventory` or `environments` turns them into resources. The
 //! working tree and every base go through the same steps. docs/architecture.md has the order of these modules.
 
+pub mod avro_forms;
 pub mod cluster;
 pub mod coverage;
 pub mod deployers;

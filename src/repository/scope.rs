@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, HashSet};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
+use super::avro_forms::AvroForms;
 use super::formats::source::{extension, is_standard_input, read_text};
 use super::paths;
 use super::project::{FILE_NAME, MAX_GENERATED_FILE_MIB, MAX_PROJECT_FILE_MIB, Project, is_generated};
@@ -36,6 +37,7 @@ pub struct InputScope {
     pub working_tree_projects: Option<Rc<Projects>>,
     /// The files that are checked through the output of kustomize or Helm, and not as they are written.
     pub rendered: Rc<HashSet<PathBuf>>,
+    pub avro_forms: Rc<AvroForms>,
 }
 
 impl InputScope {
@@ -51,6 +53,11 @@ impl InputScope {
             None => None,
         };
         Ok(InputScope { paths, config, ..InputScope::default() })
+    }
+
+    /// This scope, with references between the Avro files of a project that does not ask for inlining.
+    pub fn with_written_forms(self) -> InputScope {
+        InputScope { avro_forms: Rc::new(AvroForms::as_written()), ..self }
     }
 
     fn reads_base(&self) -> bool {

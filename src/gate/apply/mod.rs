@@ -9,7 +9,7 @@ use self::writes::Writes;
 use crate::gate::history::applied::EarlierRuns;
 use crate::gate::history::applied_ref::AppliedRef;
 use crate::gate::input::options::Options;
-use crate::gate::input::read::read_input;
+use crate::gate::input::registered_forms::read_for_registry;
 use crate::gate::plan::errors::{refusal, refuse};
 use crate::gate::plan::permissions::Permissions;
 use crate::gate::plan::ref_proof::RefCheck;
@@ -37,15 +37,14 @@ pub fn run(
     applied_ref: Option<&AppliedRef>,
     connect: &dyn Connect,
 ) -> Result<Report, CommandError> {
-    // For `apply`, `--against-git` names the last applied commit. Take it out of the options, because `read_input`
+    // For `apply`, `--against-git` names the last applied commit. Take it out of the options, because the reader
     // would merge the working tree with it, as for a pull request.
     let mut applied_revision = options.against_git.take();
     // CI services pass an empty value or zeros if there is no previous commit.
     applied_revision.take_if(|name| name.chars().all(|character| character == '0'));
     let applied_revision = applied_ref.and_then(|applied_ref| applied_ref.commit.clone()).or(applied_revision);
     let disk = Disk::excluding_path(options.against.as_deref().map(paths::absolute));
-    let asks_a_registry = true;
-    let input = read_input(&options, &disk, asks_a_registry, /* is_plan */ true)?;
+    let input = read_for_registry(&options, &disk, /* is_plan */ true, connect)?;
     let unit = only_unit(&input.units)?;
     let argument_paths = InputScope::new(&options.paths, None)?.paths;
     let named_paths = unit.environment.is_none().then_some(&argument_paths[..]);

@@ -15,6 +15,7 @@ pub mod options;
 mod platform;
 pub mod possible;
 pub mod read;
+pub mod registered_forms;
 mod revisions;
 mod selection;
 pub mod units;

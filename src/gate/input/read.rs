@@ -18,6 +18,7 @@ use super::revisions::{Revisions, open_revisions};
 use super::units::{AllUnitResources, ReviewUnit, UnitBuilder};
 use super::{cross_environment, unrendered};
 use crate::gate::diagnostic::Diagnostic;
+use crate::repository::avro_forms::AvroForms;
 use crate::repository::coverage::judged::JudgedTexts;
 use crate::repository::coverage::other_rules::OtherRules;
 use crate::repository::environments::discovery::DiscoveryOptions;
@@ -70,8 +71,14 @@ pub struct CheckInput {
 
 /// Reads the files, renders the environments and builds the units. `is_live` says whether a registry is compared too,
 /// and `is_plan` whether the command is `plan` or `apply`.
-pub fn read_input(options: &Options, disk: &Disk, is_live: bool, is_plan: bool) -> Result<CheckInput, CommandError> {
-    let mut scope = InputScope::new(&options.paths, options.config.as_deref())?;
+pub fn read_input(
+    options: &Options,
+    avro_forms: Rc<AvroForms>,
+    disk: &Disk,
+    is_live: bool,
+    is_plan: bool,
+) -> Result<CheckInput, CommandError> {
+    let mut scope = InputScope { avro_forms, ..InputScope::new(&options.paths, options.config.as_deref())? };
     let classifier = Rc::new(RefCell::new(FileClassifier::default()));
     let Revisions { mut files, only_ours, origin, changes } =
         open_revisions(options, disk, &scope, &mut classifier.borrow_mut())?;

@@ -30,7 +30,7 @@ pub struct Input {
 /// Reads the schemas at or below `named`, or else those of the nearest project. `subject` replaces the subject of the
 /// only one, and `context` is that of all subjects.
 pub fn read(named: &[PathBuf], subject: Option<&Subject>, context: Option<&str>) -> Result<Input, CommandError> {
-    let scope = if named.is_empty() { scope_of_project()? } else { InputScope::new(named, None)? };
+    let scope = if named.is_empty() { scope_of_project()? } else { InputScope::new(named, None)? }.with_written_forms();
     let inventory = Inventory::load(Disk::WHOLE, &mut FileClassifier::default(), &scope)?.require_complete()?;
     let mut warnings = skipped_files(&inventory, &scope)?;
     let revision = Revision::new(inventory, None);
@@ -84,7 +84,8 @@ fn for_producer(
     context: Option<&str>,
 ) -> Result<LocalSchema, CommandError> {
     local.ignores_java_properties = true;
-    if placed.resource.is_outside_project() && local.external_references.is_empty() {
+    let has_key = placed.resource.source.project.as_ref().is_some_and(|project| project.avro_types.is_some());
+    if placed.resource.source.plain.is_some() && !has_key && local.external_references.is_empty() {
         local.inlined = with_inlined_types(&local.own, &local.shared_types);
     }
     let invalid = |why: String| CommandError::for_file(&local.file, why);

@@ -13,6 +13,7 @@ use super::FileState;
 use super::classify::FileContent;
 use super::derive::{self, ProjectMember};
 use super::inlining::inline_shared_types;
+use super::known_forms::KnownForms;
 use super::reader::SchemaBodies;
 use super::scan::InventoryBuilder;
 use crate::repository::formats::pinpoint::{Located, Location};
@@ -147,8 +148,11 @@ impl InventoryBuilder<'_> {
 
         let generated_names: HashSet<_> = generated.iter().map(|resource| resource.key.name.as_str()).collect();
         for (project, mut members) in self.group_by_project(files).into_values() {
-            if project.avro_types == Some(AvroTypes::Inline) {
-                members = inline_shared_types(&project, &members, &modules.roots, &mut self.reader.inlined);
+            if project.avro_types != Some(AvroTypes::References) {
+                let forms = KnownForms { project: &project, scope: self.scope, tree: self.tree, generated };
+                let is_referenced = |file: &PlainFile, inlined: Option<&str>| forms.is_referenced(file, inlined);
+                members =
+                    inline_shared_types(&project, &members, &modules.roots, &mut self.reader.inlined, is_referenced);
             }
             let has_manifest = |name: &str| match &project.output {
                 Some(output) => self.tree.has_file(&output.join(format!("{name}.yaml"))),

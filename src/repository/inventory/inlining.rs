@@ -1,4 +1,4 @@
-//! Applies `avroTypes: Inline` to the files of a project. No IO.
+//! Writes the shared Avro types into the files of a project. No IO.
 
 use std::collections::{BTreeSet, HashMap, HashSet};
 use std::path::PathBuf;
@@ -22,45 +22,63 @@ pub struct InlinedTexts {
     contents: Vec<Rc<SchemaBody>>,
 }
 
-/// Returns the members with their shared Avro types written out.
+/// Returns the members with their shared Avro types written out. `is_referenced` exempts a file, given its inlined text.
 pub fn inline_shared_types(
     project: &Project,
     members: &[ProjectMember],
     import_roots: &[PathBuf],
     known: &mut InlinedTexts,
+    is_referenced: impl Fn(&PlainFile, Option<&str>) -> bool,
 ) -> Vec<ProjectMember> {
+    let uses_shared_types = |plain: &PlainFile| {
+        plain.body.schema_type == SchemaType::Avro && !plain.body.uses.is_subset(&plain.body.defines)
+    };
+    if !members.iter().any(|member| uses_shared_types(&member.plain)) {
+        return members.to_vec();
+    }
     let files: Vec<_> = members.iter().map(|member| &*member.plain).collect();
     let index = ImportIndex::new(&files, import_roots);
     let names: HashMap<_, _> = members.iter().map(|member| (member.plain.key(), &*member.display_name)).collect();
     let inliner = Inliner::new(members.iter().map(|member| (&*member.plain, &*member.display_name)), &index);
-    let unchanged = files_that_keep_references(project, &files, &index);
     let key_of = |file: &&PlainFile| {
         (file.path.clone(), file.part.clone(), names[&file.key()].to_owned(), Rc::as_ptr(&file.body))
     };
 
-    let mut all = members.to_vec();
-    for (member, plain) in all.iter_mut().zip(&files) {
-        if plain.body.schema_type != SchemaType::Avro || unchanged.contains(&plain.path) {
-            continue;
+    let mut inline = |plain| match sources_of(plain, &index) {
+        Some(sources) => {
+            let inline = || {
+                known.contents.extend(sources.iter().map(|file| file.body.clone()));
+                inliner.inline(plain)
+            };
+            known.results.entry(sources.iter().map(key_of).collect()).or_insert_with(inline).clone()
         }
-        let result = match sources_of(plain, &index) {
-            Some(sources) => {
-                let inline = || {
-                    known.contents.extend(sources.iter().map(|file| file.body.clone()));
-                    inliner.inline(plain)
-                };
-                known.results.entry(sources.iter().map(key_of).collect()).or_insert_with(inline).clone()
-            }
-            None => inliner.inline(plain),
-        };
-        match result {
-            Ok(None) => {}
-            Ok(Some(Inlined { body, inputs })) => {
+        None => inliner.inline(plain),
+    };
+
+    let mut results = HashMap::new();
+    let mut with_references = Vec::new();
+    for &plain in files.iter().filter(|plain| plain.body.schema_type == SchemaType::Avro) {
+        if needs_references(plain, project) {
+            with_references.push(plain);
+        } else if uses_shared_types(plain) {
+            let result = inline(plain);
+            let text = result.as_ref().ok().and_then(Option::as_ref).map(|inlined| &*inlined.body.text);
+            with_references.extend(is_referenced(plain, text).then_some(plain));
+            results.insert(plain.key(), result);
+        }
+    }
+    let unchanged = with_used_files(with_references, &index);
+
+    let mut all = members.to_vec();
+    for (member, plain) in all.iter_mut().zip(&files).filter(|(_, plain)| !unchanged.contains(&plain.path)) {
+        match results.get(&plain.key()).cloned() {
+            None | Some(Ok(None)) => {}
+            Some(Ok(Some(Inlined { body, inputs }))) => {
                 let (path, name, part) = (plain.path.clone(), plain.name.clone(), plain.part.clone());
                 member.plain = Rc::new(PlainFile { path, name, part, body });
                 member.inputs.extend(inputs);
             }
-            Err(problem) => member.problem = Some(problem),
+            Some(Err(problem)) => member.problem = Some(problem),
         }
     }
     all
@@ -81,14 +99,14 @@ fn sources_of<'a>(plain: &'a PlainFile, index: &ImportIndex<'a>) -> Option<Vec<&
     Some(sources)
 }
 
-/// The unions, the files whose rule lists references, and all that these use. If two events of a union each had their
-/// own copy of a shared type, the union would define it twice.
-fn files_that_keep_references(project: &Project, files: &[&PlainFile], index: &ImportIndex<'_>) -> BTreeSet<PathBuf> {
-    let needs_references = |file: &&PlainFile| {
-        file.body.schema_type == SchemaType::Avro
-            && (file.body.text.trim_start().starts_with('[') || !project.references_of(file).is_empty())
-    };
-    let mut next: Vec<_> = files.iter().copied().filter(needs_references).collect();
+/// Whether a file is a union, or has a rule with references. If two events of a union each had their own copy of a
+/// shared type, the union would define it twice.
+fn needs_references(file: &PlainFile, project: &Project) -> bool {
+    file.body.text.trim_start().starts_with('[') || !project.references_of(file).is_empty()
+}
+
+/// The paths of these files, and of all that they use.
+fn with_used_files<'a>(mut next: Vec<&'a PlainFile>, index: &ImportIndex<'a>) -> BTreeSet<PathBuf> {
     let mut found = BTreeSet::new();
     while let Some(file) = next.pop() {
         if found.insert(file.path.clone()) {

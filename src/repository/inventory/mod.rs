@@ -10,6 +10,7 @@ mod derive;
 mod idl;
 mod idl_repeats;
 mod inlining;
+mod known_forms;
 mod kustomize;
 mod load;
 pub mod misnamed;

@@ -67,7 +67,7 @@ pub struct Project {
     /// file gets a SubjectConfig with this value.
     compatibility_policy: Option<CompatibilityPolicy>,
     /// How an Avro file is registered that uses the types of other files. `Inline` writes them into its text, which Go
-    /// and Node readers need. A union of events keeps its references. Unset: `References`.
+    /// and Node readers need. A union of events keeps its references. Unset: `Inline`, unless the subject or its generated manifest has references.
     pub avro_types: Option<AvroTypes>,
     /// The registry's global level. `check` assumes it where no level is declared, and `apply --global` sets it.
     pub global_compatibility: Option<Level>,

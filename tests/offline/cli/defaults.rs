@@ -12,7 +12,7 @@ async fn init_writes_only_what_follows_from_the_repository() {
     repository.expect("init", 0, "").await;
 
     let mut written: Map<String, Value> = serde_saphyr::from_str(&repository.read("registrar.yaml")).unwrap();
-    written.retain(|key, _| !["include", "output", "subject", "avroTypes"].contains(&key.as_str()));
+    written.retain(|key, _| !["include", "output", "subject"].contains(&key.as_str()));
     assert_eq!(written, Map::new());
 }
 

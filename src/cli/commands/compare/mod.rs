@@ -158,8 +158,12 @@ fn add_included_references(
     if roots.is_empty() {
         return Ok(());
     }
-    let inventory = Inventory::of_plain_files(&Disk::default(), &InputScope::new(roots, None)?, Default::default())?
-        .require_complete()?;
+    let inventory = Inventory::of_plain_files(
+        &Disk::default(),
+        &InputScope::new(roots, None)?.with_written_forms(),
+        Default::default(),
+    )?
+    .require_complete()?;
     let files: Vec<_> = inventory.plain_files().collect();
     let index = ImportIndex::new(&files, &[]);
     // Resolve the relative references of OLD from NEW's directory.

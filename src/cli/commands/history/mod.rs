@@ -116,7 +116,7 @@ fn from_git(arguments: &HistoryArguments) -> Result<SubjectHistory, CommandError
         return Err(CommandError::for_file(file, "no such file; for a subject, add --registry URL"));
     }
     let (disk, mut reader) = (Disk::default(), FileClassifier::default());
-    let scope = InputScope::new(&[&arguments.include[..], &[file.to_owned()]].concat(), None)?;
+    let scope = InputScope::new(&[&arguments.include[..], &[file.to_owned()]].concat(), None)?.with_written_forms();
     let now = Revision::new(Inventory::load(&disk, &mut reader, &scope)?.require_complete()?, None);
     let in_file = now.schemas.iter().filter(|placed| placed.path().canonicalize().ok() == file.canonicalize().ok());
     let subjects: Vec<_> = in_file.clone().map(|placed| format!("{:?}", placed.subject)).collect();

@@ -209,9 +209,8 @@ impl Layout {
         } else {
             HashMap::new()
         };
-        let inlines = is_new_project
-            && !declarations.has_references
-            && adoption.as_ref().is_none_or(Adoption::inlines_avro_types);
+        let has_references = declarations.has_references || !adoption.as_ref().is_none_or(Adoption::inlines_avro_types);
+        let inlines = is_new_project && !has_references;
         let sources: HashSet<_> = files.iter().map(|file| &file.path).collect();
         schemas.retain(|schema| sources.contains(&schema.path));
         let member = |File { path, body }: &File| {
@@ -245,7 +244,7 @@ impl Layout {
             None => is_new_project && (declarations.normalizes || format == SchemaType::Protobuf),
         };
         layout.recipe =
-            Recipe::new(&schemas, &layout.subjects, &usages, normalizes, inlines, &builds_in(&disk, &listing));
+            Recipe::new(&schemas, &layout.subjects, &usages, normalizes, has_references, &builds_in(&disk, &listing));
         if adoption.is_none() {
             let has_rule = |member: &&Member| layout.subjects.iter().any(|rule| rule.path == member.path);
             layout.files_without_rule =

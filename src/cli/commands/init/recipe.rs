@@ -27,7 +27,7 @@ pub struct Recipe {
     /// The formats that `normalize` lists.
     normalized: Vec<SchemaType>,
     has_unnormalized_protobuf: bool,
-    inlines_avro_types: bool,
+    references_avro_types: bool,
     /// The files that are only registered inside others.
     inlined_files: Vec<String>,
     /// The JSON Schema files with an object that allows undeclared properties by default.
@@ -60,7 +60,7 @@ impl Recipe {
         rules: &[SubjectRule],
         usages: &Usages,
         normalizes: impl Fn(SchemaType) -> bool,
-        inlines_avro_types: bool,
+        references_avro_types: bool,
         builds: &Builds<'_>,
     ) -> Recipe {
         let has = |format| schemas.iter().any(|schema| schema.body.schema_type == format);
@@ -73,7 +73,7 @@ impl Recipe {
                 .filter(is_listed)
                 .collect(),
             has_unnormalized_protobuf: has(SchemaType::Protobuf) && !normalizes(SchemaType::Protobuf),
-            inlines_avro_types: inlines_avro_types && may_have(SchemaType::Avro),
+            references_avro_types: references_avro_types && has(SchemaType::Avro),
             ..Recipe::default()
         };
         let with_build_file = |names: &HashSet<&str>| -> Vec<_> {
@@ -139,8 +139,8 @@ impl Recipe {
         !self.open_models.is_empty()
     }
 
-    pub fn inlines_avro_types(&self) -> bool {
-        self.inlines_avro_types
+    pub fn references_avro_types(&self) -> bool {
+        self.references_avro_types
     }
 
     /// The line of registrar.yaml.

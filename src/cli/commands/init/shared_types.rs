@@ -21,7 +21,7 @@ impl Usages {
     pub fn find(draft: &str, inlines_avro_types: bool, top: &Path) -> Result<Usages, CommandError> {
         // A subject from a build file may make the text invalid. The user can correct that once it is written.
         let Ok(mut project) = Project::parse(&top.join(FILE_NAME), draft) else { return Ok(Usages::default()) };
-        project.avro_types = inlines_avro_types.then_some(AvroTypes::Inline);
+        project.avro_types = Some(if inlines_avro_types { AvroTypes::Inline } else { AvroTypes::References });
         let scope = InputScope { paths: project.include.clone(), ..InputScope::default() };
         let inventory = Inventory::of_plain_files(Disk::WHOLE, &scope, Rc::new(project))?;
 

@@ -41,7 +41,7 @@ pub struct ExistingResources {
 
 impl ExistingResources {
     pub fn find(disk: &Disk, top: &Path, files: &[File]) -> ExistingResources {
-        let scope = InputScope { paths: vec![top.to_owned()], ..InputScope::default() };
+        let scope = InputScope { paths: vec![top.to_owned()], ..InputScope::default() }.with_written_forms();
         let (inventory, mut existing) = (
             Inventory::load(disk, &mut FileClassifier::default(), &scope).unwrap_or_default(),
             ExistingResources::default(),
@@ -110,7 +110,7 @@ pub fn schemas_in(disk: &Disk, top: &Path, files: &[File]) -> Result<Vec<SchemaF
     });
     let mut all: Vec<_> = readable.collect();
     if files.iter().any(|file| extension(&file.path) == "avdl") {
-        let scope = InputScope { paths: vec![top.to_owned()], ..InputScope::default() };
+        let scope = InputScope { paths: vec![top.to_owned()], ..InputScope::default() }.with_written_forms();
         let inventory = Inventory::load(disk, &mut FileClassifier::default(), &scope)?;
         all.extend(inventory.plain_files().filter(|plain| extension(&plain.path) == "avdl").map(|plain| {
             let part = plain.part.as_ref().map(|part| format!("#{part}")).unwrap_or_default();

@@ -90,8 +90,8 @@ pub fn render_project_file(layout: &Layout, releases: Option<&str>, directory: &
         ),
         ("The producers of these formats need normalize.schemas=true.", layout.recipe.normalize_line()),
         (
-            "Writes shared types into each text. Go and Node readers need that.",
-            layout.recipe.inlines_avro_types().then(|| "avroTypes: Inline".to_owned()),
+            "The build or the registry references shared types. Go and Node readers can misread those; see \"Shared types\" in the manual.",
+            layout.recipe.references_avro_types().then(|| "avroTypes: References".to_owned()),
         ),
         (
             "What `check --render` judges separately, besides what Flux and Argo CD apply.",

@@ -1,4 +1,4 @@
-//! With `avroTypes: Inline`, each version of a subject has a text of its own, which readers that cache by text need.
+//! Shared Avro types are inlined, so each version of a subject has a text of its own, which readers that cache by text need.
 
 use rstest::rstest;
 use test_support::harness::Preset;
@@ -7,6 +7,8 @@ use super::*;
 
 const MONEY: &str = "schemas/Money.avsc";
 const INLINE: &str = "include: [schemas]\navroTypes: Inline";
+const NO_KEY: &str = "include: [schemas]";
+const REFERENCES: &str = "include: [schemas]\navroTypes: References";
 const CHECK: &str = "check --against-git HEAD";
 
 impl Setting {
@@ -30,8 +32,7 @@ impl Setting {
 async fn edit_of_a_shared_type_and_its_revert_change_the_text_of_its_user(
     #[values(Flavour::Confluent, Flavour::Karapace)] flavour: Flavour,
 ) {
-    let project = format!("{INLINE}\nreadyWhen: Registered");
-    let setting = Setting::with_shared_type(flavour, &project, "1 resource: 1 new; 0 warnings").await;
+    let setting = Setting::with_shared_type(flavour, NO_KEY, "1 resource: 1 new; 0 warnings").await;
 
     setting.workspace.write(MONEY, record("Money", "id:string cents:int=0"));
     setting.workspace.expect(CHECK, 0, "; 0 warnings").await;
@@ -42,6 +43,46 @@ async fn edit_of_a_shared_type_and_its_revert_change_the_text_of_its_user(
     setting.workspace.git("revert --no-edit HEAD");
     setting.apply("", 0, "orders-value").await;
     assert_eq!(setting.has_in_latest_orders("cents"), matches!(flavour, Flavour::Karapace));
+}
+
+/// Each step edits the shared type too, so the commit before it has to match the latest version.
+#[rstest]
+#[case::references_stay(&[(REFERENCES, true), (NO_KEY, true), (NO_KEY, true)])]
+#[case::references_are_ended(&[(REFERENCES, true), (NO_KEY, true), (INLINE, false), (NO_KEY, false), (NO_KEY, false)])]
+#[case::references_are_added(&[(NO_KEY, false), (REFERENCES, true)])]
+#[case::needless_key(&[(NO_KEY, false), (INLINE, false)])]
+#[tokio::test]
+async fn subject_keeps_its_form_without_the_key(#[case] steps: &[(&str, bool)]) {
+    let setting = Setting::on(Flavour::Karapace).await;
+    let mut fields = A.to_owned();
+    for (number, (project, is_referenced)) in steps.iter().enumerate() {
+        fields += &format!(" f{number}:int=0");
+        setting.workspace.write("registrar.yaml", project);
+        setting.workspace.write(MONEY, record("Money", &fields));
+        setting.commit_orders("total:Money");
+
+        setting.apply("--new-registry", 0, "orders-value").await;
+
+        assert_eq!(setting.has_in_latest_orders("Money.avsc"), *is_referenced, "step {number}");
+        setting.workspace.expect(&setting.line("").replacen("apply", "lookup", 1), 0, "orders-value").await;
+    }
+}
+
+#[tokio::test]
+async fn generated_manifest_keeps_its_references_without_the_key() {
+    let workspace = Workspace::new();
+    workspace.write(MONEY, record("Money", A));
+    workspace.write(ORDERS, record("Order", "total:Money"));
+    workspace.write("registrar.yaml", format!("{REFERENCES}\noutput: deploy"));
+    workspace.expect("generate", 0, "").await;
+    workspace.write("schemas/users-value.avsc", record("User", "credit:Money"));
+
+    workspace.write("registrar.yaml", format!("{NO_KEY}\noutput: deploy"));
+
+    workspace.expect("generate", 0, "").await;
+    let has_references = |name| workspace.read(&format!("deploy/{name}-value.yaml")).contains("references:");
+    assert_eq!((has_references("orders"), has_references("users")), (true, false));
+    workspace.expect("check", 0, "").await;
 }
 
 #[tokio::test]
