@@ -64,7 +64,7 @@ async fn loosen(setting: &Setting, place: &str, registry_fields: &str) {
 
 #[rstest]
 #[tokio::test]
-async fn revert_of_a_loosening_is_reset_or_reported(
+async fn revert_of_a_loosening_is_announced_and_reset(
     #[values("schema", "config", "entry", "global")] place: &str,
     #[values("resetRemovedSettings: true", "")] field: &str,
 ) {
@@ -74,17 +74,34 @@ async fn revert_of_a_loosening_is_reset_or_reported(
     setting.workspace.git("revert --no-edit HEAD");
 
     let offline = setting.workspace.expect("check --against-git HEAD~1", 0, "").await;
-    assert_eq!(offline.contains("[LevelRetained]"), field.is_empty(), "{offline}");
-    if field.is_empty() {
-        setting.apply_without_writes("--global", 0, "[LevelRetained]").await;
-    } else {
-        let output = setting.apply("--global", 0, "BACKWARD").await;
-        let is_of_subject = matches!(place, "schema" | "config");
-        assert_eq!(output.contains("warning[LevelReset]"), is_of_subject, "{output}");
-        assert_eq!(output.matches("warning[").count(), usize::from(is_of_subject), "{output}");
-        assert_eq!((setting.level(SUBJECT), setting.level_in_force()), (None, "BACKWARD".to_owned()));
-        setting.apply_without_writes("--global", 0, "").await;
-    }
+    assert!(!offline.contains("[LevelRetained]"), "{offline}");
+    let output = setting.apply("--global", 0, "BACKWARD").await;
+    let is_of_subject = matches!(place, "schema" | "config");
+    assert_eq!(offline.contains("would reset"), is_of_subject, "{offline}");
+    assert_eq!(output.contains("warning[LevelReset]"), is_of_subject, "{output}");
+    assert_eq!(output.matches("warning[").count(), usize::from(is_of_subject), "{output}");
+    assert_eq!((setting.level(SUBJECT), setting.level_in_force()), (None, "BACKWARD".to_owned()));
+    setting.apply_without_writes("--global", 0, "").await;
+}
+
+#[rstest]
+#[case::lenient("compatibilityPolicy: LENIENT", false)]
+#[case::freeze("mode: READONLY", true)]
+#[case::other_direction("compatibility: FORWARD", true)]
+#[tokio::test]
+async fn revert_only_tightens_by_default(#[case] field: &str, #[case] stays: bool) {
+    let setting = registered("").await;
+    setting.workspace.write("app/level.yaml", resource("SubjectConfig", SUBJECT, field));
+    setting.workspace.commit();
+    setting.apply("", 0, "").await;
+
+    setting.workspace.git("revert --no-edit HEAD");
+
+    let offline = setting.workspace.expect("check --against-git HEAD~1", 0, "").await;
+    assert_eq!(offline.contains("would reset"), !stays, "{offline}");
+    setting.fake.clear_log();
+    setting.apply("", 0, "").await;
+    assert_eq!(writes(&setting.fake).is_empty(), stays);
 }
 
 #[tokio::test]

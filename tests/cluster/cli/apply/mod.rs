@@ -23,6 +23,7 @@ mod reverts;
 mod rights;
 mod same_plan;
 mod skipped_runs;
+mod upgrade;
 mod writes;
 
 use serde_json::Value;

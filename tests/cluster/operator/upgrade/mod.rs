@@ -76,6 +76,40 @@ fn reason_today(old: &Value) -> &str {
     }
 }
 
+/// Without optional keys, that release has kept removed settings, behind two of which a change waits.
+#[rstest::rstest]
+#[case::confluent("confluent", Flavour::Confluent)]
+#[case::karapace("karapace", Flavour::Karapace)]
+#[case::apicurio("apicurio", Flavour::Apicurio)]
+#[tokio::test]
+async fn new_defaults_only_put_back_a_level_that_was_loosened(#[case] name: &str, #[case] flavour: Flavour) {
+    let (world, fake) = (World::lease("upgrade").await, Fake::start(flavour).await);
+    fake.judge(engine(flavour));
+    let name = format!("0d5abb22-defaults-{name}");
+    let file = format!("{}/tests/cluster/operator/upgrade/{name}.json", test_support::ROOT);
+    let (stage, resources) = upgrade(&world, &fake, &name, &std::fs::read_to_string(file).unwrap()).await;
+
+    let is_reset = async || stage.registry.effective_config("retained-none").await["compatibilityLevel"] == "BACKWARD";
+    until("the reset", TIMEOUT, async || is_reset().await.then_some(()).ok_or("NONE")).await;
+    for old in resources.iter().filter(|old| old["kind"] == "Schema") {
+        let expected = match old["status"]["conditions"][0]["reason"].as_str().unwrap() {
+            "NotLatest" => "EarlierVersion",
+            reason => reason,
+        };
+        let now = stage.recheck(names(old).1).await;
+        assert_eq!(now.reason(), expected, "{now}");
+    }
+    let log = fake.log();
+    let mut written = log.iter().filter(|logged| logged.request.is_write()).map(|logged| &logged.request.path);
+    assert_eq!(written.find(|path| **path != ["config", "retained-none"]), None);
+
+    // The stored consumer still only warns.
+    let without_field = json!({"type": "record", "name": "R", "fields": [{"name": "id", "type": "string"}]});
+    stage.patch("Schema", "read", json!({"spec": {"schema": without_field.to_string()}})).await;
+    stage.until_version("read", 2).await;
+    stage.end_without_vetting().await;
+}
+
 /// That release has registered each kind of loss, at transitive levels.
 #[tokio::test]
 async fn registered_losses_stay_ready_and_do_not_stop_the_next_edit() {
