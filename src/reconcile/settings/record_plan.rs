@@ -37,7 +37,19 @@ impl Record {
             Some(_) => {}
             None => self.plan_removed_mode(found, &mut plan),
         }
+        if plan.resets.config.is_some() && self.is_frozen(declared, found) {
+            return Record { resets: Resets::Nothing, ..self.clone() }.plan(declared, found);
+        }
         plan
+    }
+
+    /// Whether a read-only mode puts off a reset that nobody has asked for. No version is registered meanwhile. A
+    /// deleted resource has only this chance, so it waits, unless the mode is its own and stays.
+    fn is_frozen(&self, declared: &Settings, found: &FoundSettings) -> bool {
+        matches!(self.resets, Resets::Recorded | Resets::Tightening)
+            && found.mode.is_some_and(is_read_only)
+            && mode_of(declared).is_none_or(is_read_only)
+            && (self.removal != Removal::Deletion || self.applied.mode.is_some())
     }
 
     /// The record as it would be if the write of `level`, which has arrived late, had been answered in time. None if

@@ -115,6 +115,19 @@ fn record_outlasts_a_parent_that_has_the_same_loose_level() {
     assert_eq!(record.plan(&Settings::new(), &found).applied, record.applied);
 }
 
+#[rstest]
+#[case::put_off(Edit, json!({}), "warn")]
+#[case::thawed(Edit, json!({MODE: "READWRITE"}), "remove Config")]
+#[case::deletion_waits(Deletion, json!({}), "remove Config")]
+fn reset_of_a_frozen_scope(#[case] removal: Removal, #[case] declared: Value, #[case] expected: &str) {
+    let found = FoundSettings { mode: Some(Mode::Readonly), ..found(json!({LEVEL: "NONE"})) };
+    let record = by_default(record("NONE inherited BACKWARD", removal));
+
+    let plan = record.plan(&from_value(declared).unwrap(), &found);
+
+    assert_eq!((describe(&plan).as_str(), plan.applied), (expected, record.applied));
+}
+
 #[test]
 fn global_none_without_a_record_is_reported_on_apicurio() {
     let found = FoundSettings { hides_unset: true, parent: None, ..found(json!({LEVEL: "NONE"})) };

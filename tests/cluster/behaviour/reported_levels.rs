@@ -41,6 +41,7 @@ async fn a_registry_with_a_context_shows_the_level_and_mode_of_the_context() {
     stage.connect_in_context(json!({})).await;
     stage.until_registry_is("default", "True", "Connected").await;
     stage.registry.set_mode(&stage.context(), "READWRITE").await;
+    stage.until("SchemaRegistry", "default", "reset", TIMEOUT, |it| shown(it) == "BACKWARD READWRITE").await;
     stage.registry.set_level(&stage.context(), "FULL").await;
     stage.until("SchemaRegistry", "default", "up to date", TIMEOUT, |it| shown(it) == "FULL READWRITE").await;
     stage.end().await;
