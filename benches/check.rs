@@ -1,6 +1,4 @@
 //! Times `check` offline, and compares it with `buf breaking` and with the rendering of its environments.
-//!
-//! Every second Schema has the recommended settings, and so do the Protobuf files.
 
 #[path = "common/timing.rs"]
 mod timing;

@@ -1,7 +1,6 @@
 //! Measures what the known ids cost: the operator with 10,000 Schemas and backups, and `verify` of a long series.
 //!
 //! Both use the emulated Confluent. `REGISTRAR_BINARY` measures another build.
-//! The registry resource and every second Schema have the recommended settings.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

@@ -1,6 +1,4 @@
 //! Measures the operator with up to 10,000 Schemas or consumers of 4 KiB, on a real API server and the emulated Confluent.
-//!
-//! The registry resources and every second Schema have the recommended settings.
 
 use std::time::{Duration, Instant};
 

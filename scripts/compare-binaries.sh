@@ -19,7 +19,7 @@ play() {
         # A failed test ends its transcript early, which then shows as a difference.
         REGISTRAR_BINARY=$binary REGISTRAR_TRANSCRIPTS=$folder.new \
             cargo test --locked --no-fail-fast --test cluster --test offline -- --include-ignored \
-            cli::cases:: cli::apply:: cli::check:: cli::parts:: cli::recommended:: \
+            cli::cases:: cli::apply:: cli::check:: cli::parts:: \
             stress::plan_histories stress::release_histories --skip debug_log >"$folder.log" 2>&1 ||
             echo "tests failed with $binary; see $folder.log" >&2
         # Ports, scratch folders, commit hashes and the ids of concurrent writes differ from run to run.

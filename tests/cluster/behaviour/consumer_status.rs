@@ -4,7 +4,7 @@ use serde_json::json;
 
 use super::consumers::{ORIGINAL, READS_USER_ID, RENAMED, order, reading, until_consumer};
 use crate::fixture::snapshot::Snapshot;
-use crate::fixture::stage::Stage;
+use crate::fixture::stage::{Stage, with_spec};
 
 #[tokio::test]
 async fn readable_consumer_is_ready_and_gets_advice_on_fields_that_are_not_written() {
@@ -101,7 +101,7 @@ async fn invalid_consumer_reports_the_reason_and_holds_nothing_if_it_only_warns(
         ),
     ];
     for (name, fields, reason, part) in cases {
-        stage.apply(&stage.consumer(name, fields)).await;
+        stage.apply(&with_spec(stage.consumer(name, fields), json!({"enforcement": "Warn"}))).await;
         let consumer = until_consumer(&stage, name, "checked", |it: &Snapshot| !it.reason().is_empty()).await;
         assert!(consumer.reason() == reason && consumer.message().contains(part), "{consumer}");
     }

@@ -55,7 +55,8 @@ async fn a_level_loosened_by_another_namespace_is_reported_and_the_owners_level_
     stage.register("orders", V1, 1).await;
     stage.apply(&stage.schema("orders", WITH_CURRENCY)).await;
     stage.until_schema_is("orders", "False", "Incompatible").await;
-    platform.apply(&with_spec(platform.config("orders", "NONE"), json!({"subject": "owner.orders"}))).await;
+    let retained = json!({"subject": "owner.orders", "deletionPolicy": "Retain"});
+    platform.apply(&with_spec(platform.config("orders", "NONE"), retained)).await;
     let warning = stage.until_event("Schema", "orders", "Warning LevelLoosened").await;
     assert!(warning.contains(r#"SubjectConfig "platform/orders" set the level to NONE"#), "{warning}");
 
@@ -82,7 +83,8 @@ async fn a_level_loosened_by_another_namespace_is_reported_and_the_owners_level_
 async fn a_level_that_is_no_longer_declared_is_reported(#[case] kinds: [&str; 2]) {
     let name = format!("undeclared-{}", kinds[0].to_lowercase());
     let (stage, platform) = (Stage::new(&name).await, Stage::new(&format!("{name}-platform")).await);
-    platform.apply(&with_spec(platform.config("default", "NONE"), json!({"subject": stage.subject("orders")}))).await;
+    let retained = json!({"subject": stage.subject("orders"), "deletionPolicy": "Retain"});
+    platform.apply(&with_spec(platform.config("default", "NONE"), retained)).await;
     stage.register("orders", V1, 1).await;
     platform.until_config_is_at_rest("default").await;
     assert_eq!(stage.register("orders", WITH_CURRENCY, 2).await.advice("UndeclaredLevelNone"), None);

@@ -39,6 +39,7 @@ async fn overrides_from_an_offline_check_register_a_break_in_a_referenced_file(
 ) {
     let stage = Stage::new(&format!("plain-override-{extension}")).await;
     let it = project(&stage);
+    it.write("registrar.yaml", it.read("registrar.yaml") + "avroTypes: References\n");
     it.write(&format!("s/money.{extension}"), money(extension, "double"));
     it.write(&format!("s/order.{extension}"), order);
     generate_and_apply(&stage, &it).await;
@@ -52,6 +53,7 @@ async fn overrides_from_an_offline_check_register_a_break_in_a_referenced_file(
         "registrar.yaml",
         it.read("registrar.yaml") + "overrides:\n" + &lines.replace("WHY THIS IS SAFE", "unused"),
     );
+    it.expect("generate", 0, "").await;
     it.expect("check --against-git HEAD", 0, "2 changed").await;
     generate_and_apply(&stage, &it).await;
 

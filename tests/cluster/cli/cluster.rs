@@ -256,12 +256,12 @@ async fn a_config_map_that_the_account_may_not_read_fails_only_for_a_blocking_co
 async fn the_level_in_the_cluster_applies_if_no_resource_declares_one() {
     let it = repository("level", ROLE).await;
     let schema = |fields: &str| manifest("unchecked", SHARED, &record("Unchecked", fields));
-    let loose = schema("id:string").replace("spec:", "spec:\n  compatibility: NONE");
-    deploy("shop", &loose, "Ready").await;
-    // The level stays in the registry.
+    let strict = schema("id:string").replace("spec:", "spec:\n  compatibility: FULL");
+    deploy("shop", &strict, "Ready").await;
+    // A stricter level stays in the registry.
     deploy("shop", &schema("id:string"), "Ready").await;
-    it.write("orders.yaml", schema("id:int"));
-    it.expect("check --cluster", 0, "the level is NONE").await;
+    it.write("orders.yaml", schema("note:int=0"));
+    it.expect("check --cluster", 1, "not FULL compatible").await;
 }
 
 #[tokio::test]

@@ -360,7 +360,7 @@ async fn teams_check_fails_a_denied_subject_and_passes_its_correction(#[case] ha
     let (mut code, mut output) = name("shop.refunds-value").await;
     // A schema file has no namespace, so the rules seem to permit any team's prefix.
     if wrong.contains('.') {
-        let line = output.split("if it was wrong, add ").nth(1).and_then(|rest| rest.split(" to the list").next());
+        let line = output.split("if this is intended, add ").nth(1).and_then(|rest| rest.split(" to the list").next());
         let acknowledged = format!("{}acknowledge:\n  - {}\n", service.read("registrar.yaml"), line.expect(&output));
         service.write("registrar.yaml", acknowledged);
         (code, output) = check(&service).await;

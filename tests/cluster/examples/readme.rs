@@ -31,7 +31,6 @@ async fn apply(stage: &Stage<'_>, yaml: &str) {
 
 #[tokio::test]
 async fn edit_is_rejected_with_the_shown_event_and_its_fix_is_registered() {
-    // A ClusterSchemaRegistry would be seen by every test of the shared cluster.
     let (world, fake) = (World::lease("readme").await, Fake::start(Flavour::Confluent).await);
     let stage = Stage::bare(&world, "readme", &fake.url()).await;
     let (first, diffs) = (blocks("yaml")[0], blocks("diff"));
@@ -59,6 +58,6 @@ async fn edit_is_rejected_with_the_shown_event_and_its_fix_is_registered() {
     apply(&stage, &renamed.replace(r#""currencyCode""#, r#""currencyCode", "aliases": ["currency"]"#)).await;
     stage.until_version(NAME, 3).await;
     stage.kubectl("delete rschema --all").await;
-    stage.kubectl("delete rcregistry main").await;
+    stage.kubectl("delete schemaregistry --all").await;
     stage.end_without_vetting().await;
 }

@@ -1,12 +1,10 @@
 //! In random histories of releases and reverts, the operator, `check`, `plan` and `apply` need no person, and agree.
-//! That holds only with the recommended settings, so these histories do not alternate.
 //!
 //! `HISTORY_SEED` selects another history. With `REGISTRY_URL`, that empty registry replaces the fake Confluent.
 
 use fastrand::Rng;
 use serde_json::{Value, json};
 use test_support::fake::{Fake, Flavour};
-use test_support::harness::Preset;
 use test_support::harness::workspace::Workspace;
 
 use super::histories::{number, variable};
@@ -68,7 +66,7 @@ impl History<'_> {
         let is_accepted = !text.has_required_field;
         let subject = stage.subject("pipeline");
         let rule = format!("rules: [{{files: order.avsc, subject: {subject}}}]");
-        repository.write("registrar.yaml", stage.preset.project_file(&format!("compatibility: BACKWARD\n{rule}\n")));
+        repository.write("registrar.yaml", format!("compatibility: BACKWARD\n{rule}\n"));
         repository.write("order.avsc", text.json().to_string());
         repository.write("image", label);
         repository.commit();
@@ -130,7 +128,7 @@ async fn play(namespace: &str, url: &str) {
     let seed = number("HISTORY_SEED", 1);
     println!("HISTORY_SEED={seed}");
     let mut random = Rng::with_seed(seed);
-    let stage = Stage::bare(shared().await, namespace, url).await.with_preset(Preset::OptionalKeys);
+    let stage = Stage::bare(shared().await, namespace, url).await;
     stage.connect_and_wait(json!({})).await;
     let mut history = History { stage, repository: Workspace::new(), released: Vec::new() };
     history.commit(&Text::default(), "first").await;

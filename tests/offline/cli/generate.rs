@@ -7,7 +7,7 @@ async fn references_are_derived_and_only_generated_files_are_replaced() {
     let it = Workspace::new();
     it.write(
         "registrar.yaml",
-        "include: [s]\noutput: out\nrules: [{files: 'order*', subject: '{stem}-value', compatibility: FULL}]",
+        "include: [s]\noutput: out\navroTypes: References\nrules: [{files: 'order*', subject: '{stem}-value', compatibility: FULL}]",
     );
     it.write("s/money.avsc", record("shop.Money", "units:long"));
     it.write("s/order.avsc", record("shop.Order", "total:Money"));

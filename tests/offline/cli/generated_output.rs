@@ -61,7 +61,7 @@ async fn generated_schema_that_a_handwritten_list_lacks_is_not_deployed(#[case] 
     workspace.write(REFUNDS, record("Refund", "id:string"));
     workspace.expect("generate", 0, "").await;
 
-    workspace.expect(CHECK, 0, "warning[NotDeployed]: no kustomization lists manifests/refunds-value.yaml").await;
+    workspace.expect(CHECK, 1, "warning[NotDeployed]: no kustomization lists manifests/refunds-value.yaml").await;
 
     workspace.write(list, format!("{}- {folder}refunds-value.yaml\n", workspace.read(list)));
     workspace.expect(CHECK, 0, "; 0 warnings").await;

@@ -175,7 +175,7 @@ async fn init_names_an_import_that_has_no_file() {
 }
 
 #[rstest]
-#[case::avro("schemas/a-value.avsc", &*avro(GOOD), "avroTypes", "normalize")]
+#[case::avro("schemas/a-value.avsc", &*avro(GOOD), "include", "normalize")]
 #[case::protobuf("schemas/a-value.proto", MONEY, "normalize", "avroTypes")]
 #[tokio::test]
 async fn init_writes_only_the_keys_that_the_formats_need(

@@ -20,19 +20,23 @@ fn project(settings: &str) -> Workspace {
     ])
 }
 
+fn switch_to_inline(workspace: &Workspace) {
+    workspace.write("registrar.yaml", workspace.read("registrar.yaml").replace("References", "Inline"));
+}
+
 fn add_setting(workspace: &Workspace, line: &str) {
     workspace.write("registrar.yaml", workspace.read("registrar.yaml") + line + "\n");
 }
 
 #[tokio::test]
 async fn part_gets_no_schema_and_no_denial() {
-    let workspace = project("avroTypes: Inline\nregistryRef: {kind: ClusterSchemaRegistry, name: main}");
+    let workspace = project("registryRef: {kind: ClusterSchemaRegistry, name: main}");
     workspace.write("registry.yaml", SHARED_REGISTRY);
 
     let generated = workspace.expect("generate", 0, "up to date: 1.").await;
 
     assert!(generated.contains("no Schema for shared types that are only inlined: schemas/Money.avsc"), "{generated}");
-    workspace.expect("check --fail-on advice", 0, "2 resources: 2 valid").await;
+    workspace.expect("check --fail-on advice", 0, "2 resources: 1 unchanged, 1 valid").await;
 }
 
 #[tokio::test]
@@ -67,10 +71,10 @@ async fn shared_type_that_moves_away_from_its_rule_is_rejected() {
 
 #[tokio::test]
 async fn earlier_manifest_of_a_part_is_kept_current_until_it_is_deleted() {
-    let workspace = project("");
+    let workspace = project("avroTypes: References");
     let generated = workspace.expect("generate", 0, "up to date: 2.").await;
     let manifest = generated.split(':').next().unwrap();
-    add_setting(&workspace, "avroTypes: Inline");
+    switch_to_inline(&workspace);
     workspace.write(MONEY, record("Money", "cents:long tax:int=0"));
 
     workspace.expect("generate", 0, &format!("{manifest} can be deleted, because {MONEY} is only inlined")).await;
@@ -158,13 +162,13 @@ async fn rule_with_a_level_for_a_part_is_judged() {
 
 #[tokio::test]
 async fn handwritten_schema_cannot_reference_a_part() {
-    let workspace = project("");
+    let workspace = project("avroTypes: References");
     let generated = workspace.expect("generate", 0, "").await;
     let file = generated.split(':').next().unwrap();
     let name = file.trim_start_matches("manifests/").trim_end_matches(".yaml");
     let references = format!("references: [{{name: Money, schemaRef: {{name: {name}}}}}]");
     workspace.write("fees.yaml", manifest("shop.fees-value", &references, &record("Fee", "amount:Money")));
-    add_setting(&workspace, "avroTypes: Inline");
+    switch_to_inline(&workspace);
     workspace.expect("generate", 0, "").await;
     workspace.expect("check", 0, "").await;
 

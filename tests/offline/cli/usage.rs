@@ -10,14 +10,9 @@ fn two_consumers() -> Workspace {
         ("orders.yaml", &resource("orders-value", "id:string user_id:string coupon:string")),
         (
             "invoicing.yaml",
-            &consumer(
-                "invoicing",
-                "orders-value",
-                r##"enforcement: Block, contact: "#team-billing""##,
-                &avro("id:string user_id:string"),
-            ),
+            &consumer("invoicing", "orders-value", r##"contact: "#team-billing""##, &avro("id:string user_id:string")),
         ),
-        ("shipping.yaml", &consumer("shipping", "orders-value", "", &avro("id:string"))),
+        ("shipping.yaml", &consumer("shipping", "orders-value", "enforcement: Warn", &avro("id:string"))),
         ("other.yaml", &consumer("other", "refunds-value", "", &avro("coupon:string"))),
     ])
 }

@@ -353,7 +353,7 @@ async fn pull_request_without_a_flag_writes_only_after_its_merge(
 
     let output = bash(&setting.workspace, &format!("{start} schema-registrar {}", setting.line(flags)), &[]).await;
 
-    assert_eq!((output.code, output.stderr.contains("add --disposable")), (code, code == 2), "{}", output.stderr);
+    assert_eq!((output.code, output.stdout.contains("add --disposable")), (code, code == 2), "{}", output.stdout);
     assert_eq!(setting.sizes("orders-value").len(), if code == 0 { 2 } else { 1 });
 }
 

@@ -27,6 +27,7 @@ async fn wait_outlasts_a_registry_that_is_starting() {
 #[tokio::test]
 async fn forbidden_write_is_an_error_and_the_next_run_continues() {
     let setting = Setting::new().await;
+    setting.workspace.write("registrar.yaml", REFERENCES);
     setting.workspace.write("schemas/Money.avsc", record("Money", "cents:long"));
     setting.commit_orders("total:Money");
     setting.fake.fail(REGISTER, 1, Fault::Reply(Answer::error(403, 40301, "User is denied")));

@@ -70,7 +70,7 @@ async fn old_checkout_is_not_applied_after_a_revert_to_a_skipped_commit() {
     setting.workspace.git("checkout --quiet HEAD~");
     setting.forget_later_commits();
 
-    setting.apply_without_writes("", 1, "NotLatest").await;
+    setting.apply_without_writes("", 0, "warning[EarlierVersion]").await;
 }
 
 #[tokio::test]
@@ -164,13 +164,15 @@ async fn old_checkout_never_returns_to_its_contract(#[case] owners: &[&str]) {
 }
 
 #[rstest]
-#[case::skipped_commit(&[A], B, C)]
-#[case::skipped_revert(&[A, B], A, B)]
+#[case::skipped_commit(&[A], B, C, 1, "this checkout is behind master")]
+#[case::skipped_revert(&[A, B], A, B, 0, "warning[EarlierVersion]")]
 #[tokio::test]
 async fn commit_behind_the_default_branch_is_not_adopted(
     #[case] history: &[&str],
     #[case] skipped: &str,
     #[case] newest: &str,
+    #[case] code: i32,
+    #[case] part: &str,
 ) {
     let setting = Setting::with_history(history).await;
     setting.commit_orders(skipped);
@@ -178,7 +180,7 @@ async fn commit_behind_the_default_branch_is_not_adopted(
     setting.apply("", 0, "").await;
     setting.workspace.git("checkout --quiet HEAD~");
 
-    setting.apply_without_writes("--adopt", 1, "this checkout is behind master").await;
+    setting.apply_without_writes("--adopt", code, part).await;
 }
 
 #[tokio::test]
@@ -212,7 +214,7 @@ async fn advice_leads_back_from_an_edit_that_was_applied_and_discarded() {
 #[tokio::test]
 async fn moved_reference_stays_ours() {
     let setting = Setting::new().await;
-    setting.workspace.write("registrar.yaml", "include: [schemas]\n");
+    setting.workspace.write("registrar.yaml", REFERENCES);
     setting.workspace.write("schemas/Money.avsc", record("Money", "cents:long"));
     setting.commit_orders("total:Money");
     setting.apply("--new-registry", 0, "2 new").await;

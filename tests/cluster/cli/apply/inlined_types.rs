@@ -101,7 +101,7 @@ async fn break_in_a_shared_type_is_reported_once_and_in_its_own_file() {
 
 #[tokio::test]
 async fn key_can_be_added_to_a_project_with_references() {
-    let setting = Setting::with_shared_type(Flavour::Confluent, "include: [schemas]", "2 new").await;
+    let setting = Setting::with_shared_type(Flavour::Confluent, REFERENCES, "2 new").await;
 
     setting.workspace.write("registrar.yaml", INLINE);
     setting.workspace.expect(CHECK, 0, "1 changed").await;
@@ -140,7 +140,9 @@ async fn edit_of_a_referenced_type_warns_of_readers_that_cache_by_text(
     #[case] fields: &str,
     #[case] warns: bool,
 ) {
-    let setting = Setting::with_shared_type(Flavour::Confluent, &format!("include: [schemas]\n{key}"), "2 new").await;
+    let setting = Setting::with_shared_type(Flavour::Confluent, REFERENCES, "2 new").await;
+    setting.workspace.write("registrar.yaml", format!("include: [schemas]\n{key}"));
+    setting.workspace.commit();
     setting.workspace.write(MONEY, record("Money", fields).replacen('{', r#"{"doc": "An amount.", "#, 1));
 
     let expected = if warns { "warning[SharedTypeChanged]" } else { "; 0 warnings" };

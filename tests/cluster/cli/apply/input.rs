@@ -27,7 +27,10 @@ fn registry_with(field: &str) -> (&'static str, String) {
 #[case::variable_in_the_level(&[("a.yaml", schema("a", "compatibility: ${LEVEL}"))], "spec.compatibility has a variable")]
 #[case::variable_in_the_context(&[orders(), registry_with("context: '${TENANT}'")], "spec.context has a variable")]
 #[case::reference_below_the_named_path(
-    &[(ORDERS, record("Order", "total:Money")), ("schemas/Money.avsc", record("Money", A))],
+    &[
+        ("schemas/orders-value.json", r#"{"$ref": "money.json"}"#.into()),
+        ("schemas/money.json", r#"{"type": "string"}"#.into()),
+    ],
     "would depend on the path that you name"
 )]
 #[case::everything_is_paused(
@@ -82,7 +85,7 @@ async fn only_the_selected_subject_is_written(#[case] files: &[(&str, String)], 
 #[tokio::test]
 async fn reference_outside_the_named_paths_is_not_written() {
     let setting = Setting::new().await;
-    setting.workspace.write("registrar.yaml", "include: [schemas]\n");
+    setting.workspace.write("registrar.yaml", REFERENCES);
     setting.workspace.write("schemas/Money.avsc", record("Money", "cents:long"));
     setting.workspace.write(ORDERS, record("Order", "total:Money"));
 
@@ -140,11 +143,11 @@ async fn compose_service_prints_what_its_guide_shows_and_registers_an_edit() {
     }
     let line = command.replace("http://registry:8081", &setting.fake.url());
 
-    let output = setting.workspace.expect(&line, 0, "2 new").await;
+    let output = setting.workspace.expect(&line, 0, "1 new").await;
 
     assert!(guide.contains(&output) && guide.contains(command), "{output}");
     setting.workspace.write("schemas/Money.avsc", record("shop.Money", "cents:long unit:int=0"));
-    setting.workspace.expect(&line, 0, "2 changed").await;
+    setting.workspace.expect(&line, 0, "1 changed").await;
 }
 
 #[tokio::test]

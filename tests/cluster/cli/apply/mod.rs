@@ -35,6 +35,7 @@ use crate::fixture::judge::engine;
 
 const ORDERS: &str = "schemas/orders-value.avsc";
 /// The fields of three versions, each of which can read the others.
+const REFERENCES: &str = "include: [schemas]\navroTypes: References\n";
 const A: &str = "id:string";
 const B: &str = "id:string b:int=0";
 const C: &str = "id:string b:int=0 c:int=0";

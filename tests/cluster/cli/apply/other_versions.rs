@@ -10,6 +10,7 @@ const VARIANT: &str = "id:string b:int=0 other:int=0";
 #[tokio::test]
 async fn laptop_switches_between_branches_with_references() {
     let setting = Setting::new().await;
+    setting.workspace.write("registrar.yaml", REFERENCES);
     let commit = |money, order| {
         setting.workspace.write(MONEY, record("Money", money));
         setting.commit_orders(order);

@@ -73,7 +73,7 @@ async fn message_names_nothing_of_a_cluster() {
 }
 
 #[tokio::test]
-async fn policy_of_the_project_is_written_before_the_version_and_its_revert_warns() {
+async fn policy_of_the_project_is_written_before_the_version_and_reset_by_its_revert() {
     let setting = Setting::new().await;
     let commit = |project: &str, properties: &str| {
         setting.workspace.write("registrar.yaml", format!("include: [schemas]\ncompatibility: BACKWARD\n{project}"));
@@ -90,7 +90,8 @@ async fn policy_of_the_project_is_written_before_the_version_and_its_revert_warn
     assert_eq!(setting.fake.backup().configs["a-value"]["compatibilityPolicy"], "LENIENT");
 
     commit("", "");
-    setting.apply("", 0, "LENIENT is no longer declared").await;
+    setting.apply("", 0, "compatibilityPolicy -> inherited").await;
+    assert_ne!(setting.fake.backup().configs["a-value"].get("compatibilityPolicy"), Some(&"LENIENT".into()));
 }
 
 #[tokio::test]

@@ -185,7 +185,7 @@ async fn each_release_keeps_its_shared_type_even_if_a_run_is_interrupted(
     #[values(0, 3, 6)] writes_before_failure: usize,
 ) {
     let setting = Setting::new().await;
-    setting.workspace.write("registrar.yaml", format!("{KEYS}normalize: [PROTOBUF]\nreadyWhen: Registered"));
+    setting.workspace.write("registrar.yaml", format!("{KEYS}normalize: [PROTOBUF]\navroTypes: References"));
     let text = |name: &str, first: &str, count: usize| {
         if extension == "avsc" {
             return record(

@@ -119,7 +119,7 @@ async fn hotfix_of_an_old_commit_does_not_take_a_shared_type_back() {
         setting.workspace.write(path, record(name, fields));
         setting.workspace.commit();
     };
-    setting.workspace.write("registrar.yaml", "include: [schemas]\nreadyWhen: Registered");
+    setting.workspace.write("registrar.yaml", REFERENCES);
     setting.workspace.write(ORDERS, record("Order", "total:Money"));
     setting.workspace.write(USERS, record("User", A));
     commit("schemas/Money.avsc", "Money", A);

@@ -5,36 +5,67 @@
 use rstest::rstest;
 
 use super::*;
+use crate::fixture::plain::Plain;
+use crate::fixture::registries::EmptyRegistry;
+
+const SUBJECTS: [&str; 5] = ["Money.avsc", "Region.avsc", "orders-key", "orders-value", "users-value"];
 
 #[rstest]
 #[case::confluent("confluent", Flavour::Confluent)]
 #[case::karapace("karapace", Flavour::Karapace)]
-#[case::apicurio("apicurio", Flavour::Apicurio)]
 #[tokio::test]
 async fn upgrade_writes_nothing_and_keeps_the_references(#[case] name: &str, #[case] flavour: Flavour) {
+    upgrade(name, &registry(flavour).await.url()).await;
+}
+
+#[tokio::test]
+async fn upgrade_on_apicurio_writes_nothing_and_keeps_the_references() {
+    let apicurio = EmptyRegistry::lease().await;
+    upgrade("apicurio", &apicurio.url()).await;
+}
+
+async fn upgrade(name: &str, url: &str) {
+    let (registry, workspace) = (Plain::new(url), replay_commits(name));
+    for write in fixture(name)["writes"].as_array().expect("writes") {
+        let [method, path] = [0, 1].map(|at| write[at].as_str().expect("a text"));
+        registry.send(method.parse().expect("a method"), path, Some(write[2].clone())).await.ok();
+    }
+    let apply = format!("apply {}", flags(url));
+    let before = state(&registry).await;
+
+    workspace.expect("check --against-git HEAD~1", 0, "").await;
+    workspace.expect(&apply, 0, "").await;
+    assert_eq!(state(&registry).await, before);
+
+    workspace.write("schemas/Money.avsc", record("Money", "cents:long scale:int=2 unit:int=0"));
+    workspace.commit();
+    workspace.expect(&apply, 0, "").await;
+    let latest = registry.version("orders-value", "latest").await.expect("a version");
+    assert_eq!((&latest["version"], &latest["references"][0]["subject"]), (&3.into(), &"Money.avsc".into()));
+    assert_eq!(registry.versions("orders-key").await, [1]);
+}
+
+fn fixture(name: &str) -> Value {
     let file = format!("{}/tests/cluster/cli/apply/upgrade/0d5abb22-{name}.json", test_support::ROOT);
-    let recorded: Value = std::fs::read_to_string(file).unwrap().parse().unwrap();
-    let setting = Setting::on(flavour).await;
-    for write in recorded["writes"].as_array().unwrap() {
-        let (method, path) = (write[0].as_str().unwrap(), write[1].as_str().unwrap());
-        assert_eq!(setting.fake.behind(method, path, write[2].clone()).status, 200, "{write}");
-    }
-    for commit in recorded["commits"].as_array().unwrap() {
-        commit
-            .as_object()
-            .unwrap()
-            .iter()
-            .for_each(|(path, text)| setting.workspace.write(path, text.as_str().unwrap()));
-        setting.workspace.commit();
-    }
+    std::fs::read_to_string(file).expect(name).parse().expect("JSON")
+}
 
-    setting.workspace.expect("check --against-git HEAD~1", 0, "").await;
-    setting.apply_without_writes("", 0, "").await;
+fn replay_commits(name: &str) -> Workspace {
+    let workspace = Workspace::new();
+    for commit in fixture(name)["commits"].as_array().expect("commits") {
+        for (path, text) in commit.as_object().expect("files") {
+            workspace.write(path, text.as_str().expect("a text"));
+        }
+        workspace.commit();
+    }
+    workspace
+}
 
-    setting.workspace.write("schemas/Money.avsc", record("Money", "cents:long scale:int=2 unit:int=0"));
-    setting.workspace.commit();
-    setting.apply("", 0, "").await;
-    let latest = setting.fake.behind("GET", "/subjects/orders-value/versions/latest", Value::Null);
-    assert!(String::from_utf8_lossy(&latest.body).contains("Money.avsc"));
-    assert_eq!((setting.sizes("orders-value").len(), setting.sizes("orders-key").len()), (3, 1));
+/// The versions and the level of each subject.
+async fn state(registry: &Plain) -> Vec<(Vec<i64>, Option<String>)> {
+    let mut state = Vec::new();
+    for subject in SUBJECTS {
+        state.push((registry.versions(subject).await, registry.level(subject).await));
+    }
+    state
 }

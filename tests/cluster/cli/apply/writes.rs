@@ -14,7 +14,7 @@ async fn references_and_levels_are_written_once(
     #[values(Flavour::Confluent, Flavour::Karapace, Flavour::Redpanda)] flavour: Flavour,
 ) {
     let setting = Setting::on(flavour).await;
-    setting.workspace.write("registrar.yaml", PROJECT);
+    setting.workspace.write("registrar.yaml", format!("{PROJECT}avroTypes: References\n"));
     setting.workspace.write("schemas/Money.avsc", record("Money", "cents:long"));
     setting.workspace.write(ORDERS, record("Order", "total:Money"));
     setting.workspace.write("users.yaml", manifest("users-value", "schemaType: AVRO", &record("User", A)));
@@ -65,7 +65,7 @@ async fn level_is_set_before_the_version_of_the_same_commit() {
 #[tokio::test]
 async fn referrer_follows_its_changed_reference() {
     let setting = Setting::new().await;
-    setting.workspace.write("registrar.yaml", "include: [schemas]\n");
+    setting.workspace.write("registrar.yaml", REFERENCES);
     setting.workspace.write(ORDERS, record("Order", "total:Money"));
     for (fields, version) in [("cents:long", 1), ("cents:long unit:int=0", 2)] {
         setting.workspace.write("schemas/Money.avsc", record("Money", fields));

@@ -25,7 +25,7 @@ spec:
 enum Expected {
     Rejected,
     Passed,
-    /// It passes, with a `FileSkipped` that has this text.
+    /// It gives a `FileSkipped` that has this text, and fails only if it has found the break there.
     Skipped(&'static str),
 }
 
@@ -64,7 +64,9 @@ fn assert_result(Output { code, stdout, .. }: &Output, expected: Expected) {
     let is_expected = match expected {
         Expected::Rejected => *code == 1 && stdout.contains("not FULL compatible") && skipped.is_none(),
         Expected::Passed => *code == 0 && skipped.is_none(),
-        Expected::Skipped(text) => *code == 0 && skipped.is_some() && stdout.contains(text),
+        Expected::Skipped(text) => {
+            *code == i32::from(stdout.contains("\"note\" was removed")) && skipped.is_some() && stdout.contains(text)
+        }
     };
     assert!(is_expected, "expected {expected:?}, but the exit code is {code}:\n{stdout}");
 }

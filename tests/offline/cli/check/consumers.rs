@@ -37,7 +37,7 @@ async fn a_rename_fails_for_a_blocking_consumer_and_names_it() {
 
 #[tokio::test]
 async fn rename_is_only_a_warning_for_a_consumer_with_enforcement_warn() {
-    let it = with_consumer("");
+    let it = with_consumer("enforcement: Warn");
     it.write("orders.yaml", resource("orders-value", RENAMED));
     it.expect(CHECK, 0, "warning[BreaksConsumer]").await;
     it.expect(&format!("{CHECK} --fail-on BreaksConsumer"), 1, "warning[BreaksConsumer]").await;
@@ -88,7 +88,10 @@ async fn a_plain_schema_file_is_judged_against_the_consumers_of_its_subject() {
 
 #[rstest]
 #[case::another_subject(consumer("invoicing", "refunds-value", BLOCK, &avro(READS_USER_ID)), "")]
-#[case::invalid_and_only_warning(consumer("invoicing", "orders-value", "", "{"), "warning[ConsumerNotChecked]")]
+#[case::invalid_and_only_warning(
+    consumer("invoicing", "orders-value", "enforcement: Warn", "{"),
+    "warning[ConsumerNotChecked]"
+)]
 #[tokio::test]
 async fn rename_is_not_blocked_by_a_consumer_that_cannot_hold_it(#[case] declared: String, #[case] part: &str) {
     let it = committed(&[("orders.yaml", &resource("orders-value", ORIGINAL)), ("invoicing.yaml", &declared)]);

@@ -177,7 +177,7 @@ async fn break_that_was_ever_permitted_gets_no_line(
 /// Each commit has a text, and the files below `config` that it keeps.
 #[rstest]
 #[case::outside_the_checked_paths(" schemas", &[(INT, ""), (STRING, NO_LEVEL), (STRING, "")])]
-#[case::retained("", &[(INT, &*NO_LEVEL.replace(", deletionPolicy: Reset", "")), (INT, ""), (STRING, "")])]
+#[case::retained("", &[(INT, &*NO_LEVEL.replace("Reset", "Retain")), (INT, ""), (STRING, "")])]
 #[case::for_another_subject_first("", &[(INT, ""), (STRING, &*for_users()), (STRING, NO_LEVEL), (STRING, &*for_users())])]
 #[tokio::test]
 async fn break_that_a_subject_config_permitted_gets_no_line(#[case] path: &str, #[case] commits: &[(&str, &str)]) {

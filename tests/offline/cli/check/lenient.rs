@@ -54,7 +54,7 @@ async fn registry_without_the_policy_gets_the_other_fix() {
 }
 
 #[tokio::test]
-async fn key_generates_a_subject_config_and_its_revert_warns() {
+async fn key_generates_a_subject_config_and_its_revert_is_announced() {
     let workspace = with_note(|schema| schema, &[]);
     workspace.write("registrar.yaml", format!("{PROJECT}{LENIENT}"));
     workspace.expect("generate", 0, "").await;
@@ -64,7 +64,7 @@ async fn key_generates_a_subject_config_and_its_revert_warns() {
 
     workspace.git("revert --no-commit HEAD");
 
-    workspace.expect(CHECK, 0, "LENIENT is no longer declared, but the registry keeps it").await;
+    workspace.expect(CHECK, 0, "LENIENT -> the inherited policy").await;
 }
 
 #[tokio::test]

@@ -176,11 +176,12 @@ fn config(spec: &str) -> String {
 #[case::pattern_is_dropped(
     with_entry("subjects: [a, b], compatibility: NONE, loosen: true"),
     with_entry("subjects: [a], compatibility: NONE, loosen: true"),
-    true
+    false
 )]
 #[case::policy_resets_it(config("compatibility: NONE, mode: READONLY, deletionPolicy: Reset"), String::new(), false)]
-#[case::looser_than_the_global_level(with_global("default", "FULL") + &config("compatibility: BACKWARD"), with_global("default", "FULL"), true)]
-#[case::beside_another_registry(with_global("a", "NONE") + &with_global("b", "FULL"), with_global("a", "") + &with_global("b", "FULL"), true)]
+#[case::looser_than_the_global_level(with_global("default", "FULL") + &config("compatibility: BACKWARD"), with_global("default", "FULL"), false)]
+#[case::retained(config("compatibility: NONE, deletionPolicy: Retain"), String::new(), true)]
+#[case::beside_another_registry(with_global("a", "FORWARD") + &with_global("b", "FULL"), with_global("a", "") + &with_global("b", "FULL"), true)]
 #[case::registry_resource_is_renamed(with_global("a", "NONE"), with_global("b", "NONE"), false)]
 #[tokio::test]
 async fn only_a_looser_setting_that_stays_gets_a_warning(
@@ -221,9 +222,10 @@ async fn field_in_registrar_yaml_does_not_count_for_the_operator() {
     let workspace = committed(&[
         ("registrar.yaml", RESETS),
         ("registry.yaml", &registry),
-        ("a.yaml", &schema("compatibility: NONE")),
+        ("a.yaml", &schema("compatibility: FORWARD")),
     ]);
+
     workspace.write("a.yaml", schema(""));
 
-    workspace.expect(CHECK, 0, "set resetRemovedSettings: true on the registry resource").await;
+    workspace.expect(CHECK, 0, "the level FORWARD is no longer declared, but the registry keeps it").await;
 }

@@ -124,6 +124,8 @@ async fn revert_may_not_remove_a_tag() {
 async fn violation_is_only_a_warning_without_a_base() {
     let workspace = with_new_violation("registrar.yaml", SNAKE_CASE);
 
+    workspace.expect("check", 1, "rejected by policy").await;
+    std::fs::remove_dir_all(workspace.0.join(".git")).unwrap();
     workspace.expect("check", 0, "policies only warn here").await;
     workspace.expect("check --fail-on PolicyViolation", 1, "2 warnings").await;
 }

@@ -56,7 +56,7 @@ async fn a_generated_file_is_checked_when_it_differs_from_its_source() {
     it.commit();
     it.write("s/a-value.avsc", avro("id:string n:int=0"));
     it.write("s/b-value.avsc", record("B", GOOD));
-    assert_eq!(it.expect(CHECK, 0, "2 resources: 1 new, 1 changed").await.matches("warning[StaleOutput]").count(), 2);
+    assert_eq!(it.expect(CHECK, 1, "2 resources: 1 new, 1 changed").await.matches("warning[StaleOutput]").count(), 2);
     it.expect("generate", 0, "").await;
     it.expect(&format!("{CHECK} --fail-on advice"), 0, "").await;
     it.write("out/a-value.yaml", it.read("out/a-value.yaml").replace("string", "long"));
@@ -80,7 +80,7 @@ async fn replacing_a_manifest_with_a_schema_file_keeps_the_comparison_with_the_b
     "registrar.yaml:3:18: warning[UnusedRule]: the rule for \"b*\""
 )]
 #[case::part_of_another_value(
-    "rules: [{files: a.avsc, subject: a},\n  {files: avsc, subject: b}]",
+    "rules: [{files: a.avsc, subject: a.avsc},\n  {files: avsc, subject: b}]",
     "registrar.yaml:4:11: warning"
 )]
 #[case::subject("acknowledge: [{subject: b, code: EnumGrew, reason: r}]", "no Schema has the subject \"b\"")]
@@ -105,15 +105,16 @@ async fn level_flag_that_the_project_file_overrides_gets_a_note() {
 
 #[tokio::test]
 async fn printed_overrides_permit_one_break_and_are_copied_into_generated_resources() {
+    let project = format!("{PROJECT}avroTypes: References\n");
     let it = committed(&[
-        ("registrar.yaml", PROJECT),
+        ("registrar.yaml", &project),
         ("s/money.avsc", &record("Money", GOOD)),
         ("s/order.avsc", &avro("total:Money")),
     ]);
     it.write("s/money.avsc", record("Money", BROKEN));
     let output = it.expect(VERBOSE, 1, "2 rejected").await;
     let lines: String = output.lines().filter(|it| it.contains("- {subject:")).flat_map(|it| [it, "\n"]).collect();
-    it.write("registrar.yaml", format!("{PROJECT}overrides:\n{lines}"));
+    it.write("registrar.yaml", format!("{project}overrides:\n{lines}"));
     it.expect(CHECK, 2, "needs a reason").await;
     it.write("registrar.yaml", it.read("registrar.yaml").replace("WHY THIS IS SAFE", "nobody reads it yet"));
     assert_eq!(it.expect(CHECK, 0, "2 changed").await.matches("permitted by the override").count(), 2);
@@ -195,7 +196,7 @@ async fn stale_output_hint_includes_dir_if_the_project_file_has_no_output() {
     let it = committed(&[("registrar.yaml", "include: [s]"), ("s/a.avsc", &avro(GOOD))]);
     it.expect("generate --dir deploy", 0, "").await;
     it.write("s/a.avsc", avro("id:string n:int=0"));
-    it.expect("check", 0, "run schema-registrar generate --dir deploy").await;
+    it.expect("check", 1, "run schema-registrar generate --dir deploy").await;
     it.expect("generate --dir deploy", 0, "").await;
     it.expect("check --fail-on advice", 0, "0 warnings").await;
 }

@@ -68,7 +68,7 @@ async fn warning_on_a_shared_type_is_printed_and_counted_once(#[case] format: &s
 
     let warnings: Vec<_> = output.lines().filter(|line| line.contains(marker)).collect();
     assert!(warnings.len() == 1 && warnings[0].contains("status.avsc"), "{output}");
-    assert!(output.contains("this affects 3 Schemas") && !output.contains("LatestClients"), "{output}");
+    assert!(output.contains("this affects 2 Schemas") && !output.contains("LatestClients"), "{output}");
 }
 
 #[tokio::test]
@@ -158,7 +158,7 @@ async fn warning_in_an_untouched_file_is_only_counted(#[case] file: &str, #[case
 }
 
 #[tokio::test]
-async fn outdated_generated_file_warns_only_when_its_source_changes() {
+async fn outdated_generated_file_fails_only_when_its_source_changes() {
     let project = "include: [schemas]\noutput: manifests";
     let workspace = committed(&[("registrar.yaml", project), ("schemas/a-value.avsc", &avro(GOOD))]);
     workspace.expect("generate", 0, "").await;
@@ -168,7 +168,7 @@ async fn outdated_generated_file_warns_only_when_its_source_changes() {
 
     workspace.write("schemas/a-value.avsc", avro("id:string n:int=0 m:int=0"));
 
-    workspace.expect(CHECK, 0, "warning[StaleOutput]").await;
+    workspace.expect(CHECK, 1, "warning[StaleOutput]").await;
 }
 
 #[rstest]

@@ -80,15 +80,6 @@ async fn revert_has_one_warning() {
 }
 
 #[tokio::test]
-async fn removed_level_is_not_said_to_stay_if_the_operator_may_reset_it() {
-    let project = "include: [.]\nresetRemovedSettings: true\n";
-    let with_level = format!("{project}compatibility: FULL\n");
-    let workspace = committed(&[("registrar.yaml", &with_level), ("a-value.avsc", &avro(INT))]);
-    workspace.write("registrar.yaml", project);
-    workspace.expect(CHECK, 0, "keeps it unless the operator's registry resource has resetRemovedSettings").await;
-}
-
-#[tokio::test]
 async fn move_to_a_shared_registry_passes_in_the_two_commits_that_its_warning_names() {
     let project = "include: [s]\noutput: manifests\nfailOn: [advice]\nrules: [{files: s/a.avsc, subject: a-value}]\n";
     let moved = format!("{project}registryRef: {{kind: ClusterSchemaRegistry, name: main}}\n");
