@@ -6,6 +6,7 @@ use serde_json::{Map, Value, json};
 
 use super::http::{Answer, Request};
 use super::judge::{Comparison, Difference, Judge};
+use super::references::{Linked, link};
 use super::store::{Entry, GLOBAL, Store};
 use super::text;
 
@@ -75,16 +76,20 @@ fn stored(subject: &str, entry: &Entry) -> Value {
     if entry.schema_type != "AVRO" {
         body["schemaType"] = json!(entry.schema_type);
     }
+    if !entry.references.is_empty() {
+        body["references"] = json!(entry.references);
+    }
     body
 }
 
-/// The request's schema type, raw text and canonical text.
-fn sent(request: &Request) -> Option<(String, String, String)> {
+/// The request's schema type, raw text, canonical text and references.
+fn sent(store: &Store, request: &Request) -> Option<(String, String, String, Linked)> {
     let body = request.json()?;
     let schema_type = body["schemaType"].as_str().unwrap_or("AVRO").to_owned();
     let raw = body["schema"].as_str()?.to_owned();
-    let canonical = text::confluent(&schema_type, &raw, false, &[]).ok()?;
-    Some((schema_type, raw, canonical.identity))
+    let linked = link(store, &body["references"]).ok()?;
+    let canonical = text::confluent(&schema_type, &raw, false, &linked.texts).ok()?;
+    Some((schema_type, raw, canonical.identity, linked))
 }
 
 /// An invalid schema is reported as not found.
@@ -94,7 +99,7 @@ fn lookup(store: &Store, request: &Request, subject: &str) -> Result<Answer, Ans
     }
     let missing =
         || Answer::error(404, 40403, format!("The given schema does not match any schema under the subject {subject}"));
-    let (_, raw, identity) = sent(request).ok_or_else(missing)?;
+    let (_, raw, identity, _) = sent(store, request).ok_or_else(missing)?;
     let entry = store.live(subject).rev().find(|entry| entry.identity == identity).ok_or_else(missing)?;
     let mut body = stored(subject, entry);
     body["schema"] = json!(raw);
@@ -104,7 +109,7 @@ fn lookup(store: &Store, request: &Request, subject: &str) -> Result<Answer, Ans
 
 fn register(store: &mut Store, judge: &Judge, request: &Request, subject: &str) -> Result<Answer, Answer> {
     let invalid = || Answer::error(422, 42201, "Failed to discover artifact type from content.");
-    let (schema_type, raw, identity) = sent(request).ok_or_else(invalid)?;
+    let (schema_type, raw, identity, linked) = sent(store, request).ok_or_else(invalid)?;
     if let Some(entry) = store.live(subject).find(|entry| entry.identity == identity) {
         return Ok(Answer::ok(json!({"id": entry.id})));
     }
@@ -125,7 +130,7 @@ fn register(store: &mut Store, judge: &Judge, request: &Request, subject: &str) 
         text: raw,
         identity,
         metadata: None,
-        references: Vec::new(),
+        references: linked.references,
         referenced: Vec::new(),
         deleted: false,
         ts: 0,
@@ -140,7 +145,7 @@ fn check(store: &Store, judge: &Judge, request: &Request, subject: &str) -> Resu
     if !store.is_live(subject) {
         return Err(subject_not_found(subject));
     }
-    let (schema_type, raw, _) = sent(request).ok_or_else(|| Answer::error(422, 42201, "Invalid schema"))?;
+    let (schema_type, raw, ..) = sent(store, request).ok_or_else(|| Answer::error(422, 42201, "Invalid schema"))?;
     let words = incompatibilities(store, judge, subject, &schema_type, &raw);
     Ok(Answer::ok(json!({"is_compatible": words.is_empty()})))
 }
@@ -193,6 +198,10 @@ fn config(store: &mut Store, request: &Request, subject: &str) -> Result<Answer,
             let level = request.json().map(|body| body["compatibility"].clone()).unwrap_or_default();
             store.configs.entry(subject.to_owned()).or_default().insert("compatibility".to_owned(), level.clone());
             Ok(Answer::ok(json!({"compatibility": level, "normalize": false})))
+        }
+        "DELETE" => {
+            let own = store.configs.remove(subject).and_then(|mut config| config.remove("compatibility"));
+            Ok(Answer::ok(json!({"compatibilityLevel": own.unwrap_or(json!("NONE"))})))
         }
         _ => Ok(Answer::text(405, "application/json", "")),
     }

@@ -101,7 +101,7 @@ async fn new_defaults_only_put_back_a_level_that_was_loosened(#[case] name: &str
     }
     let log = fake.log();
     let mut written = log.iter().filter(|logged| logged.request.is_write()).map(|logged| &logged.request.path);
-    assert_eq!(written.find(|path| **path != ["config", "retained-none"]), None);
+    assert_eq!(written.find(|path| !path.ends_with(&["config", "retained-none"].map(String::from))), None);
 
     // The stored consumer still only warns.
     let without_field = json!({"type": "record", "name": "R", "fields": [{"name": "id", "type": "string"}]});
