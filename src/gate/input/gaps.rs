@@ -16,7 +16,8 @@ use crate::api::Level;
 use crate::codes;
 use crate::gate::diagnostic::{Diagnostic, Severity};
 use crate::repository::coverage::judged::JudgedTexts;
-use crate::repository::coverage::levels::{OverlayLevel, UnreadLevel, unread_levels};
+use crate::repository::coverage::levels::{UnreadLevel, unread_levels};
+use crate::repository::coverage::overlays::OverlayLevel;
 use crate::repository::coverage::policies::declares_policies;
 use crate::repository::coverage::revisions::{changed_generated_revisions, changed_revisions};
 use crate::repository::coverage::texts::{

@@ -13,6 +13,7 @@ use crate::reconcile::schema::evaluate::ComparisonInput;
 use crate::registry::Stored;
 use crate::repository::coverage::texts::UnjudgedText;
 use crate::repository::formats::embedded::{EmbeddedText, EnclosingResource};
+use crate::repository::formats::level_words::possible_levels;
 use crate::repository::formats::outline::{OriginalText, SchemaFile};
 use crate::repository::formats::pinpoint::Location;
 use crate::repository::paths;
@@ -43,7 +44,11 @@ pub fn finding_for_text(text: &UnjudgedText, file_content: &str, comparison: &In
         EnclosingResource::TemplatedSchema(level) => (level, comparison.renders),
         EnclosingResource::Unknown => (None, false),
     };
-    let level = declared_level.unwrap_or(comparison.default_level);
+    // Any level in a values file may be the one of this text.
+    let passes = |level: &Level| matches!(compare(text, *level, comparison.profile), InPlaceVerdict::Compatible);
+    let mut possible = [comparison.default_level].into_iter().chain(possible_levels(file_content));
+    let passed_level = || possible.find(passes).filter(|_| !break_is_error);
+    let level = declared_level.or_else(passed_level).unwrap_or(comparison.default_level);
     let location = location_of(text, file_content);
 
     let verdict = compare(text, level, comparison.profile);
@@ -52,6 +57,7 @@ pub fn finding_for_text(text: &UnjudgedText, file_content: &str, comparison: &In
         InPlaceVerdict::Incompatible(violation) if break_is_error => return rejection(violation, level, location),
         InPlaceVerdict::Incompatible(violation) => format!("it is not {level} compatible: {}", violation.message),
         InPlaceVerdict::LosesData(loss) => format!("it loses data: {loss}"),
+        InPlaceVerdict::Compatible if level == Level::None => "its level may be NONE".to_owned(),
         InPlaceVerdict::Compatible => {
             format!("it is {level} compatible, but its real level and its consumers are not known")
         }

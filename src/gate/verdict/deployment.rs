@@ -10,7 +10,8 @@ use super::preflight::CheckedResources;
 use crate::api::Level;
 use crate::codes;
 use crate::gate::diagnostic::Diagnostic;
-use crate::repository::coverage::levels::{OverlayLevel, UnreadCause, UnreadLevel};
+use crate::repository::coverage::levels::{UnreadCause, UnreadLevel};
+use crate::repository::coverage::overlays::OverlayLevel;
 use crate::repository::past::levels;
 use crate::repository::past::revision::PlacedSchema;
 use crate::repository::past::schema_past::SchemaPast;
@@ -122,6 +123,8 @@ pub fn break_at_overlay(
     overlay: &OverlayLevel,
 ) -> Option<Diagnostic> {
     let (level, subject) = (overlay.level, &placed.subject);
+    let mut declarers = levels::config_resources(placed).chain([&placed.resource]);
+    declarers.find(|resource| overlay.targets(&resource.kind, &resource.key.name))?;
     let result = SchemaReview::new(placed, past, assumptions)?.compatibility_with(past.versions(), Some(level));
     let Compatibility::Incompatible { first_violation } = result else { return None };
     let message = format!(

@@ -163,7 +163,7 @@ impl Review<'_> {
         }
 
         let mut files = file_outcomes::file_entries(head, before, &checked, &removed, &skipped);
-        file_outcomes::attach_findings(&mut files, self.unread_level_warnings(head, &pasts, &checked));
+        file_outcomes::attach_findings(&mut files, self.unread_level_warnings(unit, &pasts, &checked));
         if unit.environment.is_none() {
             let rendered_subjects = self.input.rendered_subjects();
             let mut project_warnings = file_outcomes::project_warnings(head, &rendered_subjects);
@@ -316,7 +316,7 @@ impl Review<'_> {
     /// Warns of the levels that the verdicts have not considered, if they could reject an update that passed.
     fn unread_level_warnings(
         &self,
-        head: &Revision,
+        unit: &ReviewUnit,
         pasts: &[SchemaPast],
         checked: &CheckedResources,
     ) -> Vec<Diagnostic> {
@@ -324,6 +324,7 @@ impl Review<'_> {
         if self.asks_a_registry() {
             return Vec::new();
         }
+        let head = &unit.head;
         let updated = checked.iter().filter(|(_, entry)| entry.action == Action::Update);
         let updated: HashSet<_> = updated.map(|(resource, _)| resource.id).collect();
         let mut findings = Vec::new();
@@ -336,9 +337,11 @@ impl Review<'_> {
 
             let manifest = head.generated_file(&placed.resource).unwrap_or_else(|| placed.path().to_owned());
             let overlays = self.input.gaps.iter().flat_map(|gaps| &gaps.overlay_levels);
-            for overlay in overlays.filter(|overlay| overlay.may_apply_to(&manifest, &placed.resource.key.name)) {
-                findings.extend(deployment::break_at_overlay(placed, past, self.assumptions(), overlay));
-            }
+            let overlays = overlays.filter(|overlay| overlay.reads(&manifest));
+            let breaks =
+                overlays.filter_map(|overlay| deployment::break_at_overlay(placed, past, self.assumptions(), overlay));
+            // An earlier version passes any level.
+            findings.extend(breaks.filter(|_| !unit.base.as_ref().is_some_and(|base| base.is_reverted(placed.path()))));
         }
         findings
     }

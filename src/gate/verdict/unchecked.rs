@@ -1,5 +1,7 @@
 //! Reports the parts of the input that the verdicts do not cover.
 
+use std::path::Path;
+
 use super::change::{Action, Change};
 use super::result::UnitResult;
 use super::review::Review;
@@ -29,7 +31,16 @@ pub fn unchecked_parts(review: &Review<'_>, judged: &[UnitResult]) -> Result<Vec
         findings.extend(possible::unreported_problem(name, file, &own, judged));
     }
     if let Some(gaps) = &input.gaps {
-        findings.extend(gaps.findings.iter().cloned());
+        // A text that returns to an earlier one is probably registered, so it is not known to be a break.
+        let base = input.units.iter().find_map(|unit| unit.base.as_ref());
+        for mut finding in gaps.findings.iter().cloned() {
+            let is_reverted = || base.is_some_and(|base| base.is_reverted(Path::new(&finding.location.file)));
+            if finding.found_break.is_some() && is_reverted() {
+                finding.found_break = None;
+                finding.message += "; this is a revert, which passes if the earlier text is registered";
+            }
+            findings.push(finding);
+        }
     }
     Ok(findings)
 }

@@ -2,12 +2,10 @@
 //!
 //! A helmfile or a script may give a Schema a stricter level than the one that it was judged at.
 
-use std::collections::{BTreeSet, HashSet};
+use std::collections::HashSet;
 use std::path::{Path, PathBuf};
-use std::rc::Rc;
 
 use crate::api::Level;
-use crate::matching::has_word;
 use crate::repository::deployers::object::{is_unfollowed_deployer, kind_of};
 use crate::repository::formats::document::split_documents;
 use crate::repository::formats::level_words::find_levels;
@@ -16,7 +14,6 @@ use crate::repository::formats::position::LineIndex;
 use crate::repository::formats::source::extension;
 use crate::repository::paths;
 use crate::repository::renderers::cached_tree::CachedTree;
-use crate::repository::renderers::inputs::RenderInputs;
 
 /// The files in which deployment tools keep their settings.
 const EXTENSIONS: &str = "yaml yml json gotmpl tpl tmpl j2 jsonnet libsonnet cue tf tfvars hcl toml env sh mk";
@@ -82,42 +79,6 @@ pub fn unread_levels<'a>(
         }
     }
     found
-}
-
-/// A level that a patch of a kustomize overlay sets.
-pub struct OverlayLevel {
-    pub level: Level,
-    pub location: Location,
-    /// The YAML document that has it.
-    document: String,
-    /// The files that the overlay reads.
-    inputs: Rc<BTreeSet<PathBuf>>,
-}
-
-impl OverlayLevel {
-    /// Finds the levels in the patches and kustomizations of one overlay.
-    pub fn all_of(inputs: RenderInputs, files: &CachedTree<'_>) -> Vec<OverlayLevel> {
-        let read = Rc::new(inputs.files);
-        let mut found = Vec::new();
-        for file in &inputs.transforming {
-            let text = files.text(file);
-            let mut document_start = 0;
-            for document in split_documents(&text) {
-                for (level, offset) in find_levels(document) {
-                    let position = LineIndex::of(&text).position_of(document_start + offset);
-                    let location = Location { file: files.tree.name(file), position };
-                    found.push(OverlayLevel { level, location, document: document.to_owned(), inputs: read.clone() });
-                }
-                document_start += document.len();
-            }
-        }
-        found
-    }
-
-    /// Whether the overlay has a Schema's manifest, and the patch names that Schema or no resource at all.
-    pub fn may_apply_to(&self, manifest: &Path, name: &str) -> bool {
-        self.inputs.contains(manifest) && (has_word(&self.document, name) || !self.document.contains("name:"))
-    }
 }
 
 fn has_settings(file: &Path) -> bool {

@@ -3,6 +3,7 @@
 pub mod judged;
 pub mod levels;
 pub mod other_rules;
+pub mod overlays;
 pub mod policies;
 pub mod revisions;
 pub mod texts;

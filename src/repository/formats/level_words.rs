@@ -25,6 +25,14 @@ fn is_of_another_program(found: &Captures<'_>) -> bool {
     is_variable && !["COMPAT", "LEVEL", "SCHEMA"].iter().any(|word| key.contains(word))
 }
 
+/// Like [`find_levels`], but each level once, and with NONE if a line about compatibility has it.
+pub fn possible_levels(text: &str) -> impl Iterator<Item = Level> {
+    let mut lines = text.lines().filter(|line| line.contains("NONE")).map(str::to_lowercase);
+    let has_none = lines.any(|line| line.contains("compat") || line.contains("level"));
+    let named: Vec<_> = find_levels(text).map(|(level, _)| level).collect();
+    Level::ALL.into_iter().filter(move |level| named.contains(level) || (has_none && *level == Level::None))
+}
+
 pub fn has_level(text: &str) -> bool {
     text.contains("NONE") || find_levels(text).next().is_some()
 }

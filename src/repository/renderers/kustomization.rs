@@ -33,6 +33,15 @@ pub struct GeneratedKey {
     pub path: PathBuf,
 }
 
+/// An entry of one of the lists of patches.
+pub struct Patch<'a> {
+    /// Its own file, or the kustomization if it is inline.
+    pub file: PathBuf,
+    pub inline: Option<&'a str>,
+    /// Null if the patch itself names its object.
+    pub target: &'a Value,
+}
+
 impl Kustomization {
     /// The kustomization file of a directory.
     pub fn file_in(tree: &dyn Tree, directory: &Path) -> Option<PathBuf> {
@@ -105,6 +114,15 @@ impl Kustomization {
 
     pub fn patch_paths(&self) -> Vec<PathBuf> {
         self.paths_under_key(&PATCH_KEYS)
+    }
+
+    pub fn patches(&self) -> impl Iterator<Item = Patch<'_>> {
+        PATCH_KEYS.iter().flat_map(|key| list_items(&self.settings[key])).filter_map(|entry| {
+            let inline = entry["patch"].as_str().or(entry.as_str().filter(|text| text.contains('\n')));
+            let path = || Some(self.resolve_path(entry["path"].as_str().or(entry.as_str())?));
+            let file = if inline.is_some() { self.file.clone() } else { path()? };
+            Some(Patch { file, inline, target: &entry["target"] })
+        })
     }
 
     /// The configurations of transformers and generators, which may name further files.

@@ -65,7 +65,10 @@ fn assert_result(Output { code, stdout, .. }: &Output, expected: Expected) {
         Expected::Rejected => *code == 1 && stdout.contains("not FULL compatible") && skipped.is_none(),
         Expected::Passed => *code == 0 && skipped.is_none(),
         Expected::Skipped(text) => {
-            *code == i32::from(stdout.contains("\"note\" was removed")) && skipped.is_some() && stdout.contains(text)
+            // A level that no environment reads may not apply.
+            let has_break =
+                stdout.contains("\"note\" was removed") && !text.contains("no environment reads this level");
+            *code == i32::from(has_break) && skipped.is_some() && stdout.contains(text)
         }
     };
     assert!(is_expected, "expected {expected:?}, but the exit code is {code}:\n{stdout}");

@@ -1,7 +1,7 @@
 //! `check` fails on what it knows to be wrong. `failOn` in registrar.yaml and `--fail-on` add to that.
 
 use rstest::rstest;
-use test_support::harness::workspace::{Workspace, manifest};
+use test_support::harness::workspace::{Workspace, manifest, record};
 
 use crate::cli::repository::{CHECK, avro, committed};
 
@@ -116,4 +116,66 @@ async fn break_at_the_level_of_an_overlay_fails_without_rendering(#[case] target
     workspace.write("base/orders.yaml", manifest("orders", "", &avro("id:int")));
 
     workspace.expect(CHECK, code, if code == 1 { "this level FULL rejects the change" } else { "" }).await;
+}
+
+#[rstest]
+#[case::file_for_this_schema("{path: add.yaml, target: {kind: Schema, name: 'ord.*'}}", 1)]
+#[case::file_for_another_schema("{path: add.yaml, target: {kind: Schema, name: users}}", 0)]
+#[case::selector("{path: add.yaml, target: {kind: Schema, labelSelector: a=b}}", 0)]
+#[case::subject_config("{path: merge.yaml}", 1)]
+#[tokio::test]
+async fn patch_file_counts_for_its_target(#[case] patch: &str, #[case] code: i32) {
+    let config = |spec| {
+        format!(
+            "apiVersion: schemaregistrar.dev/v1alpha1\nkind: SubjectConfig\nmetadata: {{name: own}}\nspec: {{{spec}}}\n"
+        )
+    };
+    let workspace = committed(&[
+        ("base/kustomization.yaml", "resources: [orders.yaml, own.yaml]"),
+        ("base/orders.yaml", &manifest("orders", "", &avro("id:int a:int"))),
+        ("base/own.yaml", &config("subject: orders, compatibility: BACKWARD")),
+        ("prod/kustomization.yaml", &format!("resources: [../base]\npatches: [{patch}]\n")),
+        ("prod/add.yaml", "[{op: add, path: /spec/compatibility, value: FULL}]"),
+        ("prod/merge.yaml", &config("compatibility: FULL")),
+    ]);
+
+    workspace.write("base/orders.yaml", manifest("orders", "", &avro("id:int")));
+
+    workspace.expect(CHECK, code, if code == 1 { "this level FULL rejects the change" } else { "" }).await;
+}
+
+#[tokio::test]
+async fn revert_is_no_break_at_an_overlay_or_in_a_values_file() {
+    let patch = "'[{op: add, path: /spec/compatibility, value: BACKWARD_TRANSITIVE}]'";
+    let workspace = committed(&[
+        ("base/kustomization.yaml", "resources: [orders.yaml]"),
+        (
+            "prod/kustomization.yaml",
+            &format!("resources: [../base]\npatches: [{{target: {{kind: Schema}}, patch: {patch}}}]\n"),
+        ),
+    ]);
+    for fields in ["id:int", "id:long"] {
+        workspace.write("base/orders.yaml", manifest("orders", "", &avro(fields)));
+        workspace.write("values.yaml", format!("users: |\n  {}\n", record("User", fields).replace('\n', "")));
+        workspace.commit();
+    }
+
+    workspace.git("revert --no-commit HEAD");
+
+    workspace.expect(CHECK, 0, "this is a revert").await;
+}
+
+#[rstest]
+#[case("compatibility: FORWARD", 0)]
+#[case("compatibility: NONE", 0)]
+#[case("compatibility: FULL", 1)]
+#[case("acks: NONE", 1)]
+#[tokio::test]
+async fn text_in_a_values_file_fails_only_if_it_breaks_each_level_there(#[case] line: &str, #[case] code: i32) {
+    let values = |fields| format!("{line}\norders: |\n  {}\n", avro(fields).replace('\n', ""));
+    let workspace = committed(&[("a-value.avsc", &avro("id:int")), ("values.yaml", &values("id:int"))]);
+
+    workspace.write("values.yaml", values("id:int a:int"));
+
+    workspace.expect(CHECK, code, "warning[FileSkipped]").await;
 }
