@@ -21,34 +21,45 @@ pub fn check(options: &Options, connect: &dyn Connect) -> Result<Report, Command
         check::run(&options, is_plan, connect)
     };
     let has_base = options.against.is_some() || options.against_git.is_some() || options.has_one_target();
-    let checked: Vec<_> = options.paths.iter().map(|path| paths::absolute(path)).collect();
-    let is_piped = options.paths.iter().any(|path| is_standard_input(path));
-    let Some(top) = (!has_base && !is_piped).then(|| repository_of(&checked)).flatten() else {
+    if has_base || options.paths.iter().any(|path| is_standard_input(path)) {
+        return check::run(options, is_plan, connect);
+    }
+    let checked: Vec<_> = options.paths.iter().map(|path| real_path(path)).collect();
+    let Some(tracked) = checked.iter().find(|path| is_in_git(path)) else {
         return check::run(options, is_plan, connect);
     };
+    // Whatever keeps git from answering must not let a pull request pass.
+    let top = git::repository_root(tracked);
     if Trigger::from_variables(|name| std::env::var(name).ok()).is_pull_request() {
-        return against(pull_request::target_revision(&top).map_err(|branch| missing_target(&branch))?);
+        return against(pull_request::target_revision(&top?).map_err(|branch| missing_target(&branch))?);
     }
 
     // A comparison passes what was wrong in HEAD already, so every file is validated first.
     let validated = check::run(options, is_plan, connect)?;
-    if validated.exit_code(is_plan) == 0 && has_edits(&top, &checked)? {
-        against("HEAD".to_owned())
-    } else {
-        Ok(validated)
+    let top =
+        top.ok().filter(|top| validated.exit_code(is_plan) == 0 && checked.iter().all(|path| path.starts_with(top)));
+    let edited = top.as_deref().map(edited_files).transpose()?.unwrap_or_default();
+    if edited.is_empty() {
+        return Ok(validated);
     }
+    // An edit elsewhere, such as of a shared type or of registrar.yaml, may reach these paths too.
+    let compared = against("HEAD".to_owned())?;
+    let is_checked = |file: &PathBuf| checked.iter().any(|path| paths::one_contains_the_other(file, path));
+    Ok(if compared.exit_code(is_plan) != 0 || edited.iter().any(is_checked) { compared } else { validated })
 }
 
-/// The top directory of the git repository that tracks all of these paths.
-fn repository_of(checked: &[PathBuf]) -> Option<PathBuf> {
-    let top = git::repository_root(checked.first()?).ok()?;
-    checked.iter().all(|path| path.starts_with(&top) && !git::is_ignored(path)).then_some(top)
+/// The path as git names it. One that a change deletes has no links to follow.
+fn real_path(path: &Path) -> PathBuf {
+    path.canonicalize().unwrap_or_else(|_| paths::absolute(path))
 }
 
-fn has_edits(top: &Path, checked: &[PathBuf]) -> Result<bool, CommandError> {
-    let Some(head) = git::resolve_revision(top, "HEAD")? else { return Ok(false) };
-    let changed = git::changed_paths(top, Some(&head))?;
-    Ok(changed.iter().any(|file| checked.iter().any(|path| file.starts_with(path) || path.starts_with(file))))
+fn is_in_git(path: &Path) -> bool {
+    path.ancestors().any(|directory| directory.join(".git").exists()) && !git::is_ignored(path)
+}
+
+/// The files with uncommitted edits. Before the first commit there is nothing to compare with.
+fn edited_files(top: &Path) -> Result<Vec<PathBuf>, CommandError> {
+    git::resolve_revision(top, "HEAD")?.map_or(Ok(Vec::new()), |head| git::changed_paths(top, Some(&head)))
 }
 
 fn missing_target(branch: &str) -> CommandError {

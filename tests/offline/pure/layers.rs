@@ -12,11 +12,11 @@ const LAYERS: &str = "sync signals backoff codes api schema matching compat::mod
     compat::facade compat policy registry ids reconcile backup telemetry controller repository gate cli fuzzing";
 
 /// The same within `repository`.
-const REPOSITORY_LAYERS: &str = "paths formats tree renderers project references resources scope inventory deployers \
+const REPOSITORY_LAYERS: &str = "paths formats tree renderers avro_forms project references resources scope inventory deployers \
     environments cluster past coverage";
 
 /// The same within `gate`.
-const GATE_LAYERS: &str = "progress remote counterexample diagnostic release_table input matching history verdict plan report check apply lookup";
+const GATE_LAYERS: &str = "progress remote counterexample diagnostic release_table input matching history verdict plan report check apply lookup default_base";
 
 /// Modules of one folder that import each other, directly or indirectly.
 struct Cycle {

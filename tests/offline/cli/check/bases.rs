@@ -246,7 +246,9 @@ async fn different_event_with_mostly_the_same_fields_counts_as_new() {
 #[case::pull_request(&[("GITHUB_EVENT_NAME", "pull_request"), ("GITHUB_BASE_REF", "master")], 1, "not BACKWARD")]
 #[case::default_branch(&[("CIRCLE_PR_NUMBER", "7")], 1, "not BACKWARD")]
 #[case::target_is_missing(&[("BITBUCKET_PR_ID", "7"), ("BITBUCKET_PR_DESTINATION_BRANCH", "next")], 2, "git fetch origin")]
+#[case::without_git(&[("BITBUCKET_PR_ID", "7"), ("PATH", "/nowhere")], 2, "check that git is installed")]
 #[case::elsewhere(&[], 0, "1 valid")]
+#[case::elsewhere_without_git(&[("PATH", "/nowhere")], 0, "1 valid")]
 #[tokio::test]
 async fn pull_request_is_compared_with_its_target_without_a_flag(
     #[case] variables: &[(&str, &str)],
@@ -276,4 +278,17 @@ async fn uncommitted_edit_is_compared_with_head_and_hides_no_invalid_file() {
     workspace.commit();
     workspace.write("orders-value.avsc", avro("id:string a:int=0"));
     workspace.expect("check", 1, "strng").await;
+}
+
+#[tokio::test]
+async fn uncommitted_edit_outside_the_paths_counts_if_it_breaks_them() {
+    let workspace = committed(&[
+        ("registrar.yaml", "include: [schemas]"),
+        ("schemas/orders/orders-value.avsc", &avro("total:Money")),
+        ("schemas/types/Money.avsc", &record("Money", "cents:int")),
+    ]);
+    workspace.write("notes.txt", "");
+    workspace.expect("check schemas/orders", 0, "1 valid").await;
+    workspace.write("schemas/types/Money.avsc", record("Money", "cents:string"));
+    workspace.expect("check schemas/orders", 1, "not BACKWARD").await;
 }
