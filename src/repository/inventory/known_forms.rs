@@ -2,6 +2,9 @@
 
 use std::rc::Rc;
 
+use serde_json::Value;
+
+use crate::repository::formats::document;
 use crate::repository::formats::plain::PlainFile;
 use crate::repository::project::resource_name;
 use crate::repository::project::{MAX_GENERATED_FILE_MIB, Project};
@@ -40,7 +43,12 @@ impl KnownForms<'_> {
             return named.find_map(|resource| resource.schema()).map(|schema| !schema.spec.references.is_empty());
         };
         let text = self.tree.text(&output.join(format!("{name}.yaml")), MAX_GENERATED_FILE_MIB)?.ok()?;
-        Some(text.lines().any(|line| line.starts_with("  references:")))
+        if !text.contains("references") {
+            return Some(false);
+        }
+        // A manifest that cannot be read, as in a merge conflict, must not lose its references.
+        let has_references = |values: Vec<Value>| values.iter().any(|value| value["spec"]["references"].is_array());
+        Some(document::parse_values(&text).ok().is_none_or(has_references))
     }
 
     /// Whether this is an earlier revision of a project that now has `avroTypes`, and so may have had references.

@@ -213,16 +213,20 @@ async fn edits_and_revert(project: &mut Project, schema: Schema, is_on_confluent
     }
 }
 
-/// Without `avroTypes`, the edit of a shared type is as harmful as its warning says.
+/// If a subject keeps its references, the edit of a shared type is as harmful as its warning says.
 async fn edit_of_a_referenced_type(project: &mut Project) {
     let mut topic = Topic::init(project, Schema::AvroWithSharedTypes, false).await;
-    topic.project.configure("");
+    topic.project.configure("avroTypes: References");
     topic.project.apply("registered").await;
+    topic.project.configure("");
+    topic.project.workspace.commit();
     topic.produce(&topic.builds("producer").await, &[]).await;
     assert_eq!(topic.read(&[]).await, [""; 0]);
 
     topic.schema.write(topic.project, &["payer"]);
-    topic.project.merge(&["warning[SharedTypeChanged]"]).await;
+    // Only the registry shows that the subject has references.
+    topic.project.run("check --against-git HEAD", "warning[SharedTypeChanged]").await;
+    topic.project.apply("warning[SharedTypeChanged]").await;
     topic.produce(&topic.builds("producer").await, &["payer"]).await;
 
     let wrong = topic.read(&["payer"]).await;

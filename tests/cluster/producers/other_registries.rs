@@ -80,7 +80,7 @@ async fn printed_settings_work_on_karapace() {
 async fn inlining_makes_a_shared_type_findable_on_karapace() {
     with_project_on(Server::Karapace, "karapace-java-references", async |project| {
         write(project, "shared_type", &[]);
-        project.configure("");
+        project.configure("avroTypes: References");
         project.apply("an Avro schema with references in Karapace").await;
         let build = project.build(Client::AvroClass, &["auto.register.schemas=false"]).await;
         project.expect_not_found(&build).await;

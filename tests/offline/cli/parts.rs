@@ -176,3 +176,15 @@ async fn handwritten_schema_cannot_reference_a_part() {
 
     workspace.expect("check", 1, "is not generated, because schemas/Money.avsc is only inlined").await;
 }
+
+#[tokio::test]
+async fn reformatted_manifest_keeps_its_references() {
+    let (workspace, manifest) = (project("avroTypes: References"), "manifests/shop.orders-value.yaml");
+    workspace.expect("generate", 0, "up to date: 2.").await;
+    workspace.write("registrar.yaml", workspace.read("registrar.yaml").replace("avroTypes: References", ""));
+    workspace.write(manifest, workspace.read(manifest).replace("\n  ", "\n    "));
+
+    workspace.expect("generate", 0, "up to date: 2.").await;
+
+    assert!(workspace.read(manifest).contains("references:"));
+}

@@ -146,7 +146,7 @@ async fn edit_of_a_referenced_type_warns_of_readers_that_cache_by_text(
     setting.workspace.write(MONEY, record("Money", fields).replacen('{', r#"{"doc": "An amount.", "#, 1));
 
     let expected = if warns { "warning[SharedTypeChanged]" } else { "; 0 warnings" };
-    setting.workspace.expect(CHECK, 0, expected).await;
+    setting.workspace.expect(&format!("{CHECK} {}", flags(&setting.fake.url())), 0, expected).await;
     setting.workspace.commit();
     setting.apply("", 0, expected).await;
 }
