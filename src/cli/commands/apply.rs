@@ -40,7 +40,7 @@ pub struct ApplyArguments {
     ///
     /// With --applied-ref on GitHub and GitLab, a run only checks unless it is for a tag, the default branch, a protected branch, or the
     /// branch that has applied the recorded commit, while that is not merged. A pull request only checks there, and on
-    /// Azure Pipelines, Bitbucket, CircleCI and Jenkins. With releases, a tag that is not merged must be a release.
+    /// Azure Pipelines, Bitbucket, Buildkite, CircleCI, Jenkins and Travis. With releases, a tag that is not merged must be a release.
     #[arg(long, hide_short_help = true, value_name = "NAME")]
     pub branch: Vec<String>,
     /// Confirms that no message carries an id that this registry has lost.
@@ -127,6 +127,11 @@ pub fn run(arguments: &ApplyArguments) -> Result<u8, CommandError> {
 
 /// Fails in a pull request's job, unless it runs after the merge.
 fn require_merge(trigger: &Trigger, branches: &[String], path: &Path) -> Result<WriteRight, CommandError> {
+    // On CircleCI and Buildkite it names the branch that may write. Elsewhere it would be ignored.
+    if !branches.is_empty() && ["CIRCLE_BRANCH", "BUILDKITE_BRANCH"].iter().all(|name| std::env::var_os(name).is_none())
+    {
+        return Err(CommandError::Usage("--branch has no effect here; add --applied-ref, or remove it".to_owned()));
+    }
     let is_merged = || git::repository_root(&paths::absolute(path)).is_ok_and(|top| pull_request::is_merged(&top));
     if !matches!(WriteRight::without_ref(trigger, branches), WriteRight::Denied(_)) || is_merged() {
         return Ok(WriteRight::Granted);

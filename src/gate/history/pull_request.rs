@@ -38,5 +38,7 @@ pub fn is_merged(top: &Path) -> bool {
         target_branch(variable).is_some_and(|name| variable("GITHUB_REF") == Some(format!("refs/heads/{name}")));
     let is_built_commit =
         || git::resolve_revision(top, "HEAD").is_ok_and(|head| head.is_some() && head == variable("GITHUB_SHA"));
-    target_revision(top).is_ok_and(is_on) || (builds_target && is_built_commit())
+    // A job on the target branch may have checked out the pull request's files.
+    let has_only_own_files = || git::run(top, &["diff", "--cached", "--quiet"]).is_ok();
+    (target_revision(top).is_ok_and(is_on) || (builds_target && is_built_commit())) && has_only_own_files()
 }

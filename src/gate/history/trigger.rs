@@ -4,7 +4,7 @@
 pub enum Trigger {
     /// A pull request, a merge request or a merge queue.
     PullRequest,
-    /// A branch with an open pull request. CircleCI builds the two as one, even for a branch that is deployed.
+    /// A branch with an open pull request. CircleCI and Buildkite build the two as one, even for a branch that is deployed.
     PullRequestFrom(String),
     Tag(String),
     Branch {
@@ -23,15 +23,21 @@ pub enum Protection {
     Protected,
 }
 
-/// GitLab, Bitbucket, CircleCI and the pull request plugin of Jenkins set these only for a pull request.
-const PULL_REQUEST_NUMBERS: [&str; 5] =
-    ["CI_MERGE_REQUEST_IID", "CI_EXTERNAL_PULL_REQUEST_IID", "BITBUCKET_PR_ID", "CIRCLE_PR_NUMBER", "ghprbPullId"];
+/// GitLab, Bitbucket, CircleCI, the pull request plugin of Jenkins and Travis have a number here only for a pull request.
+const PULL_REQUEST_NUMBERS: [&str; 6] = [
+    "CI_MERGE_REQUEST_IID",
+    "CI_EXTERNAL_PULL_REQUEST_IID",
+    "BITBUCKET_PR_ID",
+    "CIRCLE_PR_NUMBER",
+    "ghprbPullId",
+    "TRAVIS_PULL_REQUEST",
+];
 
 /// The ref or branch that GitHub, Azure and Jenkins build.
 const BUILT_REFS: [&str; 3] = ["GITHUB_REF", "BUILD_SOURCEBRANCH", "BRANCH_NAME"];
 
 fn is_pull_request(value: impl Fn(&str) -> String) -> bool {
-    let is_set = |name: &str| !value(name).is_empty();
+    let is_set = |name: &str| !matches!(&*value(name), "" | "false");
     let event = value("GITHUB_EVENT_NAME");
     // GitHub's merge queue also pushes a branch.
     let is_unmerged = |name: String| {
@@ -47,8 +53,8 @@ fn is_pull_request(value: impl Fn(&str) -> String) -> bool {
         || (is_set("JENKINS_URL") && value("CHANGE_ID").parse::<u32>().is_ok())
 }
 
-/// The branch into which a pull request is merged, on GitHub, GitLab, Bitbucket, Azure and Jenkins.
-const TARGET_BRANCHES: [&str; 7] = [
+/// The branch into which a pull request is merged, on GitHub, GitLab, Bitbucket, Azure, Jenkins and Buildkite.
+const TARGET_BRANCHES: [&str; 8] = [
     "GITHUB_BASE_REF",
     "CI_MERGE_REQUEST_TARGET_BRANCH_NAME",
     "CI_EXTERNAL_PULL_REQUEST_TARGET_BRANCH_NAME",
@@ -56,6 +62,7 @@ const TARGET_BRANCHES: [&str; 7] = [
     "SYSTEM_PULLREQUEST_TARGETBRANCH",
     "CHANGE_TARGET",
     "ghprbTargetBranch",
+    "BUILDKITE_PULL_REQUEST_BASE_BRANCH",
 ];
 
 /// The target branch of a pull request, or else the default branch, if a variable names it.
@@ -82,6 +89,9 @@ impl Trigger {
         }
         if !value("CIRCLE_PULL_REQUEST").is_empty() && value("CIRCLE_TAG").is_empty() {
             return Trigger::PullRequestFrom(value("CIRCLE_BRANCH"));
+        }
+        if value("BUILDKITE_PULL_REQUEST").parse::<u32>().is_ok() {
+            return Trigger::PullRequestFrom(value("BUILDKITE_BRANCH"));
         }
         let tag = value("GITHUB_REF").strip_prefix("refs/tags/").map_or(value("CI_COMMIT_TAG"), str::to_owned);
         if !tag.is_empty() {
@@ -127,6 +137,9 @@ mod tests {
     #[case::azure_branch("BUILD_REASON=IndividualCI BUILD_SOURCEBRANCH=refs/heads/a", Trigger::Other)]
     #[case::bitbucket("BITBUCKET_PR_ID=7", Trigger::PullRequest)]
     #[case::jenkins("CHANGE_ID=7 CHANGE_TARGET=main", Trigger::PullRequest)]
+    #[case::buildkite("BUILDKITE_PULL_REQUEST=7 BUILDKITE_BRANCH=a", Trigger::PullRequestFrom("a".into()))]
+    #[case::travis("TRAVIS_PULL_REQUEST=7", Trigger::PullRequest)]
+    #[case::no_pull_request("BUILDKITE_PULL_REQUEST=false TRAVIS_PULL_REQUEST=false", Trigger::Other)]
     #[case::ticket("JENKINS_URL=a CHANGE_ID=CHG7", Trigger::Other)]
     fn trigger_follows_from_the_variables(#[case] variables: &str, #[case] expected: Trigger) {
         assert_eq!(Trigger::from_variables(|name| value_in(variables, name)), expected);

@@ -190,7 +190,9 @@ fn input_problems(selection: &Selection, unrendered_files: &[UnrenderedFile]) ->
     let mut problems = Vec::new();
     problems.extend(several_registries(selection));
     problems.extend(several_global_levels(selection));
-    if selection.written().next().is_none() {
+    // A consumer causes no write, so it does not excuse skipping every schema.
+    let is_idle = |resource: &Rc<Resource>| resource.kind == "SchemaConsumer" && !selection.skipped.is_empty();
+    if selection.written().all(is_idle) {
         problems.push(match selection.skipped.iter().min() {
             Some((path, why)) => InputProblem::AllSkipped { file: paths::display(path), why: why.clone() },
             None => InputProblem::NothingFound,

@@ -338,6 +338,11 @@ async fn pull_request_only_checks_in_either_kind_of_pipeline(
 #[case::draft("GITHUB_EVENT_NAME=pull_request GITHUB_BASE_REF=master", "", 2)]
 #[case::target_is_not_in_the_clone("CI_MERGE_REQUEST_IID=7 CI_MERGE_REQUEST_TARGET_BRANCH_NAME=develop", "", 2)]
 #[case::after_the_merge("git branch --force master; GITHUB_EVENT_NAME=pull_request GITHUB_BASE_REF=master", "", 0)]
+#[case::files_of_the_draft(
+    "git checkout --quiet master; git checkout draft -- schemas; GITHUB_EVENT_NAME=pull_request_target GITHUB_BASE_REF=master GITHUB_REF=refs/heads/master GITHUB_SHA=$(git rev-parse HEAD)",
+    "",
+    2
+)]
 #[case::disposable("GITHUB_EVENT_NAME=pull_request", "--disposable", 0)]
 #[case::circle("CIRCLE_PULL_REQUEST=url CIRCLE_BRANCH=draft", "", 2)]
 #[case::circle_on_a_named_branch("CIRCLE_PULL_REQUEST=url CIRCLE_BRANCH=draft", "--branch draft", 0)]
@@ -379,4 +384,11 @@ async fn circle_does_not_take_a_feature_branch_for_the_one_that_it_is_cut_from()
     setting.workspace.git("checkout --quiet -b feature");
     setting.push_orders(C);
     setting.job("CIRCLE_PULL_REQUEST=url CIRCLE_BRANCH=feature", "", 0, "only checks").await;
+}
+
+#[tokio::test]
+async fn branch_without_a_ref_is_refused_where_it_would_restrict_nothing() {
+    let setting = Setting::with_history(&[A]).await;
+    setting.commit_orders(B);
+    setting.apply_without_writes("--branch master", 2, "--branch has no effect here").await;
 }

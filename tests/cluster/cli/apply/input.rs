@@ -192,3 +192,16 @@ async fn attribute_that_avros_parser_drops_is_no_difference() {
 
     setting.apply("--verbose", 0, "1 unchanged; 0 warnings").await;
 }
+
+#[tokio::test]
+async fn consumer_does_not_hide_that_every_schema_is_skipped() {
+    let setting = Setting::with_history(&[A]).await;
+    setting.workspace.write("reader/order.avsc", record("Order", A));
+    setting
+        .workspace
+        .write("registrar.yaml", "consumers: [{name: invoicing, file: reader/order.avsc, subject: orders-value}]");
+    setting.commit_orders(B);
+
+    setting.apply_without_writes("", 2, "add its directory to include, or name it").await;
+    setting.apply("schemas", 0, "registered: version 2").await;
+}
