@@ -20,7 +20,7 @@ pub struct DeletedLevel {
     pub registry: ObjectKey,
     pub level: Level,
     pub applied: AppliedSettings,
-    /// False for a Schema, and for a SubjectConfig with a deletion policy.
+    /// False for a SubjectConfig with a deletion policy.
     pub may_reset: bool,
     pub grace_until: Instant,
 }

@@ -32,7 +32,7 @@ pub fn of_schema(context: &Context, schema: &Schema) {
         copies: status.inherited_settings.as_deref(),
         level: schema.spec.compatibility.filter(|level| status.last_applied.is_some() && in_force == Some(*level)),
     };
-    let may_reset = false;
+    let may_reset = true;
     follow_up(context, schema, last, may_reset);
 }
 

@@ -43,10 +43,10 @@ impl Record {
         plan
     }
 
-    /// Whether a read-only mode puts off a reset that nobody has asked for. No version is registered meanwhile. A
-    /// deleted resource has only this chance, so it waits, unless the mode is its own and stays.
+    /// Whether a read-only mode puts off a reset that nobody has asked for. No version is registered meanwhile. `apply`
+    /// has no record for a later try. Neither has a deleted resource, so it waits, unless the mode is its own and stays.
     fn is_frozen(&self, declared: &Settings, found: &FoundSettings) -> bool {
-        matches!(self.resets, Resets::Recorded | Resets::Tightening)
+        self.resets == Resets::Recorded
             && found.mode.is_some_and(is_read_only)
             && mode_of(declared).is_none_or(is_read_only)
             && (self.removal != Removal::Deletion || self.applied.mode.is_some())
@@ -157,7 +157,12 @@ impl Record {
         // A stricter level that stays is forgotten, so that turning resets on later loosens nothing.
         let is_looser =
             !level.implies(target) || self.applied.earlier_level.is_some_and(|earlier| !level.implies(earlier));
-        if plan.resets.config.is_some() || (is_looser && !is_reset) {
+        // The parent has taken the same direction since, so nothing asks for the earlier one.
+        let is_obsolete = self.applied.level_of_other_direction().is_some()
+            && self.applied.was_inherited == Some(true)
+            && target != Level::None
+            && level.implies(target);
+        if plan.resets.config.is_some() || (is_looser && !is_reset && !is_obsolete) {
             plan.applied = self.applied;
         }
     }
@@ -201,15 +206,19 @@ impl Record {
         let is_lenient = |settings: &Settings| Comparison::of(settings).is_lenient;
         let is_ours = self.applied.lenient == Some(true);
         if is_lenient(declared) {
-            plan.applied.lenient = (is_ours || !is_lenient(&found.effective())).then_some(true);
+            plan.applied.lenient = Some(is_ours || !is_lenient(&found.effective()));
             return;
         }
-        let is_left_behind = is_ours
+        let is_left_behind = self.applied.lenient.is_some()
             && found.own.as_ref().is_some_and(is_lenient)
             && !declared.contains_key(POLICY)
             && !self.others.settings.contains_key(POLICY);
-        plan.applied.lenient = is_left_behind.then_some(true);
-        if !is_left_behind || self.resets == Resets::Nothing {
+        plan.applied.lenient = self.applied.lenient.filter(|_| is_left_behind);
+        if !is_left_behind {
+            return;
+        }
+        if !is_ours || self.resets == Resets::Nothing {
+            plan.retained.push(SettingLeftBehind::Lenient);
             return;
         }
 
@@ -259,6 +268,10 @@ fn with_declared_level(
     applied.pending_level = None;
     // Undoing another client's change needs no new record.
     if applied.level == Some(level) {
+        // The subject had only a copy of its parent's level, so it follows the parent again later.
+        if applied.earlier_level.is_none() && is_unchanged_copy(copies, LEVEL, &level.to_string().into()) {
+            (applied.earlier_level, applied.was_inherited) = (Some(level), Some(true));
+        }
         return applied;
     }
     applied.pending_level = Some(level);

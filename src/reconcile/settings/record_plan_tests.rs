@@ -129,6 +129,14 @@ fn reset_of_a_frozen_scope(#[case] removal: Removal, #[case] declared: Value, #[
 }
 
 #[test]
+fn other_direction_is_forgotten_once_the_parent_has_taken_the_same_one() {
+    let mut found = found(json!({LEVEL: "FORWARD"}));
+    found.parent = Some(only_level(Level::Forward));
+    let plan = by_default(record("FORWARD inherited BACKWARD", Edit)).plan(&Settings::new(), &found);
+    assert_eq!(plan, RecordPlan::default());
+}
+
+#[test]
 fn global_none_without_a_record_is_reported_on_apicurio() {
     let found = FoundSettings { hides_unset: true, parent: None, ..found(json!({LEVEL: "NONE"})) };
     assert_eq!(describe(&record("NONE", Global).plan(&Settings::new(), &found)), "warn");
@@ -144,7 +152,8 @@ fn reset_of_the_level_keeps_other_settings(#[case] declared: Value, #[case] own:
 
 #[rstest]
 #[case::ours("", Some(true), "BACKWARD", "remove Config")]
-#[case::adopted("", None, "BACKWARD", "")]
+#[case::adopted("", Some(false), "BACKWARD", "warn")]
+#[case::never_declared("", None, "BACKWARD", "")]
 #[case::with_an_inherited_level("NONE inherited BACKWARD", Some(true), "NONE", "remove Config")]
 #[case::with_an_own_level("NONE over FULL", Some(true), "NONE", "set FULL")]
 fn removed_lenient(#[case] level: &str, #[case] lenient: Option<bool>, #[case] own: &str, #[case] expected: &str) {
@@ -155,7 +164,7 @@ fn removed_lenient(#[case] level: &str, #[case] lenient: Option<bool>, #[case] o
     let plan = record.plan(&Settings::new(), &found(json!({LEVEL: own, POLICY: LENIENT, "normalize": true})));
 
     assert_eq!(describe(&plan), expected);
-    assert_eq!(plan.resets.requested.get(POLICY), lenient.map(|_| &Value::Null));
+    assert_eq!(plan.resets.requested.get(POLICY), lenient.filter(|ours| *ours).map(|_| &Value::Null));
 }
 
 #[rstest]

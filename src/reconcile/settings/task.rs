@@ -150,7 +150,7 @@ impl<'a> Task<'a> {
                 && applied.pending_level.is_some_and(|level| record.applied.pending_level != Some(level));
             needs_record = self.session.env.run.stores_statuses
                 && matches!(decision, Decision::Write(_))
-                && (has_new_level || applied.lenient > record.applied.lenient);
+                && (has_new_level || (applied.lenient == Some(true) && record.applied.lenient != Some(true)));
             if let Some(level) = tracker.expected_level(own_level, connection.timings.late_write_window) {
                 applied = record.expecting(level, applied);
             }

@@ -71,7 +71,7 @@ pub fn has_level_to_restore(config: &SubjectConfig, applied: Option<AppliedSetti
         let is_loosened = earlier.is_some_and(|earlier| {
             applied.levels().any(|level| level.is_weaker_than(earlier) || (level == Level::None && is_inherited))
         });
-        (is_loosened || applied.lenient.is_some()) && registry.spec.management == Management::Full
+        (is_loosened || applied.lenient == Some(true)) && registry.spec.management == Management::Full
     };
     let registry = key_of(config).registry(&config.spec.registry_ref);
     // A namespace's resources are deleted in any order.

@@ -69,17 +69,19 @@ impl RemovedSetting {
         }
     }
 
-    /// The part that concerns a level which is weaker than the inherited one.
+    /// The part that concerns LENIENT, or a level which is weaker than the inherited one.
     fn only_weaker_level(mut self) -> Option<RemovedSetting> {
         self.record.applied.mode = None;
-        self.record.applied.lenient = None;
         let is_weaker = |level: Level| level == Level::None || level.is_weaker_than(self.inherited);
         let has_weaker = match &mut self.scope {
             RemovedFrom::Entries(entries) => {
                 entries.retain(|entry| is_weaker(entry.compatibility));
                 !entries.is_empty()
             }
-            _ => self.record.applied.level.is_some_and(is_weaker),
+            _ => {
+                self.record.applied.level.take_if(|level| !is_weaker(*level));
+                self.record.applied.level.is_some() || self.record.applied.lenient.is_some()
+            }
         };
         has_weaker.then_some(self)
     }
@@ -187,7 +189,7 @@ fn declarations(revision: &Revision) -> Declarations {
 /// `earlier` has the revisions whose settings the registry may have. A declaration may only have moved.
 ///
 /// The removals from `older` revisions should have been dealt with. But a run may have missed one, so a weaker
-/// level still counts. Only `resetRemovedSettings` resets it, because somebody may have set it again since.
+/// level still counts.
 pub fn removed_settings(
     earlier: &[&Revision],
     older: &[Revision],
@@ -201,12 +203,7 @@ pub fn removed_settings(
     let of_revision = |old: &Revision| removed_from_revision(old, head, &current);
     let mut found: Vec<_> = earlier.iter().flat_map(|old| of_revision(old)).collect();
     let missed = older.iter().flat_map(of_revision).filter(|setting| setting.is_resettable);
-    for mut setting in missed.filter_map(RemovedSetting::only_weaker_level) {
-        if setting.record.resets != Resets::All {
-            setting.record.resets = Resets::Nothing;
-        }
-        found.push(setting);
-    }
+    found.extend(missed.filter_map(RemovedSetting::only_weaker_level));
     found.retain(|setting| !matches!(&setting.scope, RemovedFrom::Subject(name) if is_declared_elsewhere(name)));
 
     let mut removed: Vec<RemovedSetting> = Vec::new();

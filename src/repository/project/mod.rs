@@ -71,8 +71,8 @@ pub struct Project {
     pub avro_types: Option<AvroTypes>,
     /// The registry's global level. `check` assumes it where no level is declared, and `apply --global` sets it.
     pub global_compatibility: Option<Level>,
-    /// Whether `apply` also lifts a read-only mode whose declaration was removed, and resets a level that an earlier run
-    /// has missed. The operator reads this field from its registry resource instead.
+    /// Whether `apply` also lifts a read-only mode whose declaration was removed. The operator reads this field from its
+    /// registry resource instead.
     pub reset_removed_settings: bool,
     /// A glob of the git tags from which the schemas are published, such as "v*". `apply` first registers the texts of the
     /// releases that the registry has missed.

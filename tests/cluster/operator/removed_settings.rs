@@ -229,6 +229,22 @@ async fn none_of_a_subject_config_does_not_outlast_a_global_none() {
 }
 
 #[tokio::test]
+async fn reinstall_does_not_keep_the_none_of_the_deleted_schema() {
+    let levels = Levels::new(shared().await, "reset-reinstall", Flavour::Confluent, false).await;
+    levels.declare("schema", Some("NONE")).await;
+    levels.until_level("NONE").await;
+    levels.stage.until_version("orders", 1).await;
+
+    levels.stage.delete("Schema", "orders").await;
+    levels.stage.register("orders", V1, 1).await;
+
+    levels.until_level("BACKWARD").await;
+    levels.stage.apply_schema("orders", WITH_CURRENCY, json!({})).await;
+    levels.stage.until_schema_is("orders", "False", "Incompatible").await;
+    levels.stage.end().await;
+}
+
+#[tokio::test]
 async fn pause_does_not_keep_a_looser_subject_config_from_being_deleted() {
     let levels = Levels::new(shared().await, "reset-paused", Flavour::Confluent, false).await;
     let stage = &levels.stage;

@@ -113,8 +113,8 @@ async fn number_that_a_revert_has_dropped_is_not_reused() {
 }
 
 #[tokio::test]
-async fn version_of_another_client_after_a_revert_is_drift() {
-    let stage = Stage::new("revert-drift").await;
+async fn version_of_another_client_after_a_revert_ends_readiness() {
+    let stage = Stage::new("revert-then-drift").await;
     for (text, version) in [(V1, 1), (WITH_COUPON, 2)] {
         release(&stage, "orders", text, version).await;
     }
@@ -123,7 +123,7 @@ async fn version_of_another_client_after_a_revert_is_drift() {
     stage.registry.register(&stage.subject("orders"), "AVRO", &record("Order", "id:string note:int=0")).await.ok();
 
     let drifted = stage.recheck("orders").await;
-    assert_eq!((drifted.state("Ready"), drifted.reason()), ("False", "Drifted"), "{drifted}");
+    assert_eq!((drifted.state("Ready"), drifted.reason()), ("False", "NotLatest"), "{drifted}");
     stage.end().await;
 }
 
@@ -158,9 +158,10 @@ async fn blocking_consumer_holds_a_revert_until_it_no_longer_reads_the_field() {
 }
 
 #[tokio::test]
-async fn drift_leaves_the_schema_ready_for_a_hotfix() {
+async fn ready_when_registered_leaves_a_drifted_schema_ready_for_a_hotfix() {
     let (stage, _fake) = confluent("revert-drift").await;
-    release(&stage, "orders", V1, 1).await;
+    stage.apply_schema("orders", V1, json!({"readyWhen": "Registered"})).await;
+    stage.until_version("orders", 1).await;
 
     stage.registry.register(&stage.subject("orders"), "AVRO", WITH_COUPON).await.ok();
 

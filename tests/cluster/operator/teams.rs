@@ -200,3 +200,24 @@ async fn rule_without_levels_lets_no_team_loosen_what_others_rely_on() {
     other.end_without_vetting().await;
     team.end_without_vetting().await;
 }
+
+#[tokio::test]
+async fn denied_edit_of_a_subject_config_leaves_its_level_in_force() {
+    let (world, fake) = (World::lease("denied-edit").await, Fake::start(Flavour::Confluent).await);
+    let team = Stage::bare(&world, "denied-edit", &fake.url()).await;
+    team.apply(&with_spec(registry(&team, for_everyone(&["*"])), json!({"global": {"compatibility": "BACKWARD"}})))
+        .await;
+    let subject = team.subject("orders");
+    let config = |level| with_spec(with_spec(team.config("orders", level), shared()), json!({"subject": subject}));
+    team.apply(&with_spec(with_spec(team.schema("orders", V1), shared()), json!({"compatibility": "BACKWARD"}))).await;
+    team.until_version("orders", 1).await;
+    team.apply(&config("FULL")).await;
+    team.until_config_is("orders", "True", "InSync").await;
+
+    team.apply(&config("NONE")).await;
+
+    team.until_config_is("orders", "False", "AccessDenied").await;
+    team.recheck("orders").await;
+    assert_eq!(team.registry.level(&subject).await.as_deref(), Some("FULL"));
+    team.end_without_vetting().await;
+}

@@ -60,7 +60,9 @@ pub async fn observe(
     let mut config_levels = Vec::new();
     if let Some(config) = &config {
         (view, level) = observe_config(config, observed, level, target).await?;
-        if let Some(level) = config.spec.compatibility.filter(|_| !is_denied(config)) {
+        // A denied edit changes nothing, so the level from before it still counts.
+        let applied = || config.status.as_ref()?.applied_settings?.level;
+        if let Some(level) = if is_denied(config) { applied() } else { config.spec.compatibility } {
             config_levels.push(ConfigLevel { key: key_of(config), level, standing: ConfigRole::Owner });
         }
     }

@@ -278,7 +278,7 @@ async fn job_of_an_old_commit_does_not_lift_a_later_freeze() {
 #[rstest]
 #[tokio::test]
 async fn revert_that_a_run_has_missed_is_still_reset(#[values("schema", "config", "entry", "global")] place: &str) {
-    let field = "resetRemovedSettings: true";
+    let field = "";
     let setting = registered(field).await;
     loosen(&setting, place, field).await;
     setting.workspace.git("revert --no-edit HEAD");
@@ -334,7 +334,7 @@ async fn declared_global_none_is_not_called_undeclared() {
 
 #[tokio::test]
 async fn missed_revert_of_any_weaker_level_is_reset() {
-    let setting = registered("resetRemovedSettings: true, global: {compatibility: FULL}").await;
+    let setting = registered("global: {compatibility: FULL}").await;
     setting.write_schema("compatibility: BACKWARD");
     setting.workspace.commit();
     setting.apply("--global", 0, "BACKWARD").await;

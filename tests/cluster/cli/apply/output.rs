@@ -90,6 +90,8 @@ async fn policy_of_the_project_is_written_before_the_version_and_reset_by_its_re
     assert_eq!(setting.fake.backup().configs["a-value"]["compatibilityPolicy"], "LENIENT");
 
     commit("", "");
+    // The job of the revert was cancelled.
+    setting.workspace.commit();
     setting.apply("", 0, "compatibilityPolicy -> inherited").await;
     assert_ne!(setting.fake.backup().configs["a-value"].get("compatibilityPolicy"), Some(&"LENIENT".into()));
 }

@@ -1,4 +1,5 @@
-//! A repository that an earlier release has applied without any optional key gets no write from this one.
+//! A repository that an earlier release has applied without any optional key gets no write from this one,
+//! apart from the reset of a NONE that it had removed.
 //!
 //! Each fixture has the commits, and the writes that the binary of 0d5abb22 sent for them to the real server in its name.
 
@@ -14,12 +15,12 @@ const SUBJECTS: [&str; 5] = ["Money.avsc", "Region.avsc", "orders-key", "orders-
 #[case::confluent("confluent", Flavour::Confluent)]
 #[case::karapace("karapace", Flavour::Karapace)]
 #[tokio::test]
-async fn upgrade_writes_nothing_and_keeps_the_references(#[case] name: &str, #[case] flavour: Flavour) {
+async fn upgrade_registers_nothing_and_keeps_the_references(#[case] name: &str, #[case] flavour: Flavour) {
     upgrade(name, &registry(flavour).await.url()).await;
 }
 
 #[tokio::test]
-async fn upgrade_on_apicurio_writes_nothing_and_keeps_the_references() {
+async fn upgrade_on_apicurio_registers_nothing_and_keeps_the_references() {
     let apicurio = EmptyRegistry::lease().await;
     upgrade("apicurio", &apicurio.url()).await;
 }
@@ -31,11 +32,14 @@ async fn upgrade(name: &str, url: &str) {
         registry.send(method.parse().expect("a method"), path, Some(write[2].clone())).await.ok();
     }
     let apply = format!("apply {}", flags(url));
-    let before = state(&registry).await;
+    let mut expected = state(&registry).await;
 
     workspace.expect("check --against-git HEAD~1", 0, "").await;
     workspace.expect(&apply, 0, "").await;
-    assert_eq!(state(&registry).await, before);
+    // Apicurio shows an unset level as NONE, so the subject that had it is compared with one that never did.
+    assert_eq!(registry.effective_config("users-value").await["compatibilityLevel"], "BACKWARD");
+    expected[4].1 = expected[3].1.clone();
+    assert_eq!(state(&registry).await, expected);
 
     workspace.write("schemas/Money.avsc", record("Money", "cents:long scale:int=2 unit:int=0"));
     workspace.commit();

@@ -181,7 +181,7 @@ fn config(spec: &str) -> String {
 #[case::policy_resets_it(config("compatibility: NONE, mode: READONLY, deletionPolicy: Reset"), String::new(), false)]
 #[case::looser_than_the_global_level(with_global("default", "FULL") + &config("compatibility: BACKWARD"), with_global("default", "FULL"), false)]
 #[case::retained(config("compatibility: NONE, deletionPolicy: Retain"), String::new(), true)]
-#[case::beside_another_registry(with_global("a", "FORWARD") + &with_global("b", "FULL"), with_global("a", "") + &with_global("b", "FULL"), true)]
+#[case::beside_another_registry(with_global("a", "FULL, mode: READONLY") + &with_global("b", "FULL, mode: READONLY"), with_global("a", "FULL") + &with_global("b", "FULL, mode: READONLY"), true)]
 #[case::registry_resource_is_renamed(with_global("a", "NONE"), with_global("b", "NONE"), false)]
 #[tokio::test]
 async fn only_a_looser_setting_that_stays_gets_a_warning(
