@@ -40,7 +40,18 @@ const MAX_WORDS: usize = 16;
 
 /// Whether two words are equal, or one abbreviates the other.
 fn is_same_word(one: &str, other: &str) -> bool {
-    one == other || one.len().min(other.len()) >= SHORTEST && (one.starts_with(other) || other.starts_with(one))
+    let (short, long) = if one.len() <= other.len() { (one, other) } else { (other, one) };
+    short == long || (short.len() >= SHORTEST && (long.starts_with(short) || is_contraction(short, long)))
+}
+
+/// Whether `short` keeps the first letter of `long` and some of its consonants, as `amt`, `qty` and `msg` do.
+fn is_contraction(short: &str, long: &str) -> bool {
+    let is_consonant = |letter: char| letter.is_ascii_alphabetic() && !"aeiou".contains(letter);
+    let (mut kept, mut all) = (short.chars(), long.chars());
+    // One more letter makes another word, as in `east` and `est`.
+    long.len() > short.len() + 1
+        && kept.next() == all.next()
+        && kept.all(|letter| is_consonant(letter) && all.any(|other| other == letter))
 }
 
 /// The shortest abbreviation.

@@ -82,6 +82,13 @@ fn ada() -> Value {
 #[rstest]
 #[case::other_style(text_field("user_id", ""), text_field("userId", ""), ada(), "RenameWithoutAlias R.user_id")]
 #[case::abbreviation(text_field("temp", ""), text_field("temperature", ""), ada(), "RenameWithoutAlias R.temp")]
+#[case::contraction(text_field("amount", ""), text_field("amt", ""), ada(), "RenameWithoutAlias R.amount")]
+#[case::contracted_word(
+    text_field("base_ccy", ""),
+    text_field("baseCurrency", ""),
+    ada(),
+    "RenameWithoutAlias R.base_ccy"
+)]
 #[case::typo(text_field("adress", ""), text_field("address", ""), ada(), "RenameWithoutAlias R.adress")]
 #[case::same_doc(
     text_field("note", r#", "doc": "Why.""#),
@@ -121,6 +128,8 @@ fn decimal_with_the_same_digits_and_another_meaning_is_a_loss(#[case] new: Strin
 #[rstest]
 #[case::unrelated_names(text_field("note", ""), text_field("coupon", ""))]
 #[case::names_with_a_word_of_their_own(text_field("first_name", ""), text_field("last_name", ""))]
+#[case::word_within_another(text_field("cost", ""), text_field("comment_list", ""))]
+#[case::letters_in_another_order(text_field("atm", ""), text_field("amount", ""))]
 #[case::empty_docs(text_field("note", r#", "doc": """#), text_field("coupon", r#", "doc": """#))]
 #[case::alias(text_field("user_id", ""), text_field("userId", r#", "aliases": ["user_id"]"#))]
 #[case::gains_a_logical_type(typed(r#""long""#), logical("long", "timestamp-millis"))]
