@@ -216,3 +216,30 @@ async fn level_that_may_not_be_read_is_reported() {
 
     workspace.expect(&format!("init {}", flags(&fake.url())), 0, "this account may not read its level").await;
 }
+
+#[tokio::test]
+async fn references_of_other_teams_do_not_end_inlining() {
+    let (workspace, fake, plain) = started().await;
+    workspace.write("users-value.avsc", record("User", "id:int"));
+    add(&plain, "users-value", "User", "id:int").await;
+    add(&plain, "common.money", "Money", "cents:long").await;
+    add_referrer(&plain, "orders-value", "Money", "common.money").await;
+
+    workspace.expect(&format!("init {}", flags(&fake.url())), 0, "Files with their subjects (1)").await;
+
+    assert!(!workspace.read("registrar.yaml").contains("avroTypes"));
+}
+
+#[tokio::test]
+async fn level_that_nobody_has_set_on_apicurio_is_not_declared() {
+    let (workspace, fake) = (Workspace::new(), registry(Flavour::Apicurio).await);
+    workspace.write("schemas/users-value.avsc", record("User", "id:int"));
+    add(&Plain::new(&fake.url()), "users-value", "User", "id:int").await;
+    workspace.expect(&format!("init {}", flags(&fake.url())), 0, "Files with their subjects (1)").await;
+    workspace.commit();
+
+    workspace.write("schemas/users-value.avsc", record("User", "id:string"));
+
+    workspace.expect("check", 1, "not BACKWARD compatible").await;
+    workspace.expect(&format!("apply {}", flags(&fake.url())), 1, "not BACKWARD compatible").await;
+}

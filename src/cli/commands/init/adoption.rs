@@ -92,10 +92,9 @@ impl Adoption {
         !has(Normalization::Off) && (has(Normalization::On) || format == SchemaType::Protobuf)
     }
 
-    /// Whether no Avro subject has references, so that the project can write shared types into each text.
+    /// Whether none of the files' Avro subjects has references, so that the project can write shared types into each text.
     pub fn inlines_avro_types(&self) -> bool {
-        let mut avro = self.registered.subjects.iter().filter(|subject| subject.schema_type == SchemaType::Avro);
-        avro.all(|subject| subject.references.is_empty())
+        self.sources().all(|(_, subject)| subject.schema_type != SchemaType::Avro || subject.references.is_empty())
     }
 
     /// Whether a subject has the text of a file's generated class, and `apply` would register another.

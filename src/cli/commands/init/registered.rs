@@ -54,7 +54,7 @@ pub async fn read(
     let mut all = RegistryContents {
         subjects: Vec::new(),
         matches: Vec::new(),
-        global_level: session.server.global.level,
+        global_level: session.server.global.level.filter(|level| !session.quirks().is_unset_global(*level)),
         of_streams,
     };
     for (subject, versions) in found.into_iter().flatten() {
@@ -169,6 +169,8 @@ async fn read_subject(
         subject.normalization = normalization(connection, &name, &latest, &index.files[file]).await?;
     }
     match connection.level(&name, &session.server.global).await? {
+        // As a rule, it would switch off the check that is assumed without one.
+        Some(in_force) if session.quirks().is_unset(in_force) => {}
         Some(in_force) => {
             let global = session.server.global.level;
             let is_global = global.is_some() && (name.context().is_none() || Some(in_force.level) == global);

@@ -156,12 +156,7 @@ pub async fn observe(
     }
 
     let is_declared = levels.owner.is_some() || levels.due.is_some() || !levels.required.is_empty() || global.is_some();
-    let is_unset = |in_force: LevelInForce| in_force.level == Level::None && in_force.source == LevelSource::Global;
-    if target.session.quirks().checks_nothing_by_default
-        && !is_declared
-        && entry.is_none()
-        && level.is_some_and(is_unset)
-    {
+    if !is_declared && entry.is_none() && level.is_some_and(|in_force| target.session.quirks().is_unset(in_force)) {
         levels.required.push((Level::Backward, Declarer::Assumed));
     }
 
