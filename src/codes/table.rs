@@ -371,7 +371,7 @@ other_findings! {
     /// schema.
     REFERENCE_BEHIND = "ReferenceBehind" {
         reporter: Operator, audience: Author,
-        remedy: "set `follow: Always` on a Schema whose producers share that type; a consumer should not",
+        remedy: "set `follow: Always` on a Schema whose producers share that type; a consumer should not. If Go or Node clients read an Avro subject, [write the type into its text](../guides/clients.md#shared-types) instead",
     }
     /// Confluent stores the version without normalization, so producers may not find it.
     NOT_NORMALIZED = "NotNormalized" {

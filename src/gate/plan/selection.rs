@@ -107,7 +107,7 @@ fn why_skipped(resource: &Resource, named: Option<&[PathBuf]>, originals: &HashS
         || originals.contains(&source.path)
         || source.project.as_ref().is_some_and(|project| is_named(&project.file, named));
     if source.role == Role::Incidental {
-        Some("no resource or registrar.yaml declares it; add its directory to include, or name it")
+        Some("no resource or registrar.yaml declares it; list its directory under include in registrar.yaml")
     } else if !is_wanted {
         Some("it is outside the named paths")
     } else if is_paused_resource(resource) {

@@ -362,7 +362,7 @@ async fn build_with_a_newer_shared_type_needs_a_reference_that_follows() {
 
         let fee = AVRO_FEE.replace("}]", r#"}, {"name": "cents", "type": "long", "default": 0}]"#);
         project.workspace.write("fee.yaml", resource("Schema", "fee", json!({"schema": fee})));
-        project.merge(&["warning[ReferenceBehind]", "40403", "follow: Always"]).await;
+        project.merge(&["warning[ReferenceBehind]", "40403", "Go or Node", "otherwise set follow: Always"]).await;
         project.add_to_builds("Fee.avsc", &fee);
         project.add_to_builds("Parcel.avsc", &texts::avro_with_fee(&[]));
         let build = project.build(AvroClass, &[LOOK_UP]).await;

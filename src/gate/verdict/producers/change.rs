@@ -15,7 +15,7 @@ use crate::reconcile::producer::running_builds::{
 };
 use crate::reconcile::schema::contract;
 use crate::reconcile::schema::references::pinned_version;
-use crate::reconcile::schema::report::advice::{BEHIND_EFFECT, plain};
+use crate::reconcile::schema::report::advice::{behind_effect, plain};
 use crate::registry::contract::normalized;
 use crate::registry::settings::Settings;
 use crate::repository::past::lineage::Version;
@@ -163,8 +163,8 @@ impl<'a> SchemaChange<'a> {
             if let (Some(old), Some(new)) = (target(&self.old), target(&self.new))
                 && !is_same_stored_schema(&old.stored, &new.stored)
             {
-                let message =
-                    format!("reference {:?} keeps its text of {}; {BEHIND_EFFECT}", reference.name, self.label);
+                let effect = behind_effect(self.new.spec.schema_type);
+                let message = format!("reference {:?} keeps its text of {}; {effect}", reference.name, self.label);
                 all.push(plain(REFERENCE_BEHIND, message));
             }
         }

@@ -7,7 +7,7 @@ use std::collections::HashSet;
 use super::external::ignored_change;
 use super::verdicts::disagreement;
 use super::{consumers, losses, policies};
-use crate::api::{Acknowledgement, AdviceStatus, Follow, Level, ReferenceStatus, SchemaStatus};
+use crate::api::{Acknowledgement, AdviceStatus, Follow, Level, ReferenceStatus, SchemaStatus, SchemaType};
 use crate::codes::{self, Audience, Reporter};
 use crate::codes::{
     BREAKS_DELETED_VERSION, LEVEL_NOT_REPLICATED, LEVEL_NOT_SET, MORE_ADVICE, NORMALIZE_IGNORED, NOT_FINDABLE,
@@ -22,10 +22,6 @@ use crate::reconcile::schema::references::DeclaredReference;
 use crate::reconcile::schema::{Declarer, InSync, Observed, Plan, Refused};
 use crate::reconcile::settings::record::is_about_retained;
 use crate::schema::Version;
-
-/// The end of each message of [`REFERENCE_BEHIND`].
-pub const BEHIND_EFFECT: &str = "producers that use the newer one may not find this schema (40403) until the reference \
-     moves, with the next change of this schema or now with follow: Always";
 
 const MAX_CHANGE_ADVICE: usize = 12;
 const MAX_REFERENCE_ADVICE: usize = 4;
@@ -166,23 +162,43 @@ fn is_of_change(code: &str) -> bool {
 /// Advice on outdated references, followed by advice on references that are pinned to a number.
 fn reference_advice(observed: &Observed) -> impl Iterator<Item = AdviceStatus> {
     let pairs = observed.inputs.declared.iter().zip(observed.inputs.resolved.iter().flatten());
-    let behind = pairs.clone().filter_map(|(declared, used)| reference_behind(declared, used));
+    let behind =
+        pairs.clone().filter_map(|(declared, used)| reference_behind(declared, used, observed.spec.schema_type));
     let pinned = pairs.filter(|(declared, _)| declared.is_pinned()).filter_map(|(_, used)| {
         Some(advice_status(&pinned_reference(&used.name, &used.subject, Version::new(used.version)?)))
     });
     behind.chain(pinned)
 }
 
+/// The end of each message of [`REFERENCE_BEHIND`].
+pub fn behind_effect(schema_type: SchemaType) -> String {
+    let remedy = match schema_type {
+        // Following gives two ids the same text, which those clients confuse.
+        SchemaType::Avro => {
+            "; if Go or Node clients read it, write the type into this text; otherwise set follow: Always"
+        }
+        _ => " or now with follow: Always",
+    };
+    format!(
+        "producers that use the newer one may not find this schema (40403) until the reference moves, with the next \
+         change of this schema{remedy}"
+    )
+}
+
 /// The advice for a reference that does not use the newest version.
-fn reference_behind(declared: &DeclaredReference, used: &ReferenceStatus) -> Option<AdviceStatus> {
+fn reference_behind(
+    declared: &DeclaredReference,
+    used: &ReferenceStatus,
+    schema_type: SchemaType,
+) -> Option<AdviceStatus> {
     if declared.follow != Follow::OnOwnChange {
         return None;
     }
     let ReferenceStatus { name, subject, version, .. } = used;
     let newer = declared.newer_than(*version)?;
     let message = format!(
-        "reference {name:?} uses version {version} of subject {subject:?}, but version {newer} exists; \
-         {BEHIND_EFFECT}"
+        "reference {name:?} uses version {version} of subject {subject:?}, but version {newer} exists; {}",
+        behind_effect(schema_type)
     );
     Some(plain(REFERENCE_BEHIND, one_line(&message, 500)))
 }

@@ -202,6 +202,8 @@ async fn consumer_does_not_hide_that_every_schema_is_skipped() {
         .write("registrar.yaml", "consumers: [{name: invoicing, file: reader/order.avsc, subject: orders-value}]");
     setting.commit_orders(B);
 
-    setting.apply_without_writes("", 2, "add its directory to include, or name it").await;
-    setting.apply("schemas", 0, "registered: version 2").await;
+    setting.apply_without_writes("", 2, "list its directory under include in registrar.yaml").await;
+    let project = setting.workspace.read("registrar.yaml");
+    setting.workspace.write("registrar.yaml", format!("include: [schemas]\n{project}"));
+    setting.apply("", 0, "registered: version 2").await;
 }
