@@ -3,8 +3,10 @@
 //! `apply` takes exactly one rendered environment, or the files outside all environments.
 
 mod outcome;
+mod rejected;
 mod writes;
 
+use self::rejected::Tightenings;
 use self::writes::Writes;
 use crate::gate::history::applied::EarlierRuns;
 use crate::gate::history::applied_ref::AppliedRef;
@@ -110,24 +112,35 @@ async fn carry_out(plan: Plan, request: &Request<'_>) -> Result<Report, CommandE
     let mut ledger = steps.releases.ledger.take();
     if !refusals.is_empty() {
         ledger.iter_mut().for_each(|ledger| ledger.record_writes(|_| None));
-        let weaker_levels = Vec::from_iter(outcome::warning_of_weaker_levels(request, &steps.planned));
+        let mut weaker = rejected::weaker_levels(request, &steps.planned);
         // A dependency or a release that is left out may be the cause of a rejection, so such lines replace the report.
         let lines: Vec<_> = refusals.iter().filter_map(Refusal::line).collect();
         if !lines.is_empty() {
-            let error = refusal([lines, weaker_levels].concat());
+            let error = refusal([lines, Vec::from_iter(rejected::warning_of(&weaker))].concat());
             let Some(ledger) = ledger else { return Err(error) };
             let table = ledger.table();
             let result = UnitResult { releases: Some(table), ..UnitResult::default() };
             return Ok(Report { error: Some(error), ..report_of(result, request) });
         }
-        if ledger.is_some() {
-            result = request.result(&checked, &steps.resets, &notes, /* is_written */ false);
+        // A later commit may declare the looser setting again.
+        let has_tightenings = steps.resets.scopes().next().is_some() || !weaker.is_empty();
+        let may_tighten = has_tightenings && request.earlier.later_commit()?.is_none();
+        let note = steps.resets.withhold(/* keeps_tightenings */ may_tighten);
+        let mut written = Tightenings::default();
+        let mut error = None;
+        if may_tighten {
+            error = written.write(steps.resets, &mut weaker, &steps.remote, request).await.err();
+        } else {
+            written.resets = steps.resets;
+        }
+        if has_tightenings || ledger.is_some() {
+            result = request.result(&checked, &written.resets, &notes, /* is_written */ true);
             request.add_releases(ledger.as_ref(), &mut result);
         }
-        let mut report = report_of(result, request);
-        report.closing_notes.push("nothing was written".to_owned());
-        report.notes.extend(steps.resets.note_if_not_written());
-        report.warnings = weaker_levels;
+        let mut report = Report { error, ..report_of(result, request) };
+        report.closing_notes.push(written.closing_note());
+        report.notes.extend(note);
+        report.warnings = Vec::from_iter(rejected::warning_of(&weaker));
         return Ok(report);
     }
 

@@ -4,17 +4,14 @@ use std::collections::{HashMap, HashSet};
 
 use super::writes::Writes;
 use crate::api::{Level, ManagedKind, Schema};
-use crate::compat::diff::listed;
 use crate::gate::input::locations::location_in_text;
-use crate::gate::plan::request::Request;
 use crate::gate::verdict::change::{Action, AppliedState, Change};
 use crate::gate::verdict::live::{has_own_report, report_predictions};
 use crate::gate::verdict::preflight::{CheckedResources, empty_entry};
 use crate::reconcile::apply::{ApplyResult, JobOutcome, Registration};
-use crate::reconcile::dry_run::one_shot::{Planned, Predictions};
+use crate::reconcile::dry_run::one_shot::Predictions;
 use crate::reconcile::producer::obstacle::LookupProblem;
 use crate::reconcile::schema::report::advice::is_about_a_gap;
-use crate::reconcile::settings::LevelChange;
 use crate::reconcile::{ObjectKey, key_of};
 use crate::registry::LevelSource;
 use crate::repository::formats::pinpoint::Location;
@@ -153,22 +150,6 @@ pub fn report_settings(checked: &mut CheckedResources, writes: &Writes) {
             }
         }
     }
-}
-
-/// The warning that a run which writes nothing leaves weaker levels in force than the files declare.
-pub fn warning_of_weaker_levels(request: &Request<'_>, planned: &Planned) -> Option<String> {
-    let mut subjects = Vec::new();
-    for resource in request.selection.written() {
-        let prediction =
-            resource.managed_kind().and_then(|kind| planned.predictions.get(&(kind, resource.key.clone())));
-        if let Some(LevelChange { from, to, was_inherited: false }) = prediction.and_then(|own| own.level_change)
-            && !from.implies(to)
-            && let Some(Ok(subject)) = request.selection.catalog.subject_of(resource)
-        {
-            subjects.push(format!("{subject:?} at {from} instead of {to}"));
-        }
-    }
-    (!subjects.is_empty()).then(|| format!("until a run passes, the registry keeps {}", listed(&subjects)))
 }
 
 /// Adds the advice that only the write has shown.

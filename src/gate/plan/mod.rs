@@ -35,7 +35,7 @@ use crate::reconcile::dry_run::manifests::Manifests;
 use crate::reconcile::dry_run::one_shot::Planned;
 
 pub struct Plan {
-    /// Nothing is written unless this is empty.
+    /// Unless this is empty, a run writes nothing but the end of a looser setting.
     pub refusals: Vec<Refusal>,
     /// What the writes would undo or assume.
     pub warnings: Vec<String>,

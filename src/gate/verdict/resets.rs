@@ -12,8 +12,8 @@ use crate::gate::remote::RegistryConnection;
 use crate::reconcile::dry_run::loaded::connect_only;
 use crate::reconcile::levels::removed::{reset, reset_entries};
 use crate::reconcile::settings::{self, Removal, only_level};
-use crate::reconcile::{RegistryFailure, RunSettings};
-use crate::registry::admin::SettingsScope;
+use crate::reconcile::{Connection, Env, ObjectKey, RegistryFailure, RunSettings};
+use crate::registry::admin::{MODE, SettingsScope};
 use crate::registry::settings::Settings;
 use crate::repository::coverage::other_rules::declarations_for;
 use crate::repository::past::removed_settings::{RemovedFrom, RemovedSetting};
@@ -95,9 +95,23 @@ impl Resets {
         Ok(())
     }
 
-    pub fn note_if_not_written(&self) -> Option<String> {
-        let note = "the level or mode that is no longer declared stays in force until a run passes";
-        self.0.iter().any(|(effect, _)| !effect.writes.is_empty()).then(|| note.to_owned())
+    /// The subjects that are written to. None stands for the global scope.
+    pub fn scopes(&self) -> impl Iterator<Item = Option<&str>> {
+        self.0.iter().flat_map(|(effect, _)| &effect.writes).map(|(subject, _)| subject.as_deref())
+    }
+
+    /// Drops the writes that a rejected run must not make, and returns a note if there were any.
+    pub fn withhold(&mut self, keeps_tightenings: bool) -> Option<String> {
+        let mut note = None;
+        for (effect, _) in self.0.iter_mut().filter(|(effect, _)| !effect.writes.is_empty()) {
+            if !keeps_tightenings || effect.writes.iter().any(|(_, settings)| settings.contains_key(MODE)) {
+                *effect =
+                    Effect { warnings: std::mem::take(&mut effect.warnings), is_certain: true, ..Effect::default() };
+                note =
+                    Some("the level or mode that is no longer declared stays in force until a run passes".to_owned());
+            }
+        }
+        note
     }
 
     /// Adds the changes and warnings to the entries. A deleted resource that causes a write gets an entry of its own.
@@ -133,6 +147,27 @@ impl Resets {
     }
 }
 
+/// Connects to the registry of the resource `key`. `resets_all` replaces its `resetRemovedSettings`.
+pub async fn connect(
+    key: &ObjectKey,
+    resets_all: bool,
+    head: &Revision,
+    remote: &RegistryConnection,
+    run: RunSettings,
+) -> Result<(Arc<Connection>, Arc<Env>), RegistryFailure> {
+    let declared = head
+        .inventory
+        .resources
+        .iter()
+        .filter(|resource| resource.key == *key)
+        .find_map(|resource| resource.registry());
+    let mut spec = declared.unwrap_or(&remote.session.connection.resource).spec.clone();
+    spec.reset_removed_settings = Some(resets_all);
+    let mut registries = Vec::new();
+    add_registry(&mut registries, key, &spec, remote);
+    connect_only(key, &registries, &remote.secrets, &remote.levels, remote.answers.clone(), run).await
+}
+
 /// Fills in `effect`, which keeps what was done before a failure.
 async fn carry_out(
     setting: &RemovedSetting,
@@ -142,19 +177,8 @@ async fn carry_out(
     is_apply: bool,
     effect: &mut Effect,
 ) -> Result<(), RegistryFailure> {
-    let key = &setting.registry;
-    let declared = head
-        .inventory
-        .resources
-        .iter()
-        .filter(|resource| resource.key == *key)
-        .find_map(|resource| resource.registry());
-    let mut spec = declared.unwrap_or(&remote.session.connection.resource).spec.clone();
-    spec.reset_removed_settings = Some(setting.record.resets == settings::Resets::All);
-    let mut registries = Vec::new();
-    add_registry(&mut registries, key, &spec, remote);
-    let (connection, env) =
-        connect_only(key, &registries, &remote.secrets, &remote.levels, remote.answers.clone(), run).await?;
+    let resets_all = setting.record.resets == settings::Resets::All;
+    let (connection, env) = connect(&setting.registry, resets_all, head, remote, run).await?;
 
     effect.is_certain = true;
     if let RemovedFrom::Entries(entries) = &setting.scope {

@@ -5,12 +5,14 @@ use std::sync::Arc;
 use super::listing::all_subjects;
 use super::owner;
 use super::state::RemovedEntries;
-use crate::api::{AdviceStatus, AppliedSettings, LevelEntry, Management, Reason, SchemaRegistry};
+use crate::api::{AdviceStatus, AppliedSettings, Level, LevelEntry, Management, Reason, SchemaRegistry};
 use crate::codes::LEVEL_RETAINED;
 use crate::reconcile::bindings::entries::MatchedEntry;
 use crate::reconcile::settings::task::RetainedSetting;
 use crate::reconcile::settings::tracker::LevelWrite;
-use crate::reconcile::settings::{Decision, LevelChange, Record, Removal, Resets, Task, Tracker, global};
+use crate::reconcile::settings::{
+    Decision, LevelChange, Record, Removal, Resets, SettingsGoal, Task, Tracker, global, only_level,
+};
 use crate::reconcile::unanswered::{KEPT_FOR, MAY_ARRIVE};
 use crate::reconcile::{Connection, Env, RegistryFailure, Result, Session, one_line};
 use crate::registry::Priority;
@@ -60,6 +62,22 @@ pub async fn reset(
         task.converge(assessment, &mut writer, &mut tracker).await?;
     }
     Ok(Reset { level_write: tracker.take_level_write(), ..reset })
+}
+
+/// Sets the declared level of a subject, without the rest of its resource.
+pub async fn replace_level(
+    connection: &Arc<Connection>,
+    env: &Arc<Env>,
+    subject: &Subject,
+    level: Level,
+) -> Result<()> {
+    let (session, mut writer) = Session::open(env, connection.clone(), Priority::Change).await?;
+    let _guard = session.lock(subject).await;
+    let task = Task::of(&session, subject, SettingsGoal::Declared(only_level(level), None));
+    let mut tracker = Tracker::default();
+    let assessment = task.assess(&mut tracker).await?;
+    task.converge(assessment, &mut writer, &mut tracker).await?;
+    Ok(())
 }
 
 /// The entries with `loosen` among `earlier` that a registry resource no longer has.

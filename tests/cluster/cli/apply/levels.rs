@@ -310,14 +310,62 @@ async fn copy_of_a_reverted_global_level_is_reset() {
     assert_eq!(setting.fake.backup().configs[SUBJECT]["normalize"], true);
 }
 
-#[tokio::test]
-async fn rejected_revert_says_that_the_looser_level_stays() {
-    let setting = registered("resetRemovedSettings: true").await;
+/// A commit has set NONE and registered a break, and its revert is committed. `level` is what the Schema had before.
+async fn reverted_break(registry_fields: &str, level: &str) -> Setting {
+    let setting = registered(registry_fields).await;
+    setting.write_schema(level);
+    setting.workspace.commit();
+    setting.apply("", 0, "").await;
     setting.workspace.write("app/orders.yaml", manifest(SUBJECT, "compatibility: NONE", &record("Order", "id:long")));
     setting.workspace.commit();
     setting.apply("", 0, "version 2").await;
-
     setting.workspace.git("revert --no-edit HEAD");
+    setting
+}
+
+#[rstest]
+#[case::removed("", "BACKWARD")]
+#[case::replaced("compatibility: FULL", "FULL")]
+#[tokio::test]
+async fn rejected_revert_still_ends_its_none(
+    #[case] level: &str,
+    #[case] in_force: &str,
+    #[values("resetRemovedSettings: true", "")] field: &str,
+) {
+    let setting = reverted_break(field, level).await;
+
+    let output = setting.apply("", 1, r#"ended the looser setting of "orders-value""#).await;
+
+    assert!(!output.contains("until a run passes"), "{output}");
+    assert_eq!((setting.level_in_force().as_str(), setting.sizes(SUBJECT).len()), (in_force, 2));
+    setting.apply_without_writes("", 1, "nothing was written").await;
+
+    // The revert of the revert passes again.
+    setting.workspace.git("revert --no-edit HEAD");
+    setting.apply("", 0, "").await;
+    assert_eq!(setting.level_in_force(), "NONE");
+}
+
+#[rstest]
+#[tokio::test]
+async fn rejected_job_of_an_old_commit_ends_no_none(#[values("", "compatibility: FULL")] level: &str) {
+    let setting = reverted_break("", level).await;
+    setting.workspace.git("revert --no-edit HEAD");
+    setting.workspace.git("branch --force applied");
+    setting.workspace.git("checkout --quiet HEAD~1");
+
+    setting.apply_without_writes("--against-git applied", 1, "nothing was written").await;
+}
+
+#[tokio::test]
+async fn rejected_run_lifts_no_freeze() {
+    let setting = registered("resetRemovedSettings: true").await;
+    setting.workspace.write("app/level.yaml", resource("SubjectConfig", SUBJECT, "mode: READONLY"));
+    setting.workspace.commit();
+    setting.apply("", 0, "").await;
+    setting.workspace.write("app/level.yaml", resource("SubjectConfig", SUBJECT, "compatibility: BACKWARD"));
+    setting.workspace.write("app/orders.yaml", manifest(SUBJECT, "", &record("Order", "id:long")));
+    setting.workspace.commit();
 
     setting.apply_without_writes("", 1, "stays in force until a run passes").await;
 }

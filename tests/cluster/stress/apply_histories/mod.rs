@@ -140,7 +140,7 @@ struct History<'a> {
 impl History<'_> {
     /// Commits random edits. While one is rejected, a further commit overrides it or takes it back.
     async fn commit_and_apply(&mut self, number: u32) -> Applied {
-        let (accepted, before) = (self.repository.clone(), self.fake.backup());
+        let (accepted, mut before) = (self.repository.clone(), self.fake.backup());
         self.repository.edit(&mut self.random, number);
         for attempt in 0.. {
             let items = self.repository.resources(self.stage);
@@ -154,7 +154,14 @@ impl History<'_> {
             if rejected.is_empty() {
                 break;
             }
-            assert!(writes(&self.fake).is_empty() && attempt < 3, "{report:#}");
+            let after = self.fake.backup();
+            let is_edited = |subject: &&String| after.configs.get(*subject) != before.configs.get(*subject);
+            let ended = before.configs.iter().filter(|(subject, config)| {
+                is_edited(subject) && config.get("compatibility").is_some_and(|level| level == "NONE")
+            });
+            assert_eq!(writes(&self.fake), vec!["PUT /config/{}"; ended.count()], "{report:#}");
+            assert!(attempt < 3, "{report:#}");
+            before = after;
             self.rejections += 1;
             for entry in rejected.into_iter().filter(|_| attempt < 2) {
                 let (position, offer) =
