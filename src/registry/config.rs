@@ -6,7 +6,7 @@ use super::base_url::segment;
 use super::calls::Route;
 use super::client::Client;
 use super::error::{Problem, RegistryError};
-use super::products::Capabilities;
+use super::products::{Capabilities, Quirks};
 use super::reply::Reply;
 use super::server_info::GlobalSettings;
 use super::subjects::successful;
@@ -26,6 +26,13 @@ pub struct LevelInForce {
     pub source: LevelSource,
     /// The subject's own level. A registry that answers NONE for both "unset" and "NONE" (Apicurio) counts as set.
     pub own: Option<Level>,
+}
+
+impl Quirks {
+    /// Whether a subject only inherits the product's own NONE.
+    pub(crate) fn is_unset(&self, in_force: LevelInForce) -> bool {
+        in_force.source == LevelSource::Global && self.is_unset_global(in_force.level)
+    }
 }
 
 /// The source of an effective level.

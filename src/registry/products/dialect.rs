@@ -3,7 +3,6 @@
 use crate::api::Level;
 use crate::compat::model::profile::CONFLUENT_8_3;
 use crate::registry::profile::ChosenProfile;
-use crate::registry::{LevelInForce, LevelSource};
 
 /// The description of one release of a product.
 #[derive(Clone, Copy, Debug)]
@@ -167,11 +166,6 @@ impl Quirks {
     /// Whether a global level is the product's own NONE, which nobody has chosen.
     pub(crate) fn is_unset_global(&self, level: Level) -> bool {
         self.checks_nothing_by_default && level == Level::None
-    }
-
-    /// Whether a subject only inherits that NONE.
-    pub(crate) fn is_unset(&self, in_force: LevelInForce) -> bool {
-        in_force.source == LevelSource::Global && self.is_unset_global(in_force.level)
     }
 }
 
