@@ -487,11 +487,12 @@ impl<'a> Judge<'a> {
     }
 
     fn reject_denied_loosenings(&self, set: &DeploymentSet, checked: &mut CheckedResources, is_live: bool) {
-        let Some((base, _)) = self.base else { return };
-        let before = LazyCell::new(|| ResourceMatcher::new(&base.tip.inventory.resources));
+        let before = LazyCell::new(|| self.base.map(|(base, _)| ResourceMatcher::new(&base.tip.inventory.resources)));
         let has_setting = |resource: &Resource| resource.level().is_some() || resource.config().is_some();
         for (resource, entry) in checked.iter_mut().filter(|(resource, _)| has_setting(resource)) {
-            let old = before.counterpart_of(resource).map(|old| &**old);
+            // Without a base nothing counts as edited, but a registry still shows that a level is loosened.
+            let old =
+                before.as_ref().map_or(Some(&*resource), |before| before.counterpart_of(resource)).map(|old| &**old);
             preflight::reject_denied_loosening(&set.catalog, resource, old, is_live, entry);
         }
     }
