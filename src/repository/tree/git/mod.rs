@@ -1,11 +1,14 @@
-//! Runs git: single commands, a reader of objects, and the log as a stream.
+//! Runs git.
 
-use std::collections::VecDeque;
-use std::io::{self, BufRead, BufReader, Read, Split, Write};
+mod blobs;
+mod log;
+
+use std::io::{self, BufReader};
 use std::path::{Path, PathBuf};
 use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
-use std::rc::Rc;
 
+pub use self::blobs::BlobReader;
+pub use self::log::{ChangedPath, Log, LogEntry};
 use crate::repository::error::CommandError;
 use crate::repository::paths;
 
@@ -143,151 +146,4 @@ impl Drop for GitProcess {
     fn drop(&mut self) {
         let _ = self.0.kill().and_then(|()| self.0.wait());
     }
-}
-
-/// The most requests that wait for an answer. They fit into a pipe's buffer, so sending them never blocks.
-const MAX_PENDING_REQUESTS: usize = 128;
-
-/// Reads any number of blobs with one process.
-pub struct BlobReader {
-    input: ChildStdin,
-    output: BufReader<ChildStdout>,
-    /// The ids that will probably be read next, in that order. Git unpacks them while earlier ones are parsed.
-    expected: VecDeque<Rc<str>>,
-    /// The ids whose answers have not been read yet.
-    requested: VecDeque<Rc<str>>,
-    _process: GitProcess,
-}
-
-impl BlobReader {
-    pub fn open(top: &Path) -> io::Result<BlobReader> {
-        let (_process, input, output) = GitProcess::start(top, &["cat-file", "--batch"])?;
-        Ok(BlobReader { input, output, expected: VecDeque::new(), requested: VecDeque::new(), _process })
-    }
-
-    pub fn set_upcoming_objects(&mut self, ids: VecDeque<Rc<str>>) {
-        self.expected = ids;
-    }
-
-    /// Returns at most `limit` bytes.
-    pub fn read(&mut self, id: &str, limit: u64) -> io::Result<Vec<u8>> {
-        if self.requested.len() < MAX_PENDING_REQUESTS / 2 {
-            let batch: Vec<_> = self.expected.drain(..self.expected.len().min(MAX_PENDING_REQUESTS / 2)).collect();
-            self.send_requests(batch)?;
-        }
-        if !self.requested.iter().any(|requested| **requested == *id) {
-            self.send_requests(vec![id.into()])?;
-        }
-
-        // Git answers in order, so discard the blobs that were requested before this one.
-        while self.requested.pop_front().is_some_and(|next| *next != *id) {
-            self.read_next_object(0)?;
-        }
-        self.read_next_object(limit)?.ok_or(io::ErrorKind::NotFound.into())
-    }
-
-    fn send_requests(&mut self, ids: Vec<Rc<str>>) -> io::Result<()> {
-        let lines: String = ids.iter().flat_map(|id| [id, "\n"]).collect();
-        self.requested.extend(ids);
-        self.input.write_all(lines.as_bytes())
-    }
-
-    /// The next answer. None if git does not have the object.
-    fn read_next_object(&mut self, limit: u64) -> io::Result<Option<Vec<u8>>> {
-        // The header is `<id> <type> <size>`, or `<id> missing`.
-        let mut header = String::new();
-        self.output.read_line(&mut header)?;
-        let Some(size) = header.split_whitespace().nth(2).and_then(|size| size.parse::<u64>().ok()) else {
-            return Ok(None);
-        };
-        let mut bytes = vec![0; size.min(limit) as usize];
-        self.output.read_exact(&mut bytes)?;
-
-        // Skip the rest of the object, and the newline after it.
-        io::copy(&mut (&mut self.output).take(size.saturating_sub(limit) + 1), &mut io::sink())?;
-        Ok(Some(bytes))
-    }
-}
-
-/// A commit, with what it changed against its first parent.
-pub struct LogEntry {
-    pub commit: String,
-    /// The date and the subject line.
-    pub description: String,
-    pub changes: Vec<ChangedPath>,
-}
-
-pub struct ChangedPath {
-    pub path: PathBuf,
-    /// The file mode and the object id in the parent. None if the commit added the file.
-    pub before: Option<(String, String)>,
-    pub is_deleted: bool,
-}
-
-/// The first-parent history of a commit, newest first.
-pub struct Log {
-    top: PathBuf,
-    fields: std::iter::Peekable<Split<BufReader<ChildStdout>>>,
-    process: GitProcess,
-}
-
-impl Log {
-    pub fn open(top: &Path, commit: &str) -> Result<Log, CommandError> {
-        Ok(Log::start(top, &["log", "--first-parent", "-m", "--root"], &[commit, "--"])?.0)
-    }
-
-    /// A log in which each of these commits has the next one as its parent. The last has no entry.
-    pub fn of_chain(top: &Path, commits: &[&str]) -> Result<Log, CommandError> {
-        let (log, mut input) = Log::start(top, &["diff-tree", "--stdin", "--always", "-r"], &[])?;
-        let pairs: String = commits.windows(2).map(|pair| pair.join(" ") + "\n").collect();
-        // Git stops reading while nobody reads its output. A failure shows in that output.
-        std::thread::spawn(move || input.write_all(pairs.as_bytes()));
-        Ok(log)
-    }
-
-    fn start(top: &Path, command: &[&str], operands: &[&str]) -> Result<(Log, ChildStdin), CommandError> {
-        let flags =
-            ["--raw", "--no-abbrev", "--no-renames", "--ignore-submodules=none", "-z", "--format=%x01%H %as %s"];
-        let (process, input, output) =
-            GitProcess::start(top, &[command, &flags, operands].concat()).map_err(git_error)?;
-        Ok((Log { top: top.to_owned(), fields: output.split(0).peekable(), process }, input))
-    }
-
-    /// The next older commit. None after the root commit.
-    pub fn next_commit(&mut self) -> Result<Option<LogEntry>, CommandError> {
-        let Some(header) = self.fields.next() else {
-            let status = self.process.0.wait().map_err(git_error)?;
-            if !status.success() {
-                return Err(CommandError::Git("cannot read the history; run git fsck".into()));
-            }
-            return Ok(None);
-        };
-        let header = field_text(header)?;
-        let (hash, description) = header.trim_start_matches(['\n', '\u{1}']).split_once(' ').unwrap_or_default();
-        let changes = self.read_changes()?;
-        Ok(Some(LogEntry { commit: hash.to_owned(), description: description.to_owned(), changes }))
-    }
-
-    /// Reads a commit's changes. Each is `:<old mode> <new mode> <old id> <new id> <letter>` and a path.
-    fn read_changes(&mut self) -> Result<Vec<ChangedPath>, CommandError> {
-        let mut changes = Vec::new();
-        while let Some(status) = self.fields.next_if(starts_a_change) {
-            let Some(name) = self.fields.next() else { break };
-            let status = field_text(status)?;
-            let parts: Vec<_> = status.trim_start_matches(['\n', ':']).split(' ').collect();
-            let [old_mode, _, old_id, _, letter] = parts[..] else { continue };
-            let before = if letter == "A" { None } else { Some((old_mode.to_owned(), old_id.to_owned())) };
-            changes.push(ChangedPath { path: self.top.join(field_text(name)?), before, is_deleted: letter == "D" });
-        }
-        Ok(changes)
-    }
-}
-
-fn starts_a_change(field: &io::Result<Vec<u8>>) -> bool {
-    field.as_ref().is_ok_and(|bytes| bytes.trim_ascii_start().starts_with(b":"))
-}
-
-fn field_text(field: io::Result<Vec<u8>>) -> Result<String, CommandError> {
-    let bytes = field.map_err(git_error)?;
-    Ok(String::from_utf8_lossy(&bytes).into_owned())
 }
