@@ -65,6 +65,10 @@ runs:
         # In a container job, another user owns the checkout. This trusts it for the present step only.
         count=${GIT_CONFIG_COUNT:-0}
         export "GIT_CONFIG_KEY_$count=safe.directory" "GIT_CONFIG_VALUE_$count=$GITHUB_WORKSPACE" GIT_CONFIG_COUNT=$((count + 1))
+        # Git before 2.38 takes that setting only from a file, which ends with the container.
+        if [[ $(git rev-parse 2>&1 || true) == *safe.directory* ]]; then
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
+        fi
         if [ "$BASE" = "(event)" ]; then
           BASE=$(bash "$GITHUB_ACTION_PATH/scripts/action-base.sh")
         fi

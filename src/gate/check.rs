@@ -4,13 +4,14 @@ use std::collections::HashSet;
 use std::rc::Rc;
 
 use crate::compat::diff::listed;
-use crate::gate::input::dropped_output;
 use crate::gate::input::options::Options;
 use crate::gate::input::read::read_input;
 use crate::gate::input::registered_forms::read_for_registry;
+use crate::gate::input::{dropped_output, needed};
 use crate::gate::plan::{preview, warnings};
 use crate::gate::remote::Connect;
 use crate::gate::report::{Report, fail_on};
+use crate::gate::verdict::change::Action;
 use crate::gate::verdict::file_outcomes;
 use crate::gate::verdict::result::UnitResult;
 use crate::gate::verdict::review::Review;
@@ -37,9 +38,18 @@ pub fn run(options: &Options, is_plan: bool, connect: &dyn Connect) -> Result<Re
         fail_on::require_known_values(&input.projects)?;
     }
     let review = Review { options, is_plan, connect, disk: &disk, input: &input };
+    for unit in &input.units {
+        let Some(base) = &unit.base else { continue };
+        let Some(before) = base.inventory_before_change() else { continue };
+        needed::require_included(before, &unit.head, base.start_commit())?;
+    }
     let results = results_of_units(&review)?;
     let unchecked = unchecked_parts(&review, &results)?;
     let mut report = Report::of_units(results, options);
+    if options.against_git.is_some() {
+        let is_idle = report.entries.iter().all(|entry| matches!(entry.action, Action::Unchanged | Action::Valid));
+        needed::require_read(&input.projects, &options.paths, input.changes.as_ref().filter(|_| is_idle))?;
+    }
     file_outcomes::attach_findings(&mut report.files, unchecked);
     file_outcomes::attach_findings(&mut report.files, dropped_output::warnings(&input));
 

@@ -12,7 +12,7 @@ pub enum CommandError {
     Input(#[from] InputError),
     #[error("{file}: {why}")]
     File { file: String, why: String },
-    #[error("{}: no such file or directory; correct that path in the command, or under include in registrar.yaml", crate::repository::paths::display(.0))]
+    #[error("{}: no such file or directory; correct that path in the command, or under include in registrar.yaml{}", crate::repository::paths::display(.0), submodule_advice(.0))]
     Missing(std::path::PathBuf),
     #[error("{}", describe_registry_error(.0))]
     Registry(RegistryFailure),
@@ -58,6 +58,13 @@ impl From<RegistryFailure> for CommandError {
     fn from(failure: RegistryFailure) -> CommandError {
         CommandError::Registry(failure)
     }
+}
+
+/// Git leaves an empty directory for a submodule that is not checked out.
+fn submodule_advice(missing: &Path) -> &'static str {
+    let nearest = missing.ancestors().find_map(|directory| directory.read_dir().ok());
+    let is_empty = nearest.is_some_and(|mut entries| entries.next().is_none());
+    if is_empty { "; if it is in a submodule, run git submodule update --init instead" } else { "" }
 }
 
 /// The message for a registry error. It names command-line flags where the operator's names Secrets and spec fields.

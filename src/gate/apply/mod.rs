@@ -103,6 +103,7 @@ async fn report_of_late_job(commit: &str, request: &Request<'_>) -> Result<Repor
         let (ledger, _) = reader.ledger(tags, request.permissions.is_disposable).await?;
         request.add_releases(Some(&ledger), &mut result);
     }
+    request.require_read()?;
     let note = format!("a later commit, {commit:.8}, is applied already, so nothing was written");
     Ok(Report { closing_notes: vec![note], ..report_of(result, request) })
 }

@@ -8,6 +8,7 @@ use std::rc::Rc;
 use super::commits::CommitGraph;
 use super::tags::{self, Tags};
 use crate::api::Reason;
+use crate::gate::input::needed;
 use crate::gate::input::options::Options;
 use crate::gate::input::units::ReviewUnit;
 use crate::reconcile::is_paused;
@@ -15,6 +16,7 @@ use crate::reconcile::other_levels::RepositoryLevels;
 use crate::repository::error::CommandError;
 use crate::repository::formats::source::is_standard_input;
 use crate::repository::past::ancestry::Ancestry;
+use crate::repository::past::checkout::GitIndex;
 use crate::repository::past::history::{HistoryDepth, never_enough};
 use crate::repository::past::levels::assumed_global;
 use crate::repository::past::lineage::Version;
@@ -23,6 +25,7 @@ use crate::repository::past::revision::{PlacedSchema, Revision, RevisionPair, ha
 use crate::repository::paths;
 use crate::repository::project::Project;
 use crate::repository::resources::resource::Role;
+use crate::repository::tree::commit::Commit;
 use crate::repository::tree::git;
 use crate::schema::spelling::is_spelled_alike;
 
@@ -222,6 +225,22 @@ impl<'a> EarlierRuns<'a> {
         let commit = self.applied_commit(ancestry, against_git.as_deref())?;
         let revision = commit.map(|commit| ancestry.revision(&commit)).transpose()?;
         Ok(self.applied.get_or_init(|| revision).as_ref())
+    }
+
+    /// Fails if the checkout lacks a submodule, or leaves out a file, that this run would have to write.
+    pub fn require_whole_input(&self, named: &[PathBuf]) -> Result<(), CommandError> {
+        let head = &self.unit.head;
+        let mut commit = None;
+        if let (HistorySource::Git(against_git), Some(ancestry)) = (&self.source, self.git_history()) {
+            let top = &ancestry.top;
+            commit = self.applied_commit(ancestry, against_git.as_deref())?.map(|hash| (top.as_path(), hash));
+            if top.join(".gitmodules").exists() {
+                let base = commit.as_ref().map(|(_, hash)| Commit::open(top, Some(hash))).transpose()?;
+                GitIndex::read(top)?.missing_submodules(base.as_ref(), named, &head.inventory.projects)?;
+            }
+        }
+        let Some(applied) = self.applied_revision()? else { return Ok(()) };
+        needed::require_included(&applied.inventory, head, commit.as_ref().map(|(top, hash)| (*top, &**hash)))
     }
 
     /// The settings that earlier runs may have written, and that the working tree no longer declares.

@@ -78,7 +78,7 @@ impl AppliedRef {
             return Err(invalid("standard input has no commit to record; name the files".into()));
         }
         let top = git::repository_root(&paths::absolute(path))?;
-        if !name.starts_with("refs/") || git::run(&top, &["check-ref-format", name]).is_err() {
+        if !name.starts_with("refs/") || git::ask(&top, &["check-ref-format", name])?.is_none() {
             return Err(invalid("expected the full name of a ref, such as refs/applied/production".into()));
         }
         let Some(head) = git::resolve_revision(&top, "HEAD")? else {
@@ -121,7 +121,7 @@ impl AppliedRef {
                 at_commit.filter(|other| other.starts_with(&branch_ref(name, ""))).map(str::to_owned).collect();
         }
         if let Some(commit) = &applied.commit
-            && git::run(&top, &["merge-base", "HEAD", commit]).is_err()
+            && git::ask(&top, &["merge-base", "HEAD", commit])?.is_none()
         {
             return Err(invalid(format!(
                 "its commit {commit:.8} shares no history with HEAD; if the history was rewritten, delete the ref with \
@@ -313,7 +313,8 @@ fn branch_ref(applied_ref: &str, last_part: &str) -> String {
 /// The branch that origin's HEAD names in the output of `git ls-remote --symref`, or else one with a usual name.
 fn default_branch(top: &Path, listing: &str) -> Option<String> {
     let named = listing.lines().find_map(|line| line.strip_prefix("ref: refs/heads/")?.strip_suffix("\tHEAD"));
-    let exists =
-        |branch: &&str| git::run(top, &["show-ref", "--verify", &format!("refs/remotes/origin/{branch}")]).is_ok();
+    let exists = |branch: &&str| {
+        git::affirms(top, &["show-ref", "--verify", "--quiet", &format!("refs/remotes/origin/{branch}")])
+    };
     named.into_iter().chain(USUAL_DEFAULT_BRANCHES).find(exists).map(str::to_owned)
 }

@@ -13,7 +13,7 @@ fn variable(name: &str) -> Option<String> {
 
 /// The branch that origin's HEAD names, if the clone knows it.
 pub fn default_branch_of_clone(top: &Path) -> Option<String> {
-    let name = git::run(top, &["symbolic-ref", "refs/remotes/origin/HEAD"]).ok()?;
+    let name = git::ask(top, &["symbolic-ref", "--quiet", "refs/remotes/origin/HEAD"]).ok()??;
     name.strip_prefix("refs/remotes/origin/").map(str::to_owned)
 }
 
@@ -24,7 +24,7 @@ pub fn target_revision(top: &Path) -> Result<String, String> {
         None => USUAL_DEFAULT_BRANCHES.map(str::to_owned).to_vec(),
     };
     // A fork's branch may have the target's name, so the checked-out branch never stands for it.
-    let own = git::run(top, &["symbolic-ref", "--short", "HEAD"]).ok();
+    let own = git::ask(top, &["symbolic-ref", "--quiet", "--short", "HEAD"]).ok().flatten();
     let of_origin = names.iter().map(|name| format!("origin/{name}"));
     let local = names.iter().filter(|name| Some(*name) != own.as_ref()).cloned();
     of_origin.chain(local).find(|name| git::resolve_revision(top, name).is_ok()).ok_or_else(|| names[0].clone())
@@ -32,13 +32,13 @@ pub fn target_revision(top: &Path) -> Result<String, String> {
 
 /// Whether the target branch has the checked-out commit, as in a job that runs after the merge.
 pub fn is_merged(top: &Path) -> bool {
-    let is_on = |target: String| git::run(top, &["merge-base", "--is-ancestor", "HEAD", &target]).is_ok();
+    let is_on = |target: String| git::affirms(top, &["merge-base", "--is-ancestor", "HEAD", &target]);
     // GitHub then builds the target branch itself, and a checkout by hash has no branch.
     let builds_target =
         target_branch(variable).is_some_and(|name| variable("GITHUB_REF") == Some(format!("refs/heads/{name}")));
     let is_built_commit =
         || git::resolve_revision(top, "HEAD").is_ok_and(|head| head.is_some() && head == variable("GITHUB_SHA"));
     // A job on the target branch may have checked out the pull request's files.
-    let has_only_own_files = || git::run(top, &["diff", "--cached", "--quiet"]).is_ok();
+    let has_only_own_files = || git::affirms(top, &["diff", "--cached", "--quiet"]);
     (target_revision(top).is_ok_and(is_on) || (builds_target && is_built_commit())) && has_only_own_files()
 }

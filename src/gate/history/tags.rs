@@ -16,7 +16,7 @@ use crate::repository::project::{MAX_PROJECT_FILE_MIB, Project};
 use crate::repository::scope::{InputScope, Projects};
 use crate::repository::tree::disk::Disk;
 use crate::repository::tree::git::{self, BlobReader};
-use crate::repository::tree::{Tree, TreeListing};
+use crate::repository::tree::{Tree, TreeListing, unread};
 use crate::schema::encoding::decode_lossy;
 
 #[derive(Default)]
@@ -64,8 +64,7 @@ pub fn patterns_of(projects: &[Rc<Project>]) -> Vec<String> {
 impl Tags {
     /// The tags in the repository that holds `path`.
     pub fn local(path: &Path) -> Tags {
-        // This fails if there is no tag.
-        let listing = git::run(path, &["show-ref", "--tags", "--dereference"]).unwrap_or_default();
+        let listing = git::ask(path, &["show-ref", "--tags", "--dereference"]).ok().flatten().unwrap_or_default();
         Tags { commits: parse_listing(&listing), ..Tags::default() }
     }
 
@@ -74,7 +73,7 @@ impl Tags {
     pub fn fetch(path: &Path, patterns: &[String]) -> Tags {
         let Ok(top) = git::repository_root(path) else { return Tags::default() };
         let mut tags = Tags::local(&top);
-        if let Err(error) = tags.add_remote(&top, patterns) {
+        if let Err(error) = unread::may_fail(|| tags.add_remote(&top, patterns)) {
             tags.gap = Some(format!("the remote's tags cannot be read ({error}); give the job access to it"));
         } else if git::is_shallow(&top) {
             tags.gap = Some("this clone is shallow; check out the whole history".to_owned());

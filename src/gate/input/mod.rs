@@ -11,6 +11,7 @@ mod gaps;
 mod in_place;
 pub mod invalid;
 pub mod locations;
+pub mod needed;
 pub mod options;
 mod platform;
 pub mod possible;

@@ -40,6 +40,7 @@ use crate::repository::resources::place::Place;
 use crate::repository::resources::resource::{Resource, ResourceSource, Role, TypedResource};
 use crate::repository::scope::{InputScope, Projects};
 use crate::repository::tree::Tree;
+use crate::repository::tree::changes::Changes;
 use crate::repository::tree::disk::Disk;
 
 pub struct CheckInput {
@@ -60,6 +61,8 @@ pub struct CheckInput {
     pub has_only_known_deployers: bool,
     /// The changes that get no verdict. None unless the base is a copy of the repository.
     pub gaps: Option<Gaps>,
+    /// The files that differ from such a base.
+    pub changes: Option<Changes>,
     pub other_rules: OtherRules,
     /// The project files of the working tree.
     pub projects: Rc<Projects>,
@@ -190,7 +193,7 @@ pub fn read_input(
     }
     // Put the Schemas that left an existing environment before those of the former environments.
     input.removed_schemas.schemas.splice(0..0, input.units.iter().flat_map(ReviewUnit::schemas_that_left));
-    Ok(input)
+    Ok(CheckInput { changes, ..input })
 }
 
 /// Lists the rendered contents of the environments whose verdicts can fail the check.
@@ -375,6 +378,7 @@ impl CheckInput {
                 && is_all_deployed
                 && !found.other_tools.deploys_anything(),
             gaps,
+            changes: None,
             other_rules: OtherRules::default(),
             projects: loader.scope.working_tree_projects.clone().unwrap_or_default(),
             warnings: std::mem::take(&mut environments.warnings),

@@ -11,7 +11,7 @@ use crate::repository::past::origin::BaseOrigin;
 use crate::repository::scope::InputScope;
 use crate::repository::tree::changes::Changes;
 use crate::repository::tree::disk::Disk;
-use crate::repository::tree::git;
+use crate::repository::tree::{Omission, TreeEntry, git};
 
 pub struct Revisions {
     /// The working tree.
@@ -88,6 +88,7 @@ fn require_named_paths(files: &mut Inventory, origin: Option<&BaseOrigin>) -> Re
 fn is_about_deleted_path(error: &CommandError, origin: Option<&BaseOrigin>) -> bool {
     let CommandError::Missing(path) = error else { return false };
     let Some(before) = origin.and_then(BaseOrigin::files_before) else { return false };
-    // If the base cannot list the path either, the error stands.
-    before.list(path).is_ok_and(|entries| entries.values().any(|entry| entry.omission.is_none()))
+    // If the base cannot list the path either, the error stands. A submodule that is not checked out has its own.
+    let is_known = |entry: &TreeEntry| entry.omission.is_none_or(|why| why == Omission::Submodule);
+    before.list(path).is_ok_and(|entries| entries.values().any(is_known))
 }

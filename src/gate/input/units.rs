@@ -23,6 +23,7 @@ use crate::repository::renderers::definition::Environment;
 use crate::repository::resources::context::{Group, related_resources};
 use crate::repository::resources::place::Place;
 use crate::repository::resources::resource::Resource;
+use crate::repository::tree::unread;
 
 /// The digest of a file whose content could not be read.
 const NO_DIGEST: u64 = 0;
@@ -231,7 +232,10 @@ impl UnitBuilder<'_> {
         // A file that was already unreadable, with the same content, does not fail this change.
         if let Some(before) = base.as_ref().and_then(Base::inventory_before_change) {
             head.excuse_failures(|path, file| {
-                before.has_failed(path) && before.files[path].digest == file.digest && file.digest != NO_DIGEST
+                let is_same =
+                    file.digest != NO_DIGEST && before.has_failed(path) && before.files[path].digest == file.digest;
+                // Whether the change needs a file that git has not delivered is decided with the verdicts.
+                is_same || (self.options.against_git.is_some() && unread::has_file(path))
             });
         }
         let mut head = head.require_complete()?;

@@ -29,7 +29,7 @@ use crate::repository::paths;
 use crate::repository::project::Project;
 use crate::repository::resources::resource::{Resource, ResourceId, Usage};
 use crate::repository::scope::InputScope;
-use crate::repository::tree::git;
+use crate::repository::tree::{git, unread};
 
 /// Prepares git for a plan with `releases`: completes a shallow clone before the base is read. Returns other options for
 /// reading the input if HEAD is a release that lacks the base, because `apply` would not merge the two.
@@ -37,13 +37,14 @@ pub fn options_of_promotion(options: &Options) -> Option<Options> {
     let base = options.against_git.as_ref()?;
     let top = git::repository_root(&paths::absolute(options.paths.first()?)).ok()?;
     let patterns = LazyCell::new(|| tags::patterns_for(options));
-    let has_diverged = || git::run(&top, &["merge-base", "--is-ancestor", "--end-of-options", base, "HEAD"]).is_err();
-    if !(git::is_shallow(&top) || has_diverged()) || patterns.is_empty() {
+    let has_diverged = || !git::affirms(&top, &["merge-base", "--is-ancestor", "--end-of-options", base, "HEAD"]);
+    // The base may only arrive with the tags.
+    if !(git::is_shallow(&top) || unread::may_fail(has_diverged)) || patterns.is_empty() {
         return None;
     }
     let tags = Tags::fetch(&top, &patterns);
     let head = git::resolve_revision(&top, "HEAD").ok()??;
-    let fork = git::run(&top, &["merge-base", "--end-of-options", base, "HEAD"]).ok()?;
+    let fork = git::ask(&top, &["merge-base", "--end-of-options", base, "HEAD"]).ok()??;
     (has_diverged() && tags.has_release_at(&head, &patterns))
         .then(|| Options { against_git: Some(fork), ..options.clone() })
 }
@@ -140,7 +141,8 @@ fn plan_pipeline(
     let permissions = Permissions { global: true, ..Permissions::default() };
     let request =
         Request { permissions, ref_check: None, is_before_merge, review, unit, selection, named_paths, earlier, tags };
-    block_on(request.plan()).map(Some)
+    // The plan requires its own reads, and must leave those of the verdicts on record.
+    unread::may_fail(|| block_on(request.plan())).map(Some)
 }
 
 fn is_before_merge(unit: &ReviewUnit) -> bool {

@@ -14,6 +14,7 @@ use super::selection::Selection;
 use super::{Plan, Steps, global, levels, old_levels, remedies, stepwise, unnamed};
 use crate::gate::history::applied::EarlierRuns;
 use crate::gate::history::tags::Tags;
+use crate::gate::input::needed;
 use crate::gate::input::units::ReviewUnit;
 use crate::gate::remote::RegistryConnection;
 use crate::gate::verdict::change::Action;
@@ -61,6 +62,9 @@ impl Request<'_> {
         let Request { permissions, selection, earlier, .. } = *self;
         let head = &self.unit.head;
         let catalog = &selection.catalog;
+        if let Some(named_paths) = self.named_paths {
+            earlier.require_whole_input(named_paths)?;
+        }
         let mut remote = self.review.connect_for(head).await?;
         let resets = self.plan_resets(&mut remote).await?;
 
@@ -137,8 +141,20 @@ impl Request<'_> {
             }
         }
         let refusals = refusals_of(&run);
+        self.require_read()?;
         let steps = Steps { remote, resets, levels, releases, manifests, planned };
         Ok(Plan { refusals, warnings, result, checked, notes, steps })
+    }
+
+    /// Fails if git has not delivered something on which the writes may depend.
+    pub fn require_read(&self) -> Result<(), CommandError> {
+        let options = self.review.options;
+        // A directory may stand in for git, and a disposable registry needs no history.
+        let needs_git = self.tags.is_some() || options.against.is_none();
+        if !needs_git || (self.permissions.is_disposable && self.earlier.git_history().is_none()) {
+            return Ok(());
+        }
+        needed::require_read(&self.review.input.projects, &options.paths, None)
     }
 
     async fn plan_resets(&self, remote: &mut RegistryConnection) -> Result<Resets, CommandError> {

@@ -20,7 +20,7 @@ use crate::repository::paths;
 use crate::repository::project::FILE_NAME;
 use crate::repository::resources::catalog::Snapshot;
 use crate::repository::resources::resource::ResourceId;
-use crate::repository::tree::git;
+use crate::repository::tree::{git, unread};
 
 /// The length of git's shortest usual abbreviation.
 const MIN_HASH_LENGTH: usize = 7;
@@ -67,8 +67,13 @@ pub fn prepare(
         }
     }
     let changed: Vec<_> = indexes.iter().map(|index| (&head.schemas[*index], &pasts[*index])).collect();
-    // Without a readable history, the comparison with the base stands.
-    let found = suspects::find(&history, &changed, &breaks).unwrap_or_default();
+    // Unless a commit is acknowledged, the search only adds hints to the comparison with the base.
+    let has_acknowledgement = |(placed, _): &(&PlacedSchema, _)| {
+        let mut entries = head.inventory.project_of(&placed.resource).acknowledgements_of(&placed.subject);
+        entries.any(|entry| rejected_commit(&entry).is_some())
+    };
+    let find = || suspects::find(&history, &changed, &breaks).unwrap_or_default();
+    let found = if changed.iter().any(has_acknowledgement) { find() } else { unread::may_fail(find) };
 
     let mut notes = Vec::new();
     for (index, suspects) in indexes.into_iter().zip(found) {

@@ -63,7 +63,8 @@ impl<'a> SourceTracer<'a> {
                 continue;
             }
             let Some(entry) = files.tree.file(path) else { continue };
-            let classified = reader.read_and_classify(files.tree, path, &entry, Hint::default());
+            let classified =
+                reader.read_and_classify(files.tree, path, &entry, Hint::default(), /* is_included */ true);
             if let FileContent::Resources { all, .. } = &classified.content {
                 for written in all.iter() {
                     manifests.entry(written.key.name.clone()).or_default().push(written.clone());

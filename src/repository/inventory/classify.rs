@@ -8,6 +8,7 @@ use serde_json::Value;
 use crate::api::SchemaType;
 use crate::repository::error::CommandError;
 use crate::repository::formats::document::{self, API_GROUP_PREFIX};
+use crate::repository::formats::file_names::is_schema_name;
 use crate::repository::formats::outline::OriginalText;
 use crate::repository::formats::plain::SchemaBody;
 use crate::repository::formats::shape;
@@ -189,6 +190,11 @@ fn as_plain_schema(path: &Path, name: &str, text: &str, hint: Hint) -> Option<Fi
         None => return None,
     };
     Some(schema_content(schema_type, text))
+}
+
+/// Whether a file is to be checked, whatever it holds.
+pub fn is_input_by_name(path: &Path, hint: Hint) -> bool {
+    hint.is_named || hint.schema_type.is_some() || is_schema_name(path) || is_json_schema_path(path, hint)
 }
 
 fn is_json_schema_path(path: &Path, hint: Hint) -> bool {

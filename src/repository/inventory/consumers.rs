@@ -99,7 +99,7 @@ impl InventoryBuilder<'_> {
         let found =
             self.tree.file(path).ok_or_else(|| error("no such file; correct its entry under consumers".into()))?;
         let hint = Hint { is_named: true, schema_type: entry.schema_type };
-        let read = self.reader.read_and_classify(self.tree, path, &found, hint);
+        let read = self.reader.read_and_classify(self.tree, path, &found, hint, /* is_included */ true);
         if !self.found.contains_key(path) {
             let file = File { name: name.clone(), digest: read.digest, state: FileState::Used };
             self.result.files.insert(path.clone(), file);
@@ -123,7 +123,13 @@ impl InventoryBuilder<'_> {
         let mut files = Vec::new();
         for (path, entry) in self.tree.list(directory)? {
             if entry.omission.is_none() && is_candidate(&path) {
-                let read = self.reader.read_and_classify(self.tree, &path, &entry, Hint::default());
+                let read = self.reader.read_and_classify(
+                    self.tree,
+                    &path,
+                    &entry,
+                    Hint::default(),
+                    /* is_included */ true,
+                );
                 if let FileContent::Schema(body) = &read.content {
                     files.push(plain_file(&path, body.clone()));
                 }

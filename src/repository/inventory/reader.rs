@@ -21,10 +21,12 @@ use crate::repository::formats::source::InputError;
 use crate::repository::paths;
 use crate::repository::project::names_a_subject;
 use crate::repository::tree::changes::Changes;
-use crate::repository::tree::{MAX_MIB, Tree, TreeEntry, TreeListing};
+use crate::repository::tree::{MAX_MIB, Tree, TreeEntry, TreeListing, unread};
 
 /// The size limit for caching by content hash. Larger files are mostly data, which is quicker to classify than to hash.
 const MAX_HASHED_BYTES: usize = 256 * 1024;
+
+const FILTERED: &str = "a git filter such as LFS stores it; name it to check it";
 
 pub struct ClassifiedFile {
     pub content: FileContent,
@@ -105,13 +107,36 @@ impl FileClassifier {
         path: &Path,
         entry: &TreeEntry,
         hint: Hint,
+        is_included: bool,
     ) -> Rc<ClassifiedFile> {
-        let read = || read_file(tree, path, entry, hint, &mut self.by_content);
-        let classified = match &entry.id {
-            Some(id) => self.by_id.entry(CacheKey::new(id.clone(), path, hint)).or_insert_with(read),
-            None => self.by_location.entry(CacheKey::new(entry.real.clone(), path, hint)).or_insert_with(read),
-        };
-        Rc::clone(classified)
+        let on_disk = CacheKey::new(entry.real.clone(), path, hint);
+        let in_commit = entry.id.clone().map(|id| CacheKey::new(id, path, hint));
+        let known = in_commit.as_ref().map_or_else(|| self.by_location.get(&on_disk), |key| self.by_id.get(key));
+        if let Some(known) = known {
+            return known.clone();
+        }
+
+        // One byte more than the limit shows that a file is too large.
+        let mut bytes = tree.read(entry, (MAX_MIB << 20) + 1);
+        if bytes.as_ref().is_ok_and(|stored| tree.is_filtered(entry, stored)) {
+            // Most such files are data, which may be large and remote.
+            let is_used =
+                self.by_location.get(&on_disk).is_some_and(|own| !matches!(own.content, FileContent::Other(_)));
+            if !(is_included || is_used || classify::is_input_by_name(path, hint)) {
+                return Rc::new(ClassifiedFile { content: FileContent::Other(FILTERED.into()), digest: 0 });
+            }
+            bytes = tree.read_filtered(entry);
+        }
+        // Each read has to record that git has failed.
+        let is_final = !bytes.as_ref().is_err_and(unread::is_recorded);
+        let classified = classify_bytes(tree.name(path), path, bytes, hint, &mut self.by_content);
+        if is_final {
+            match in_commit {
+                Some(key) => self.by_id.insert(key, classified.clone()),
+                None => self.by_location.insert(on_disk, classified.clone()),
+            };
+        }
+        classified
     }
 
     /// The files on disk that have only this operator's resources, each with the number of those.
@@ -133,7 +158,10 @@ impl FileClassifier {
         }
         let own_digest = known.digest;
         let (other_tree, other_entry) = other;
-        Some(self.read_and_classify(other_tree, path, other_entry, Hint::default()).digest != own_digest)
+        Some(
+            self.read_and_classify(other_tree, path, other_entry, Hint::default(), /* is_included */ false).digest
+                != own_digest,
+        )
     }
 
     /// Caches the unrelated files on disk for `commit` too, if they are unchanged, so that they are not read again.
@@ -162,17 +190,15 @@ impl FileClassifier {
     }
 }
 
-/// Reads a file, and classifies it unless `by_content` has the result.
-fn read_file(
-    tree: &dyn Tree,
+/// Classifies a file unless `by_content` has the result.
+fn classify_bytes(
+    name: String,
     path: &Path,
-    entry: &TreeEntry,
+    bytes: std::io::Result<Vec<u8>>,
     hint: Hint,
     by_content: &mut HashMap<ContentKey, Rc<ClassifiedFile>>,
 ) -> Rc<ClassifiedFile> {
-    let name = tree.name(path);
-    // One byte more than the limit shows that a file is too large.
-    let bytes = match tree.read(entry, (MAX_MIB << 20) + 1) {
+    let bytes = match bytes {
         Ok(bytes) => bytes,
         Err(error) => {
             let content = FileContent::Invalid(InputError::Unreadable { file: name, error }.to_string());

@@ -87,10 +87,10 @@ impl InventoryBuilder<'_> {
 
     /// Classifies a file, and takes a `.json` file that looks like other data for a JSON Schema.
     fn read_as_schema(&mut self, path: &Path, entry: &TreeEntry) -> Rc<ClassifiedFile> {
-        let read = self.reader.read_and_classify(self.tree, path, entry, Hint::default());
+        let read = self.reader.read_and_classify(self.tree, path, entry, Hint::default(), /* is_included */ true);
         if matches!(read.content, FileContent::Other(_)) && extension(path) == "json" {
             let hint = Hint { is_named: false, schema_type: Some(SchemaType::Json) };
-            return self.reader.read_and_classify(self.tree, path, entry, hint);
+            return self.reader.read_and_classify(self.tree, path, entry, hint, /* is_included */ true);
         }
         read
     }

@@ -121,7 +121,8 @@ impl InventoryBuilder<'_> {
             return;
         }
 
-        let read = self.reader.read_and_classify(self.tree, path, entry, hint);
+        let is_included = project.include_directory_of(path).is_some() && !project.excludes(path, pattern_root);
+        let read = self.reader.read_and_classify(self.tree, path, entry, hint, is_included);
         let content = &read.content;
         if input_root.is_none() && !matches!(content, FileContent::Resources { is_generated: true, .. }) {
             return;
@@ -212,7 +213,13 @@ impl InventoryBuilder<'_> {
                 let Some(found) = self.found.get_mut(&target) else { continue };
                 if matches!(found.read.content, FileContent::Other(_)) {
                     let hint = Hint { is_named: false, schema_type: Some(SchemaType::Json) };
-                    found.read = self.reader.read_and_classify(self.tree, &target, &found.entry, hint);
+                    found.read = self.reader.read_and_classify(
+                        self.tree,
+                        &target,
+                        &found.entry,
+                        hint,
+                        /* is_included */ true,
+                    );
                     if matches!(found.read.content, FileContent::Schema(_)) {
                         pending.push(target.clone());
                     }

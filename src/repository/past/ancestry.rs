@@ -73,13 +73,13 @@ impl Ancestry {
 
     /// The first parent of HEAD. None for the first commit, or if a shallow clone lacks it.
     pub fn parent(&self) -> Option<String> {
-        git::run(&self.top, &["rev-parse", "--verify", "--quiet", "HEAD^"]).ok()
+        git::ask(&self.top, &["rev-parse", "--verify", "--quiet", "HEAD^"]).ok()?
     }
 
     /// The newest commit that HEAD has in common with a revision.
     pub fn merge_base(&self, revision: &str) -> Result<String, CommandError> {
         let hash = git::resolve_revision(&self.top, revision)?.unwrap_or_default();
-        git::run(&self.top, &["merge-base", "HEAD", &hash]).map_err(|_| {
+        git::ask(&self.top, &["merge-base", "HEAD", &hash])?.ok_or_else(|| {
             CommandError::Git(format!(
                 "HEAD has no commit in common with {revision:?}; check its name, or fetch the history"
             ))
@@ -163,8 +163,10 @@ impl Ancestry {
         let limit = format!("--max-count={MAX_COMMITS_AROUND}");
         let later = format!("{applied}..HEAD");
         let words = "-GNONE|BACKWARD|FORWARD|FULL|READONLY";
-        let later =
-            git::run(&self.top, &["log", "--first-parent", "--format=%H", "--no-patch", &limit, words, &later])?;
+        let later = git::run(
+            &self.top,
+            &["log", "--first-parent", "--format=%H", "--no-patch", "--no-textconv", &limit, words, &later],
+        )?;
         let mut revisions = later.lines().map(|hash| self.revision(hash)).collect::<Result<Vec<_>, _>>()?;
         if is_unreadable(revision) {
             for hash in git::run(&self.top, &["rev-list", "--first-parent", "--skip=1", &limit, applied])?.lines() {
@@ -188,8 +190,15 @@ impl Ancestry {
             weaker.map(|level| if level == Level::None { "(NONE|LENIENT)".to_owned() } else { level.to_string() })
         {
             let pattern = format!("-Gompatibility.*{level}([^_]|$)");
-            let mut arguments =
-                vec!["log", "--no-walk=unsorted", "--first-parent", "--format=%H", "--no-patch", &pattern];
+            let mut arguments = vec![
+                "log",
+                "--no-walk=unsorted",
+                "--first-parent",
+                "--format=%H",
+                "--no-patch",
+                "--no-textconv",
+                &pattern,
+            ];
             arguments.extend(recent.lines().chain(["--", "*.yaml", "*.yml"]));
             hashes.extend(git::run(&self.top, &arguments)?.lines().take(MAX_COMMITS_AROUND).map(str::to_owned));
         }

@@ -146,6 +146,12 @@ impl Base {
         Inventory::load(&tree, &mut FileClassifier::default(), &self.loader.scope).map(Some)
     }
 
+    /// The repository and the commit that the change starts from, if the base is in git.
+    pub fn start_commit(&self) -> Option<(&Path, &str)> {
+        let BaseOrigin::Git(branch) = &self.origin else { return None };
+        Some((&branch.tip.top, branch.start.as_deref()?))
+    }
+
     /// Whether the working tree undoes the base's last change of this file.
     pub fn is_reverted(&self, file: &Path) -> bool {
         let BaseOrigin::Git(Branch { tip, hash: Some(hash), .. }) = &self.origin else { return false };

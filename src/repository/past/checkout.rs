@@ -5,10 +5,11 @@ use std::path::{Path, PathBuf};
 
 use crate::repository::error::CommandError;
 use crate::repository::formats::document::{self, API_GROUP_PREFIX};
-use crate::repository::inventory::Inventory;
 use crate::repository::paths;
+use crate::repository::scope::Projects;
 use crate::repository::tree::commit::{Commit, SUBMODULE_MODE};
-use crate::repository::tree::{MAX_MIB, Omission, Tree, git};
+use crate::repository::tree::unread::{Cause, Unread};
+use crate::repository::tree::{MAX_MIB, Tree, git};
 
 /// The paths in git's index.
 pub struct GitIndex {
@@ -36,32 +37,41 @@ impl GitIndex {
         Ok(index)
     }
 
-    /// Records the submodules that are not checked out, and so look empty. Fails if one of them has changed its commit.
-    pub fn report_missing_submodules(
+    /// Records the submodules that are not checked out, and so look empty. With `include`, only one that overlaps it is
+    /// needed, and otherwise one that has changed since `base`. Fails for a needed one that has changed.
+    pub fn missing_submodules(
         &self,
-        base: &Commit,
+        base: Option<&Commit>,
         named: &[PathBuf],
-        head: &mut Inventory,
-    ) -> Result<(), CommandError> {
-        let projects = head.projects.clone();
-        let roots: Vec<_> = named.iter().chain(projects.active.iter().flat_map(|project| &project.include)).collect();
+        projects: &Projects,
+    ) -> Result<Vec<&Path>, CommandError> {
+        let includes: Vec<_> = projects.active.iter().flat_map(|project| &project.include).collect();
+        let mut missing = Vec::new();
         for (path, id) in self.submodules.iter().filter(|(path, _)| !path.join(".git").exists()) {
-            let Some(root) = roots.iter().find(|root| paths::one_contains_the_other(path, root)) else { continue };
-            if base.submodules.get(path) != Some(id) && !projects.nearest_project(path).excludes(path, root) {
-                let why = "this submodule changed, but is not checked out; run git submodule update --init, or list it under exclude in registrar.yaml";
-                return Err(CommandError::for_file(paths::display(path), why));
+            let overlaps = |root: &&PathBuf| paths::one_contains_the_other(path, root);
+            let included = includes.iter().copied().find(overlaps);
+            let Some(root) = included.or(named.iter().find(overlaps)) else { continue };
+            missing.push(path.as_path());
+            let is_changed = base.is_some_and(|base| base.submodules.get(path) != Some(id));
+            let is_needed = included.is_some() || (includes.is_empty() && is_changed);
+            if is_needed && !projects.nearest_project(path).excludes(path, root) {
+                let unread = Unread::of_file(path, Cause::Submodule);
+                if is_changed {
+                    return Err(unread.error());
+                }
+                unread.record();
             }
-            head.record_omission(path, Omission::Submodule);
         }
-        Ok(())
+        Ok(missing)
     }
 }
 
 /// Whether a commit has sources of resources that only another tool can read, or kustomize settings that change subjects.
 pub fn has_templates(commit: &Commit, hash: &str) -> bool {
     let pattern = format!("{API_GROUP_PREFIX}|^name(Prefix|Suffix):|spec[./]subject");
-    // Git grep also fails if nothing matches.
-    let Ok(output) = git::run(&commit.top, &["grep", "-z", "-l", "-I", "-E", &pattern, hash]) else { return false };
+    let Ok(Some(output)) = git::ask(&commit.top, &["grep", "-z", "-l", "-I", "-E", &pattern, hash]) else {
+        return false;
+    };
     let mut matches = output.split('\0').filter_map(|line| line.split_once(':'));
     matches.any(|(_hash, name)| is_template(commit, &commit.top.join(name)))
 }

@@ -108,7 +108,7 @@ fn merge_field(key: &str, ours: &Value, original: &Value, theirs: &Value) -> Val
     }
     match (ours, original, theirs) {
         (Value::String(ours), Value::String(original), Value::String(theirs)) => {
-            git::merge_text(ours, original, theirs).unwrap_or_else(|| ours.clone()).into()
+            git::merge_text(ours, original, theirs).unwrap_or_else(|_| ours.clone()).into()
         }
         (Value::Array(ours), _, Value::Array(theirs)) if key == "references" => {
             let added = theirs.iter().filter(|reference| ours.iter().all(|known| known["name"] != reference["name"]));

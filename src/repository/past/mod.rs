@@ -3,7 +3,7 @@
 mod absence;
 pub mod ancestry;
 pub mod base;
-mod checkout;
+pub mod checkout;
 mod dangling;
 pub mod history;
 pub mod levels;

@@ -14,7 +14,7 @@ use crate::repository::paths;
 use crate::repository::renderers::kustomization;
 use crate::repository::tree::commit::Commit;
 use crate::repository::tree::disk::Disk;
-use crate::repository::tree::{Tree, git};
+use crate::repository::tree::{Omission, Tree, git};
 
 /// How many earlier states of an environment are tried if the base cannot be rendered.
 const MAX_EARLIER_STATES: usize = 10;
@@ -85,8 +85,12 @@ impl BaseOrigin {
         let hash = git::resolve_revision(&top, revision)?;
 
         // A shallow clone may lack the merge base. Then every difference from the revision counts as a change.
-        let merge_base = |hash: &String| git::run(&top, &["merge-base", "HEAD", hash]).ok().filter(|fork| fork != hash);
-        let fork_hash = hash.as_ref().and_then(merge_base);
+        let fork_hash = match hash.as_ref().zip(git::resolve_revision(&top, "HEAD")?) {
+            Some((hash, head)) if *hash != head => {
+                git::ask(&top, &["merge-base", &head, hash])?.filter(|fork| fork != hash)
+            }
+            _ => None,
+        };
         let fork = fork_hash.as_ref().map(|fork| Commit::open(&top, Some(fork))).transpose()?;
         let start = fork_hash.or(hash.clone());
 
@@ -130,7 +134,10 @@ impl BaseOrigin {
 
     pub fn report_missing_submodules(&self, checked: &[PathBuf], head: &mut Inventory) -> Result<(), CommandError> {
         let BaseOrigin::Git(Branch { tip, fork, index, .. }) = self else { return Ok(()) };
-        index.report_missing_submodules(fork.as_ref().unwrap_or(tip), checked, head)
+        for path in index.missing_submodules(Some(fork.as_ref().unwrap_or(tip)), checked, &head.projects.clone())? {
+            head.record_omission(path, Omission::Submodule);
+        }
+        Ok(())
     }
 }
 

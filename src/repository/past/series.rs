@@ -11,13 +11,13 @@ use super::lineage::input_files;
 use super::loader::Loader;
 use super::revision::{PlacedSchema, Revision, RevisionPair};
 use crate::repository::error::CommandError;
-use crate::repository::inventory::FileState;
+use crate::repository::inventory::{FileState, Inventory};
 use crate::repository::paths;
 use crate::repository::project::FILE_NAME;
-use crate::repository::tree::Tree;
 use crate::repository::tree::commit::Commit;
 use crate::repository::tree::disk::Disk;
 use crate::repository::tree::git::{ChangedPath, Log};
+use crate::repository::tree::{Omission, Tree};
 
 /// Visits the given commits in their order.
 pub struct CommitSeries<'a> {
@@ -148,12 +148,24 @@ fn manifests_of(revision: &Revision) -> impl Iterator<Item = &PathBuf> {
     declared.map(|resource| &resource.source.path)
 }
 
+/// The submodules that overlap `include`, and whose commit is not available.
+pub fn missing_submodules(revision: &Revision) -> impl Iterator<Item = &PathBuf> {
+    let Inventory { files, projects, .. } = &revision.inventory;
+    let is_included = |path: &&PathBuf| {
+        let mut includes = projects.active.iter().flat_map(|project| &project.include);
+        includes.any(|root| path.starts_with(root) && !projects.nearest_project(path).excludes(path, root))
+    };
+    let missing = files.iter().filter(|(_, file)| file.state == FileState::Omitted(Omission::Submodule));
+    missing.map(|(path, _)| path).filter(is_included)
+}
+
 /// Names the parts of a revision that may hold a Schema, and cannot be read. An environment has no path.
 pub fn unreadable_parts(revision: &Revision) -> Vec<(Option<PathBuf>, String)> {
     let inventory = &revision.inventory;
     let is_invalid = |state: &FileState| matches!(state, FileState::Invalid { is_declared: true, .. });
     let files = inventory.files.iter().filter(|(path, file)| inventory.has_failed(path) || is_invalid(&file.state));
-    let paths = files.map(|(path, _)| path).chain(inventory.projects.unreadable.keys());
+    let paths =
+        files.map(|(path, _)| path).chain(inventory.projects.unreadable.keys()).chain(missing_submodules(revision));
     let gaps = inventory.gaps.iter().map(|why| (None, why.clone()));
     paths.map(|path| (Some(path.clone()), paths::display(path))).chain(gaps).collect()
 }

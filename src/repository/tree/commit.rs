@@ -6,7 +6,9 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
+use super::git::filters::{self, Filters};
 use super::git::{self, BlobReader, ChangedPath};
+use super::unread::{self, Cause, Unread};
 use super::{Omission, Tree, TreeEntry, TreeListing};
 use crate::repository::error::CommandError;
 use crate::repository::formats::source::InputError;
@@ -35,13 +37,14 @@ pub struct Commit {
     pub submodules: BTreeMap<PathBuf, String>,
     /// The object readers of the repository and its submodules.
     readers: Rc<RefCell<HashMap<PathBuf, BlobReader>>>,
+    filters: Rc<RefCell<HashMap<PathBuf, Filters>>>,
 }
 
 impl Commit {
     /// Opens a commit. Without a hash, the result has no files.
     pub fn open(top: &Path, hash: Option<&str>) -> Result<Commit, CommandError> {
-        let mut commit =
-            Commit { top: top.to_owned(), nodes: BTreeMap::new(), submodules: BTreeMap::new(), readers: Rc::default() };
+        let (nodes, submodules, readers, filters) = Default::default();
+        let mut commit = Commit { top: top.to_owned(), nodes, submodules, readers, filters };
         if let Some(hash) = hash {
             commit.add_repository(top, hash)?;
         }
@@ -56,7 +59,8 @@ impl Commit {
     /// Like [`with_only`](Self::with_only), for a few files of a large commit.
     pub fn copy_of<'a>(&self, files: impl Iterator<Item = &'a PathBuf>) -> Commit {
         let nodes = files.filter_map(|path| Some((path.clone(), self.nodes.get(path)?.clone()))).collect();
-        Commit { top: self.top.clone(), nodes, submodules: self.submodules.clone(), readers: self.readers.clone() }
+        let (readers, filters) = (self.readers.clone(), self.filters.clone());
+        Commit { top: self.top.clone(), nodes, submodules: self.submodules.clone(), readers, filters }
     }
 
     fn add_repository(&mut self, top: &Path, hash: &str) -> Result<(), CommandError> {
@@ -75,7 +79,12 @@ impl Commit {
             self.nodes.insert(path, if mode == LINK_MODE { Node::Link(id.into()) } else { Node::File(id.into()) });
             return;
         }
-        if !path.join(".git").exists() || self.add_repository(&path, id).is_err() {
+        // A shallow submodule lacks its earlier commits. Any other failure has to stay on record.
+        let has_commit = || git::affirms(&path, &["rev-parse", "--verify", "--quiet", &format!("{id}^{{commit}}")]);
+        let is_read = path.join(".git").exists()
+            && (unread::may_fail(|| self.add_repository(&path, id)).is_ok()
+                || (has_commit() && self.add_repository(&path, id).is_ok()));
+        if !is_read {
             self.nodes.insert(path.clone(), Node::Unavailable);
         }
         self.submodules.insert(path, id.to_owned());
@@ -97,7 +106,8 @@ impl Commit {
     }
 
     fn read_blob(&self, path: &Path, id: &str, limit: u64) -> io::Result<Vec<u8>> {
-        self.with_blob_reader(self.repository_of(path), |blobs| blobs.read(id, limit))?
+        let bytes = self.with_blob_reader(self.repository_of(path), |blobs| blobs.read(id, limit));
+        bytes.flatten().map_err(|_| Unread::of_file(path, Cause::Blob).record())
     }
 
     /// The top of the submodule that holds a path, or else of this repository.
@@ -206,6 +216,16 @@ impl Tree for Commit {
 
     fn read(&self, entry: &TreeEntry, limit: u64) -> io::Result<Vec<u8>> {
         self.read_blob(&entry.real, entry.id.as_deref().unwrap_or_default(), limit)
+    }
+
+    fn is_filtered(&self, entry: &TreeEntry, stored: &[u8]) -> bool {
+        let top = self.repository_of(&entry.real);
+        filters::is_pointer(stored)
+            || self.filters.borrow_mut().entry(top.to_owned()).or_default().apply_to(top, &entry.real)
+    }
+
+    fn read_filtered(&self, entry: &TreeEntry) -> io::Result<Vec<u8>> {
+        filters::filtered_text(self.repository_of(&entry.real), &entry.real, entry.id.as_deref())
     }
 
     fn walk_files(&self, directory: &Path) -> Vec<PathBuf> {

@@ -5,6 +5,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use super::commit::Commit;
+use super::git::filters;
 use super::{Omission, Tree, TreeEntry, TreeListing, git, sparse};
 use crate::repository::error::CommandError;
 use crate::repository::formats::file_names::is_candidate;
@@ -240,12 +241,36 @@ impl Tree for Disk {
         }
     }
 
+    fn is_filtered(&self, entry: &TreeEntry, stored: &[u8]) -> bool {
+        match &self.absent {
+            Some(absent) if entry.id.is_some() => absent.is_filtered(entry, stored),
+            _ => filters::is_pointer(stored),
+        }
+    }
+
+    fn read_filtered(&self, entry: &TreeEntry) -> io::Result<Vec<u8>> {
+        match &self.absent {
+            Some(absent) if entry.id.is_some() => absent.read_filtered(entry),
+            // A CI job often checks out only the pointers.
+            _ => filters::filtered_text(
+                Disk::WHOLE.top_of(&entry.real).unwrap_or(paths::parent(&entry.real)),
+                &entry.real,
+                None,
+            ),
+        }
+    }
+
     fn text(&self, path: &Path, mib: u64) -> Option<Result<String, InputError>> {
         let Some(actual) = self.path_on_disk(path).filter(|actual| actual.is_file()) else {
             return self.absent.as_ref()?.text(path, mib);
         };
-        let bytes = read_bytes(&actual, (mib << 20) + 1)
-            .map_err(|error| InputError::Unreadable { file: self.name(path), error });
+        let bytes = match read_bytes(&actual, (mib << 20) + 1) {
+            Ok(stored) if filters::is_pointer(&stored) && super::is_always_input(path) => {
+                self.read_filtered(&file_entry(&actual))
+            }
+            other => other,
+        };
+        let bytes = bytes.map_err(|error| InputError::Unreadable { file: self.name(path), error });
         Some(bytes.and_then(|bytes| decode_text(self.name(path), &bytes, mib)))
     }
 

@@ -14,7 +14,7 @@ pub struct MergedTree<'a> {
 }
 
 impl<'a> MergedTree<'a> {
-    /// `changed` are the files that may differ between `fork` and `tip`. In a conflict, the branch wins.
+    /// `changed` are the files that may differ between `fork` and `tip`. Only lines that conflict are the branch's.
     pub fn new<'p>(
         branch: &'a dyn Tree,
         fork: &dyn Tree,
@@ -28,8 +28,8 @@ impl<'a> MergedTree<'a> {
                 _ if original == theirs || ours == theirs => continue,
                 _ if ours == original => theirs,
                 (Some(ours), Some(original), Some(theirs)) => match git::merge_text(ours, original, theirs) {
-                    Some(merged) => Some(merged),
-                    None => continue,
+                    Ok(merged) => Some(merged),
+                    Err(_) => continue,
                 },
                 _ => continue,
             };
@@ -72,6 +72,10 @@ impl Tree for MergedTree<'_> {
             Some(Some(text)) => Ok(text.bytes().take(usize::try_from(limit).unwrap_or(usize::MAX)).collect()),
             _ => self.branch.read(entry, limit),
         }
+    }
+
+    fn read_filtered(&self, entry: &TreeEntry) -> io::Result<Vec<u8>> {
+        self.branch.read_filtered(entry)
     }
 
     fn name(&self, path: &Path) -> String {

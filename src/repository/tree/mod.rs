@@ -6,11 +6,13 @@ pub mod disk;
 pub mod git;
 pub mod merged;
 mod sparse;
+pub mod unread;
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
+use super::formats::file_names::{PROJECT_FILE, is_schema_name};
 use super::formats::source::{InputError, decode_text};
 
 /// The size limit of a file with resources, or of standard input, in MiB.
@@ -25,6 +27,11 @@ fn check_link_limit(followed: usize, directory: &Path) -> Result<(), InputError>
         return Err(InputError::TooManyLinks { directory, limit: MAX_FOLLOWED_LINKS });
     }
     Ok(())
+}
+
+/// Whether a file is read through its git filter, whoever asks for it.
+fn is_always_input(path: &Path) -> bool {
+    is_schema_name(path) || super::paths::file_name(path) == PROJECT_FILE
 }
 
 /// Entries by absolute path. A path may lead through symbolic links.
@@ -75,8 +82,16 @@ pub trait Tree {
         self.file(path).is_some()
     }
 
-    /// Reads at most `limit` bytes of a file.
+    /// Reads at most `limit` bytes of a file, as they are stored.
     fn read(&self, entry: &TreeEntry, limit: u64) -> std::io::Result<Vec<u8>>;
+
+    /// Whether the `stored` bytes only stand for a file's text, as under LFS.
+    fn is_filtered(&self, _entry: &TreeEntry, stored: &[u8]) -> bool {
+        git::filters::is_pointer(stored)
+    }
+
+    /// The text of such a file. That may need a download.
+    fn read_filtered(&self, entry: &TreeEntry) -> std::io::Result<Vec<u8>>;
 
     /// Announces files that will be read in this order.
     fn read_ahead(&self, _entries: &[&TreeEntry]) {}
@@ -109,7 +124,11 @@ pub trait Tree {
 
     /// Reads a text file of at most `mib` MiB. None if there is no such file.
     fn text(&self, path: &Path, mib: u64) -> Option<Result<String, InputError>> {
-        let bytes = self.read(&self.file(path)?, (mib << 20) + 1);
+        let entry = self.file(path)?;
+        let bytes = match self.read(&entry, (mib << 20) + 1) {
+            Ok(stored) if is_always_input(path) && self.is_filtered(&entry, &stored) => self.read_filtered(&entry),
+            other => other,
+        };
         let bytes = bytes.map_err(|error| InputError::Unreadable { file: self.name(path), error });
         Some(bytes.and_then(|bytes| decode_text(self.name(path), &bytes, mib)))
     }

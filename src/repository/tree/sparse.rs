@@ -9,8 +9,8 @@ use crate::repository::error::CommandError;
 /// Those files of HEAD that git keeps off the disk, in the repository that holds a path. None if there are none.
 pub fn absent_files(path: &Path) -> Result<Option<Commit>, CommandError> {
     let Some(top) = path.ancestors().find(|directory| directory.join(".git").exists()) else { return Ok(None) };
-    // Git fails if the setting is absent.
-    if !git::run(top, &["config", "--bool", "core.sparseCheckout"]).is_ok_and(|value| value == "true") {
+    if !git::ask(top, &["config", "--bool", "core.sparseCheckout"]).is_ok_and(|value| value.as_deref() == Some("true"))
+    {
         return Ok(None);
     }
     let index = git::run(top, &["ls-files", "-t", "-z"])?;

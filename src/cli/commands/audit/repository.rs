@@ -3,6 +3,7 @@
 use super::input::Input;
 use super::report::Audit;
 use crate::gate::input::locations::location_in_text;
+use crate::gate::input::needed;
 use crate::gate::verdict::policies::{as_version, past_of};
 use crate::policy;
 use crate::registry::archive::model::matches_any;
@@ -76,7 +77,10 @@ fn histories(
         None => Err("these files have no git history"),
         Some(ancestry) if ancestry.is_shallow => Err("this shallow clone lacks the earlier versions"),
         Some(ancestry) => {
-            Ok(ancestry.versions(&ancestry.head, &input.revision, schemas, HistoryDepth::Subject, never_enough)?)
+            let versions =
+                ancestry.versions(&ancestry.head, &input.revision, schemas, HistoryDepth::Subject, never_enough)?;
+            needed::require_read(&input.revision.inventory.projects, &input.scope.paths, None)?;
+            Ok(versions)
         }
     })
 }

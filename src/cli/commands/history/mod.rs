@@ -12,6 +12,7 @@ use crate::cli::values;
 use crate::compat::assess::Versions;
 use crate::compat::model::profile::{CONFLUENT_8_3, Profile};
 use crate::gate::history::pasts::SHALLOW_CLONE_ERROR;
+use crate::gate::input::needed;
 use crate::reconcile::history::{self, History};
 use crate::repository::error::CommandError;
 use crate::repository::inventory::Inventory;
@@ -161,6 +162,8 @@ fn from_git(arguments: &HistoryArguments) -> Result<SubjectHistory, CommandError
     if let Some(hash) = &hash {
         GitHistory { hash, commit: &commit, tip: &tip, loader: &loader }.extend(&mut searches, never_enough)?;
     }
+
+    needed::require_read(&now.inventory.projects, &loader.scope.paths, None)?;
 
     let [HistorySearch { versions, .. }] = searches;
     let newest: Vec<_> = versions.iter().take(arguments.last.into()).rev().cloned().collect();

@@ -94,7 +94,7 @@ pub fn schema_files(disk: &Disk, listing: &TreeListing, top: &Path) -> Vec<File>
         if is_linked_directory || !(is_candidate(path) || is_json()) {
             continue;
         }
-        match &reader.read_and_classify(disk, path, entry, Hint::default()).content {
+        match &reader.read_and_classify(disk, path, entry, Hint::default(), /* is_included */ false).content {
             FileContent::Schema(body) => all.push(File { path: path.clone(), body: Some(body.clone()) }),
             FileContent::Idl | FileContent::InvalidSchema(_) => all.push(File { path: path.clone(), body: None }),
             _ => {}

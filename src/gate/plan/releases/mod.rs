@@ -123,6 +123,12 @@ impl ReleasePlanner<'_> {
                 .get_or_insert(format!("only this clone has {tags}; push each such tag, or delete it with git tag -d"));
         }
         self.mark_new_releases(&mut ledger, &timelines, steps, graph)?;
+        // An earlier release that cannot be read is only missing.
+        for (tag, _) in ledger.tags.iter().zip(&ledger.is_new).filter(|(_, is_new)| **is_new) {
+            for unread in ledger.texts.by_commit.get(&tag.hash).into_iter().flat_map(|commit| &commit.unread) {
+                unread.clone().record();
+            }
+        }
 
         // History also says why a new release is missing from a subject that does not change.
         let mut unexplained = subjects_with_late_texts(&ledger);

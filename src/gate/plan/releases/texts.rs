@@ -19,8 +19,9 @@ use crate::repository::error::CommandError;
 use crate::repository::past::ancestry::Ancestry;
 use crate::repository::past::lineage::Version;
 use crate::repository::past::revision::{PlacedSchema, Revision};
-use crate::repository::past::series::{CommitSeries, Difference, unreadable_parts};
+use crate::repository::past::series::{CommitSeries, Difference, missing_submodules, unreadable_parts};
 use crate::repository::resources::catalog::Snapshot;
+use crate::repository::tree::unread::{self, Cause, Unread};
 use crate::schema::Subject;
 
 /// The number of texts that are looked up at once.
@@ -52,6 +53,8 @@ pub struct CommitTexts {
     pub texts: Vec<usize>,
     /// What cannot be read, each with the file of its project. A whole environment has none.
     pub unreadable: Vec<(Option<PathBuf>, String)>,
+    /// Those parts that git has not delivered.
+    pub unread: Vec<Unread>,
 }
 
 #[derive(Default)]
@@ -112,7 +115,8 @@ impl TextReader<'_> {
                 series.advance()?;
             }
             let mut is_complete = false;
-            if let Some(Difference { revision, subjects }) = series.load_difference()? {
+            // The whole commit is loaded instead of a difference that cannot be read.
+            if let Some(Difference { revision, subjects }) = unread::may_fail(|| series.load_difference())? {
                 let mut schemas = self.applied_schemas(&revision, &written);
                 schemas.retain(|placed| subjects.contains(&placed.subject));
                 current.retain(|subject, _| !subjects.contains(subject));
@@ -120,12 +124,17 @@ impl TextReader<'_> {
                 // An invalid text may depend on any file.
                 is_complete = current.values().all(|text| texts.all[*text].found != Found::Invalid);
             }
-            let mut unreadable = Vec::new();
+            let (mut unreadable, mut not_delivered) = (Vec::new(), Vec::new());
             if !is_complete {
-                let revision = series.load_whole()?;
+                let (revision, failures) = unread::apart(|| series.load_whole());
+                let revision = revision?;
                 let mut absent: Vec<_> = written.values().copied().collect();
                 absent.retain(|today| revision.schemas_of_subject(&today.subject).next().is_none());
-                let moved = series.load_moved(&absent, self.working_tree)?;
+                let (moved, further_failures) = unread::apart(|| series.load_moved(&absent, self.working_tree));
+                let moved = moved?;
+                let submodules =
+                    missing_submodules(&revision).map(|path| Unread::of_file(path, Cause::SubmoduleCommit));
+                not_delivered.extend(failures.into_iter().chain(further_failures).chain(submodules));
                 let mut schemas = self.applied_schemas(&revision, &written);
                 schemas.extend(moved.iter().filter(|placed| is_applied(placed)));
                 current = self.add_texts(&schemas, &mut texts).await?;
@@ -135,9 +144,10 @@ impl TextReader<'_> {
                 unreadable
                     .extend(unreadable_parts(&revision).into_iter().map(|(path, name)| (path.map(project_of), name)));
             }
-            texts
-                .by_commit
-                .insert(hash.to_owned(), CommitTexts { texts: current.values().copied().collect(), unreadable });
+            texts.by_commit.insert(
+                hash.to_owned(),
+                CommitTexts { texts: current.values().copied().collect(), unreadable, unread: not_delivered },
+            );
         }
         Ok(texts)
     }

@@ -2,17 +2,18 @@
 
 use std::collections::VecDeque;
 use std::io::{self, BufRead, BufReader, Read, Write};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::{ChildStdin, ChildStdout};
 use std::rc::Rc;
 
-use super::GitProcess;
+use super::{GitProcess, git_command};
 
 /// The most requests that wait for an answer. They fit into a pipe's buffer, so sending them never blocks.
 const MAX_PENDING_REQUESTS: usize = 128;
 
 /// Reads any number of blobs with one process.
 pub struct BlobReader {
+    top: PathBuf,
     input: ChildStdin,
     output: BufReader<ChildStdout>,
     /// The ids that will probably be read next, in that order. Git unpacks them while earlier ones are parsed.
@@ -24,8 +25,15 @@ pub struct BlobReader {
 
 impl BlobReader {
     pub fn open(top: &Path) -> io::Result<BlobReader> {
-        let (_process, input, output) = GitProcess::start(top, &["cat-file", "--batch"])?;
-        Ok(BlobReader { input, output, expected: VecDeque::new(), requested: VecDeque::new(), _process })
+        BlobReader::start(top, /* may_fetch */ true)
+    }
+
+    fn start(top: &Path, may_fetch: bool) -> io::Result<BlobReader> {
+        let mut git = git_command(top);
+        git.args(["cat-file", "--batch"]).envs((!may_fetch).then_some(("GIT_ALLOW_PROTOCOL", "none")));
+        let (_process, input, output) = GitProcess::start(&mut git)?;
+        let (expected, requested) = Default::default();
+        Ok(BlobReader { top: top.to_owned(), input, output, expected, requested, _process })
     }
 
     pub fn set_upcoming_objects(&mut self, ids: VecDeque<Rc<str>>) {
@@ -34,6 +42,18 @@ impl BlobReader {
 
     /// Returns at most `limit` bytes.
     pub fn read(&mut self, id: &str, limit: u64) -> io::Result<Vec<u8>> {
+        let object = match self.request(id, limit) {
+            Ok(object) => object,
+            // Git exits at an object that it cannot fetch, which may be another one. Each further try would wait as long.
+            Err(_) => {
+                *self = BlobReader::start(&self.top, /* may_fetch */ false)?;
+                self.request(id, limit)?
+            }
+        };
+        object.ok_or(io::ErrorKind::NotFound.into())
+    }
+
+    fn request(&mut self, id: &str, limit: u64) -> io::Result<Option<Vec<u8>>> {
         if self.requested.len() < MAX_PENDING_REQUESTS / 2 {
             let batch: Vec<_> = self.expected.drain(..self.expected.len().min(MAX_PENDING_REQUESTS / 2)).collect();
             self.send_requests(batch)?;
@@ -46,7 +66,7 @@ impl BlobReader {
         while self.requested.pop_front().is_some_and(|next| *next != *id) {
             self.read_next_object(0)?;
         }
-        self.read_next_object(limit)?.ok_or(io::ErrorKind::NotFound.into())
+        self.read_next_object(limit)
     }
 
     fn send_requests(&mut self, ids: Vec<Rc<str>>) -> io::Result<()> {
@@ -59,7 +79,9 @@ impl BlobReader {
     fn read_next_object(&mut self, limit: u64) -> io::Result<Option<Vec<u8>>> {
         // The header is `<id> <type> <size>`, or `<id> missing`.
         let mut header = String::new();
-        self.output.read_line(&mut header)?;
+        if self.output.read_line(&mut header)? == 0 {
+            return Err(io::ErrorKind::UnexpectedEof.into());
+        }
         let Some(size) = header.split_whitespace().nth(2).and_then(|size| size.parse::<u64>().ok()) else {
             return Ok(None);
         };

@@ -4,7 +4,7 @@ use std::io::{self, BufRead, BufReader, Split, Write};
 use std::path::{Path, PathBuf};
 use std::process::{ChildStdin, ChildStdout};
 
-use super::{GitProcess, git_error};
+use super::{GitProcess, git_command, git_error, recorded};
 use crate::repository::error::CommandError;
 
 /// A commit, with what it changed against its first parent.
@@ -47,7 +47,7 @@ impl Log {
         let flags =
             ["--raw", "--no-abbrev", "--no-renames", "--ignore-submodules=none", "-z", "--format=%x01%H %as %s"];
         let (process, input, output) =
-            GitProcess::start(top, &[command, &flags, operands].concat()).map_err(git_error)?;
+            GitProcess::start(git_command(top).args([command, &flags, operands].concat())).map_err(git_error)?;
         Ok((Log { top: top.to_owned(), fields: output.split(0).peekable(), process }, input))
     }
 
@@ -56,7 +56,7 @@ impl Log {
         let Some(header) = self.fields.next() else {
             let status = self.process.0.wait().map_err(git_error)?;
             if !status.success() {
-                return Err(CommandError::Git("cannot read the history; run git fsck".into()));
+                return Err(recorded("cannot read the history; in a partial clone, give the job access to the remote; otherwise run git fsck".into()));
             }
             return Ok(None);
         };

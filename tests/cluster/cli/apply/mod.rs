@@ -23,6 +23,7 @@ mod reverts;
 mod rights;
 mod same_plan;
 mod skipped_runs;
+mod unread;
 mod upgrade;
 mod writes;
 

@@ -3,6 +3,7 @@
 mod bases;
 mod basics;
 mod bindings;
+mod checkouts;
 mod consumers;
 mod corrections;
 mod drafts;

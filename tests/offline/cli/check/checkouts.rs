@@ -1,0 +1,138 @@
+//! Partial clones, filters, submodules and settings of git change no verdict, and stop only a change that needs them.
+
+use std::os::unix::fs::PermissionsExt;
+
+use rstest::rstest;
+use test_support::harness::tools;
+use test_support::harness::workspace::Workspace;
+
+use crate::cli::repository::{BROKEN, CHECK, GOOD, avro, committed, json_schema};
+
+const PROJECT: (&str, &str) = ("registrar.yaml", "include: [schemas]\n");
+const ORDERS: &str = "schemas/orders-value.avsc";
+const POINTER: &str = "version https://git-lfs.github.com/spec/v1\noid sha256:00\nsize 1\n";
+
+/// A sparse, partial clone of `origin` that has lost access to it.
+fn clone_without_access(origin: &Workspace) -> Workspace {
+    let clone = Workspace::new();
+    origin.git("config uploadpack.allowFilter true");
+    clone.git(&format!("remote add origin file://{}", origin.0.path().display()));
+    clone.git("fetch --quiet --filter=blob:none origin HEAD");
+    clone.git("sparse-checkout set schemas app");
+    clone.git("checkout --quiet FETCH_HEAD");
+    clone.git("remote set-url origin file:///no/such/repository");
+    clone
+}
+
+#[tokio::test]
+async fn partial_clone_that_cannot_fetch_stops_only_a_change_of_a_schema() {
+    let origin = committed(&[PROJECT, (ORDERS, &avro(GOOD)), ("app/a.yaml", "a: 1"), ("other/b.yaml", "b: 1")]);
+    origin.write(ORDERS, avro(BROKEN));
+    origin.commit();
+    origin.write("app/a.yaml", "a: 2");
+    origin.commit();
+    let clone = clone_without_access(&origin);
+
+    clone.expect("check --against-git HEAD~1", 0, "1 unchanged").await;
+    clone.expect("check --against-git HEAD~2", 2, &format!("{ORDERS}: git lacks its text")).await;
+
+    clone.git(&format!("remote set-url origin file://{}", origin.0.path().display()));
+    clone.expect("check --against-git HEAD~2", 1, "not BACKWARD compatible").await;
+}
+
+/// Git stores each JSON file in an encoding that only the filter can read.
+fn with_filter(files: &[(&str, &str)]) -> Workspace {
+    let it = Workspace::new();
+    it.write(".gitattributes", "*.json filter=lfs\n");
+    it.write(
+        ".git/config",
+        it.read(".git/config") + "[filter \"lfs\"]\nclean = base64\nsmudge = base64 -d\nrequired = true\n",
+    );
+    files.iter().for_each(|(name, text)| it.write(name, text));
+    it.commit();
+    it
+}
+
+#[rstest]
+#[tokio::test]
+async fn filtered_schema_is_compared_by_its_text(#[values("orders-value.json", "order.json")] name: &str) {
+    let it = with_filter(&[(name, &json_schema("string"))]);
+    it.write(name, json_schema("integer"));
+
+    it.expect(CHECK, 1, "not BACKWARD compatible").await;
+
+    it.git("config filter.lfs.smudge false");
+    it.expect(CHECK, 2, &format!("{name}: its git filter gives no text")).await;
+}
+
+#[tokio::test]
+async fn pointer_is_needed_only_if_its_name_selects_it() {
+    let it = committed(&[PROJECT, (ORDERS, &avro(GOOD)), ("data/large.json", POINTER)]);
+    it.write(ORDERS, avro(&format!("{GOOD} added:int=0")));
+    it.expect(CHECK, 0, "1 changed").await;
+
+    it.write("schemas/users-value.json", POINTER);
+    it.commit();
+    it.expect("check", 2, "it is a pointer to LFS").await;
+    it.write("README.md", "An edit of no schema.");
+    it.expect(CHECK, 0, "1 unchanged").await;
+    it.write(ORDERS, avro(GOOD));
+    it.expect(CHECK, 2, "schemas/users-value.json: its git filter gives no text").await;
+}
+
+#[rstest]
+#[case::outside_include("vendor", 0, 0)]
+#[case::below_include("schemas/shared", 2, 2)]
+#[tokio::test]
+async fn submodule_is_needed_if_it_overlaps_include(
+    #[case] path: &str,
+    #[case] if_it_changes: i32,
+    #[case] if_a_schema_changes: i32,
+) {
+    let it = committed(&[PROJECT, (ORDERS, &avro(GOOD))]);
+    let point_at = |digit: &str| it.git(&format!("update-index --add --cacheinfo 160000,{},{path}", digit.repeat(40)));
+    std::fs::create_dir_all(it.0.join(path)).unwrap();
+    point_at("1");
+    it.git("commit --quiet --message=submodule");
+
+    it.write("README.md", "An edit of no schema.");
+    it.expect(CHECK, 0, "1 unchanged").await;
+    point_at("2");
+    it.expect(CHECK, if_it_changes, "").await;
+    point_at("1");
+    it.write(ORDERS, avro(&format!("{GOOD} added:int=0")));
+    it.expect(CHECK, if_a_schema_changes, "").await;
+}
+
+#[rstest]
+#[tokio::test]
+async fn setting_of_git_hides_no_version_that_a_merge_has_brought(
+    #[values("log.diffMerges remerge", "color.ui always", "color.diff always", "diff.relative true")] setting: &str,
+) {
+    let project = ("registrar.yaml", "include: [schemas]\ncompatibility: BACKWARD_TRANSITIVE\n");
+    let it = committed(&[project, (ORDERS, &avro("id:string note:int=0"))]);
+    it.git("checkout --quiet -b topic");
+    it.write(ORDERS, avro("id:string"));
+    it.commit();
+    it.git("checkout --quiet -");
+    it.git("merge --quiet --no-ff --no-edit topic");
+    it.git(&format!("config {setting}"));
+
+    it.write(ORDERS, avro("id:string note:string=\"\""));
+
+    it.expect(CHECK, 1, "not BACKWARD_TRANSITIVE compatible").await;
+}
+
+#[tokio::test]
+async fn old_git_is_named_as_the_cause() {
+    let it = committed(&[PROJECT, (ORDERS, &avro(GOOD))]);
+    let script = "#!/bin/sh\ncase $* in version) echo git version 2.25.1;; *end-of-options*) exit 1;; *) PATH=${PATH#*:} exec git \"$@\";; esac\n";
+    it.write(".git/bin/git", script);
+    std::fs::set_permissions(it.0.join(".git/bin/git"), PermissionsExt::from_mode(0o755)).unwrap();
+    let mut command = it.command(CHECK);
+    command.env("PATH", format!("{}:{}", it.0.join(".git/bin").display(), std::env::var("PATH").unwrap()));
+
+    let ran = tools::run("schema-registrar", command, "").await;
+
+    assert!(ran.code == 2 && ran.stderr.contains("version 2.25.1 is too old; install 2.30 or newer"), "{}", ran.stderr);
+}
