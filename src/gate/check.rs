@@ -3,10 +3,13 @@
 use std::collections::HashSet;
 use std::rc::Rc;
 
+use crate::api::Reason;
 use crate::compat::diff::listed;
+use crate::gate::diagnostic::Severity;
 use crate::gate::input::options::Options;
 use crate::gate::input::read::read_input;
 use crate::gate::input::registered_forms::read_for_registry;
+use crate::gate::input::revisions::Checkout;
 use crate::gate::input::{dropped_output, needed};
 use crate::gate::plan::{preview, warnings};
 use crate::gate::remote::Connect;
@@ -17,27 +20,25 @@ use crate::gate::verdict::result::UnitResult;
 use crate::gate::verdict::review::Review;
 use crate::gate::verdict::unchecked::unchecked_parts;
 use crate::repository::error::CommandError;
-use crate::repository::paths;
-use crate::repository::tree::disk::Disk;
 
 /// Runs `check` or `plan`, and returns its report.
 pub fn run(options: &Options, is_plan: bool, connect: &dyn Connect) -> Result<Report, CommandError> {
-    let mut disk = Disk::excluding_path(options.against.as_deref().map(paths::absolute));
-    if options.against_git.is_some() {
-        let checked = options.paths.first().map_or(paths::current_directory(), |path| path);
-        disk = disk.with_absent_files(&paths::absolute(checked))?;
-    }
     let of_promotion = if is_plan { preview::options_of_promotion(options) } else { None };
     let to_read = of_promotion.as_ref().unwrap_or(options);
+    let checkout = Checkout::open(to_read)?;
     let input = if options.asks_a_registry(is_plan) {
-        read_for_registry(to_read, &disk, is_plan, connect)?
+        read_for_registry(to_read, &checkout, is_plan, connect)
     } else {
-        read_input(to_read, Rc::default(), &disk, /* is_live */ false, is_plan)?
+        read_input(to_read, Rc::default(), &checkout, /* is_live */ false, is_plan)
     };
+    let input = input.map_err(|error| {
+        let message = error.to_string();
+        checkout.ask_for_merge(|file| message.contains(file), &message).unwrap_or(error)
+    })?;
     if options.uses_fail_on_of_projects {
         fail_on::require_known_values(&input.projects)?;
     }
-    let review = Review { options, is_plan, connect, disk: &disk, input: &input };
+    let review = Review { options, is_plan, connect, disk: &checkout.files, input: &input };
     for unit in &input.units {
         let Some(base) = &unit.base else { continue };
         let Some(before) = base.inventory_before_change() else { continue };
@@ -46,6 +47,16 @@ pub fn run(options: &Options, is_plan: bool, connect: &dyn Connect) -> Result<Re
     let results = results_of_units(&review)?;
     let unchecked = unchecked_parts(&review, &results)?;
     let mut report = Report::of_units(results, options);
+    let findings = report
+        .entries
+        .iter()
+        .flat_map(|entry| &entry.findings)
+        .chain(report.files.iter().flat_map(|file| &file.findings));
+    for invalid in findings
+        .filter(|finding| finding.severity == Severity::Error && finding.code == Reason::InvalidSchema.to_string())
+    {
+        checkout.ask_for_merge(|file| file == invalid.location.file, &invalid.message).map_or(Ok(()), Err)?;
+    }
     if options.against_git.is_some() {
         let is_idle = report.entries.iter().all(|entry| matches!(entry.action, Action::Unchanged | Action::Valid));
         needed::require_read(&input.projects, &options.paths, input.changes.as_ref().filter(|_| is_idle))?;

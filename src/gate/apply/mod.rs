@@ -12,6 +12,7 @@ use crate::gate::history::applied::EarlierRuns;
 use crate::gate::history::applied_ref::AppliedRef;
 use crate::gate::input::options::Options;
 use crate::gate::input::registered_forms::read_for_registry;
+use crate::gate::input::revisions::Checkout;
 use crate::gate::plan::errors::{refusal, refuse};
 use crate::gate::plan::permissions::Permissions;
 use crate::gate::plan::ref_proof::RefCheck;
@@ -26,9 +27,7 @@ use crate::gate::verdict::change::Action;
 use crate::gate::verdict::result::UnitResult;
 use crate::gate::verdict::review::Review;
 use crate::repository::error::CommandError;
-use crate::repository::paths;
 use crate::repository::scope::InputScope;
-use crate::repository::tree::disk::Disk;
 
 const UNFINISHED: &str = "not everything was applied; correct the cause, and the same command continues";
 
@@ -45,15 +44,15 @@ pub fn run(
     // CI services pass an empty value or zeros if there is no previous commit.
     applied_revision.take_if(|name| name.chars().all(|character| character == '0'));
     let applied_revision = applied_ref.and_then(|applied_ref| applied_ref.commit.clone()).or(applied_revision);
-    let disk = Disk::excluding_path(options.against.as_deref().map(paths::absolute));
-    let input = read_for_registry(&options, &disk, /* is_plan */ true, connect)?;
+    let checkout = Checkout::open(&options)?;
+    let input = read_for_registry(&options, &checkout, /* is_plan */ true, connect)?;
     let unit = only_unit(&input.units)?;
     let argument_paths = InputScope::new(&options.paths, None)?.paths;
     let named_paths = unit.environment.is_none().then_some(&argument_paths[..]);
     let selection = Selection::of(&unit.head, named_paths);
     let earlier = EarlierRuns::new(unit, &options, applied_revision);
     let tags = earlier.fetch_tags();
-    let review = Review { options: &options, is_plan: true, connect, disk: &disk, input: &input };
+    let review = Review { options: &options, is_plan: true, connect, disk: &checkout.files, input: &input };
 
     let is_waived = permissions.new_registry;
     let ref_check = applied_ref.map(|applied_ref| RefCheck {
@@ -83,7 +82,7 @@ pub fn run(
 
     let unrendered_files = match unit.environment {
         Some(_) => &Vec::new(),
-        None => &unrendered::find(&unit.head.inventory, &selection, &argument_paths, &disk),
+        None => &unrendered::find(&unit.head.inventory, &selection, &argument_paths, &checkout.files),
     };
     let of_files = refusals(&Facts { unrendered_files, ..Facts::of_files(&unit.head, &selection) });
     refuse(of_files.iter().filter_map(Refusal::line))?;

@@ -1,6 +1,6 @@
 //! Finds and renders the environments of a command, in the working tree and in the base.
 //!
-//! Up to three revisions are rendered: `head` is the working tree, `tip` is the base, and `fork` is their merge base.
+//! `head` is the working tree, and `tip` is the base.
 
 use std::collections::HashSet;
 use std::path::{Path, PathBuf};
@@ -44,8 +44,8 @@ pub struct RenderedEnvironment {
     pub environment: Environment,
     pub purpose: RenderPurpose,
     pub head: Inventory,
-    /// Its renderings at the base's tip and at the merge base. None unless the base is a copy of the repository.
-    pub base: Option<(Rendering, Option<Rendering>)>,
+    /// Its rendering in the base. None unless the base is a copy of the repository.
+    pub base: Option<Rendering>,
 }
 
 /// Why an environment is rendered.
@@ -74,8 +74,6 @@ pub struct EnvironmentSearch<'a> {
     pub reader: &'a EnvironmentReader,
     pub head: &'a CachedTree<'a>,
     pub tip: Option<&'a CachedTree<'a>>,
-    /// The merge base, if that is an earlier commit than `tip`.
-    pub fork: Option<&'a CachedTree<'a>>,
     /// The files that differ from the base. None unless the base is a copy of the repository.
     pub change: Option<&'a ChangedRevisions<'a>>,
     /// Whether the result also depends on a registry or a cluster, which may differ from an unchanged file.
@@ -107,19 +105,18 @@ impl<'a> EnvironmentSearch<'a> {
 
         let found = search.find(self.head, Some(&self.reader.outputs), IN_WORKING_TREE);
         let tip = self.tip.map(|files| self.find_in_earlier_revision(files));
-        let fork = self.fork.map(|files| self.find_in_earlier_revision(files));
 
         let mut result = Environments::default();
         let mut wanted = self.environments_to_render(&found)?;
         if may_skip_untouched
             && let Some(change) = self.change
-            && let Some(before) = fork.as_ref().or(tip.as_ref())
+            && let Some(before) = &tip
         {
             self.drop_untouched(&mut wanted, change, before, files, &mut result);
         }
-        self.render_current(&wanted, tip.as_ref(), fork.as_ref(), &mut result)?;
+        self.render_current(&wanted, tip.as_ref(), &mut result)?;
         if let Some(tip) = &tip {
-            self.render_former(&found, tip, fork.as_ref(), &mut result)?;
+            self.render_former(&found, tip, &mut result)?;
         }
 
         if self.is_live
@@ -152,10 +149,9 @@ impl<'a> EnvironmentSearch<'a> {
             directories.extend(found.directories.iter().map(|environment| (environment, RenderPurpose::Judged)));
         }
         let tip = self.tip.map(|files| EarlierRevision { files, found: FoundEnvironments::default() });
-        let fork = self.fork.map(|files| EarlierRevision { files, found: FoundEnvironments::default() });
 
         let mut result = Environments::default();
-        self.render_current(&directories, tip.as_ref(), fork.as_ref(), &mut result)?;
+        self.render_current(&directories, tip.as_ref(), &mut result)?;
         if let Some(change) = self.change {
             result.warnings.extend(unrendered::warnings_without_rendering(&found, change));
         }
@@ -254,7 +250,6 @@ impl<'a> EnvironmentSearch<'a> {
         &self,
         wanted: &[(&Environment, RenderPurpose)],
         tip: Option<&EarlierRevision<'_>>,
-        fork: Option<&EarlierRevision<'_>>,
         result: &mut Environments,
     ) -> Result<(), CommandError> {
         let environments: Vec<_> = wanted.iter().map(|(environment, _)| *environment).collect();
@@ -272,8 +267,8 @@ impl<'a> EnvironmentSearch<'a> {
                     if is_judged && is_replaced_by_listed_environment(environment, &environments) {
                         result.notes.push(format!("{error}; the listed environment with that chart stands in"));
                         result.conditional_warnings.extend(unrendered::unapplied_level(environment, &error));
-                    } else if is_judged && self.is_touched(environment, &environments, fork.or(tip)) {
-                        if !self.add_without_deployer(environment, &error, fork.or(tip), result) {
+                    } else if is_judged && self.is_touched(environment, &environments, tip) {
+                        if !self.add_without_deployer(environment, &error, tip, result) {
                             errors.push(error);
                         }
                     } else {
@@ -287,25 +282,12 @@ impl<'a> EnvironmentSearch<'a> {
             return Err(CommandError::Several(errors));
         }
 
-        self.render_bases(&mut result.rendered, tip, fork);
-        Ok(())
-    }
-
-    /// Sets the `base` of each rendered environment.
-    fn render_bases(
-        &self,
-        rendered: &mut [RenderedEnvironment],
-        tip: Option<&EarlierRevision<'_>>,
-        fork: Option<&EarlierRevision<'_>>,
-    ) {
-        let environments: Vec<_> = rendered.iter().map(|current| &current.environment).collect();
-        let render =
-            |earlier: &EarlierRevision<'_>| self.reader.render_earlier(&environments, earlier.files, &earlier.found);
-        let at_tip = tip.map(render).unwrap_or_default();
-        let mut at_fork = fork.map(render).unwrap_or_default().into_iter();
-        for (current, tip) in rendered.iter_mut().zip(at_tip) {
-            current.base = Some((tip, at_fork.next()));
+        if let Some(tip) = tip {
+            let environments: Vec<_> = result.rendered.iter().map(|current| &current.environment).collect();
+            let bases = self.reader.render_earlier(&environments, tip.files, &tip.found);
+            result.rendered.iter_mut().zip(bases).for_each(|(current, base)| current.base = Some(base));
         }
+        Ok(())
     }
 
     /// Whether the change may affect how an environment renders. Without a base, everything counts as changed.

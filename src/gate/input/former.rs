@@ -1,11 +1,9 @@
-//! Handles the environments that the base has and the working tree lacks.
-//!
-//! Either the change removes or renames such an environment, or the base gained it after the branch was created.
+//! Handles the environments that the change removes or renames.
 
 use std::collections::BTreeSet;
 
 use super::environments::{EarlierRevision, EnvironmentSearch, Environments, FormerEnvironment};
-use super::unrendered::{self, file_skipped};
+use super::unrendered;
 use crate::repository::environments::discovery::FoundEnvironments;
 use crate::repository::environments::earlier::{EarlierEnvironment, counterpart_of, is_removed, is_same_environment};
 use crate::repository::error::CommandError;
@@ -16,28 +14,15 @@ use crate::repository::renderers::chart::chart_of_template;
 use crate::repository::renderers::definition::Environment;
 
 impl EnvironmentSearch<'_> {
-    /// Renders the environments that the change removes or renames. Warns of those that the base has gained since.
+    /// Renders the environments that the change removes or renames.
     pub(super) fn render_former(
         &self,
         found: &FoundEnvironments,
         tip: &EarlierRevision<'_>,
-        fork: Option<&EarlierRevision<'_>>,
         result: &mut Environments,
     ) -> Result<(), CommandError> {
         self.require_valid_deployers(tip)?;
-        let mut former = Vec::new();
-        for environment in only_in_base(found, tip) {
-            if fork.is_none_or(|fork| exists_in(environment, fork)) {
-                former.push(environment);
-                continue;
-            }
-            let message = format!(
-                "environment {:?} is not checked, because only the base has it; merge the base into this branch",
-                environment.name
-            );
-            result.warnings.push(file_skipped(&unrendered::defining_file(environment, tip.files), message));
-        }
-
+        let former = only_in_base(found, tip);
         let is_earlier_revision = true;
         let renderings = self.reader.render(&former, tip.files, is_earlier_revision);
         for (&environment, rendering) in former.iter().zip(renderings) {
@@ -88,10 +73,6 @@ fn only_in_base<'a>(current: &FoundEnvironments, tip: &'a EarlierRevision<'_>) -
     }
     let still_exists = |old: &Environment| counterparts.iter().any(|counterpart| is_same_environment(counterpart, old));
     tip.found.selected.iter().filter(|old| !still_exists(old)).collect()
-}
-
-fn exists_in(environment: &Environment, revision: &EarlierRevision<'_>) -> bool {
-    matches!(counterpart_of(environment, revision.files, &revision.found), EarlierEnvironment::Exists(_))
 }
 
 /// Returns the new name of a renamed environment: exactly one former and one new environment have its definition.

@@ -17,7 +17,7 @@ mod platform;
 pub mod possible;
 pub mod read;
 pub mod registered_forms;
-mod revisions;
+pub mod revisions;
 mod selection;
 pub mod units;
 pub mod unrendered;

@@ -58,7 +58,7 @@ pub fn require_included(
         if let Some((top, hash)) = commit.filter(|_| !file.exists()) {
             let renames = match &mut renames {
                 Some(known) => known,
-                unknown => unknown.insert(git::renames_since(top, hash)?),
+                unknown => unknown.insert(git::renames(top, &[hash])?),
             };
             file = renames.get(file).unwrap_or(file);
         }

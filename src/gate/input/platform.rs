@@ -9,10 +9,9 @@ use crate::repository::past::origin::BaseOrigin;
 use crate::repository::resources::resource::{Resource, ResourceSource, Role};
 use crate::repository::tree::Tree;
 use crate::repository::tree::changes::Changes;
-use crate::repository::tree::disk::Disk;
 
 pub struct PlatformManifests<'a> {
-    pub disk: &'a Disk,
+    pub disk: &'a dyn Tree,
     /// The root of the repository that is checked, which is that of the first path.
     pub top: Option<&'a Path>,
     pub origin: Option<&'a BaseOrigin>,

@@ -1,7 +1,6 @@
 //! Reads everything that `check` needs from the working tree and from the base.
 //!
-//! Each rendered environment is checked separately, and so are the remaining files. `tip` is the newest commit of the
-//! base, and `fork` the merge base.
+//! Each rendered environment is checked separately, and so are the remaining files.
 
 use std::cell::RefCell;
 use std::collections::{HashMap, HashSet};
@@ -14,7 +13,7 @@ use super::environments::{EnvironmentSearch, Environments, RenderPurpose};
 use super::gaps::{CoveragePass, Gaps};
 use super::options::Options;
 use super::platform::PlatformManifests;
-use super::revisions::{Revisions, open_revisions};
+use super::revisions::{Checkout, Revisions, open_revisions};
 use super::units::{AllUnitResources, ReviewUnit, UnitBuilder};
 use super::{cross_environment, unrendered};
 use crate::gate::diagnostic::Diagnostic;
@@ -41,7 +40,6 @@ use crate::repository::resources::resource::{Resource, ResourceSource, Role, Typ
 use crate::repository::scope::{InputScope, Projects};
 use crate::repository::tree::Tree;
 use crate::repository::tree::changes::Changes;
-use crate::repository::tree::disk::Disk;
 
 pub struct CheckInput {
     pub units: Vec<ReviewUnit>,
@@ -77,18 +75,18 @@ pub struct CheckInput {
 pub fn read_input(
     options: &Options,
     avro_forms: Rc<AvroForms>,
-    disk: &Disk,
+    checkout: &Checkout,
     is_live: bool,
     is_plan: bool,
 ) -> Result<CheckInput, CommandError> {
     let mut scope = InputScope { avro_forms, ..InputScope::new(&options.paths, options.config.as_deref())? };
     let classifier = Rc::new(RefCell::new(FileClassifier::default()));
     let Revisions { mut files, only_ours, origin, changes } =
-        open_revisions(options, disk, &scope, &mut classifier.borrow_mut())?;
+        open_revisions(options, checkout, &scope, &mut classifier.borrow_mut())?;
+    let disk = &checkout.files;
     let head = CachedTree::new(disk).knowing(only_ours);
     let tip = origin.as_ref().and_then(BaseOrigin::tree_and_root).map(|(tree, _)| CachedTree::new(tree));
-    let fork = origin.as_ref().and_then(BaseOrigin::merge_base).map(CachedTree::new);
-    let change = match (&changes, fork.as_ref().or(tip.as_ref())) {
+    let change = match (&changes, &tip) {
         (Some(changes), Some(before)) => Some(ChangedRevisions { changes, head: &head, before }),
         _ => None,
     };
@@ -99,7 +97,6 @@ pub fn read_input(
         reader: &reader,
         head: &head,
         tip: tip.as_ref(),
-        fork: fork.as_ref(),
         change: change.as_ref(),
         is_live: is_live || options.cluster.is_some(),
     }
@@ -207,7 +204,7 @@ fn judged_renderings(environments: &Environments) -> impl Iterator<Item = &Inven
 
 fn environment_reader(
     options: &Options,
-    disk: &Disk,
+    disk: &dyn Tree,
     scope: &InputScope,
     files: &Inventory,
     classifier: Rc<RefCell<FileClassifier>>,
@@ -296,7 +293,7 @@ fn require_reason_for_empty_input(
 
 /// Loads the unchecked parts of the projects that contain the checked paths. They may have consumers or levels.
 fn rest_of_projects(
-    disk: &Disk,
+    disk: &dyn Tree,
     reader: &mut FileClassifier,
     scope: &InputScope,
     checked: &Inventory,

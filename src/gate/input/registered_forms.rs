@@ -7,6 +7,7 @@ use futures::{StreamExt, TryStreamExt, stream};
 
 use super::options::Options;
 use super::read::{CheckInput, read_input};
+use super::revisions::Checkout;
 use crate::api::SchemaType;
 use crate::gate::remote::{Connect, block_on};
 use crate::reconcile::history::references;
@@ -18,7 +19,6 @@ use crate::repository::formats::outline::OriginalText;
 use crate::repository::formats::source::is_standard_input;
 use crate::repository::past::revision::{PlacedSchema, Revision};
 use crate::repository::references::inline::inline_texts;
-use crate::repository::tree::disk::Disk;
 use crate::schema::Subject;
 
 /// How many subjects are read at once.
@@ -27,11 +27,11 @@ const CONCURRENCY: usize = 16;
 /// Reads the input of a command that has a registry. If the forms in that registry matter, it is read again with them.
 pub fn read_for_registry(
     options: &Options,
-    disk: &Disk,
+    checkout: &Checkout,
     is_plan: bool,
     connect: &dyn Connect,
 ) -> Result<CheckInput, CommandError> {
-    let read = |forms| read_input(options, Rc::new(forms), disk, /* is_live */ true, is_plan);
+    let read = |forms| read_input(options, Rc::new(forms), checkout, /* is_live */ true, is_plan);
     let input = read(AvroForms::default())?;
     let subjects: HashMap<_, _> = input.units.iter().flat_map(|unit| subjects_with_shared_types(&unit.head)).collect();
     if subjects.is_empty() || options.paths.iter().any(|path| is_standard_input(path)) {

@@ -8,10 +8,41 @@ use crate::repository::error::CommandError;
 use crate::repository::inventory::Inventory;
 use crate::repository::inventory::reader::FileClassifier;
 use crate::repository::past::origin::BaseOrigin;
+use crate::repository::paths;
 use crate::repository::scope::InputScope;
 use crate::repository::tree::changes::Changes;
 use crate::repository::tree::disk::Disk;
+use crate::repository::tree::merged::MergedTree;
 use crate::repository::tree::{Omission, TreeEntry, git};
+
+/// The working tree as it will be after the merge.
+pub struct Checkout {
+    pub files: MergedTree,
+    /// The revision of `--against-git`.
+    branch: Option<BaseOrigin>,
+}
+
+impl Checkout {
+    pub fn open(options: &Options) -> Result<Checkout, CommandError> {
+        let disk = Disk::excluding_path(options.against.as_deref().map(paths::absolute));
+        let Some(revision) = &options.against_git else {
+            return Ok(Checkout { files: MergedTree::of_only(disk), branch: None });
+        };
+        let checked = InputScope::new(&options.paths, None)?.paths;
+        let branch = BaseOrigin::from_git_revision(revision, &checked)?;
+        let disk = disk.with_absent_files(checked.first().map_or(paths::current_directory(), |path| path))?;
+        Ok(Checkout { files: branch.merge(disk)?, branch: Some(branch) })
+    }
+
+    /// The error for a file of which an `error` speaks, if only the merge has given it that text.
+    pub fn ask_for_merge(&self, is_named: impl Fn(&str) -> bool, error: &str) -> Option<CommandError> {
+        let file = self.files.merged_files().map(|file| paths::display(file)).find(|file| is_named(file))?;
+        let base = self.branch.as_ref()?.label();
+        let why =
+            format!("{base} has edited it too, and the result is not valid ({error}); merge {base} into this branch");
+        Some(CommandError::for_file(file, why))
+    }
+}
 
 pub struct Revisions {
     /// The working tree.
@@ -26,17 +57,16 @@ pub struct Revisions {
 
 pub fn open_revisions(
     options: &Options,
-    disk: &Disk,
+    checkout: &Checkout,
     scope: &InputScope,
     classifier: &mut FileClassifier,
 ) -> Result<Revisions, CommandError> {
-    // An error in opening the base is kept until the errors of the working tree have been reported.
-    let git_origin = options.against_git.as_ref().map(|revision| BaseOrigin::from_git_revision(revision, &scope.paths));
+    let disk = &checkout.files;
 
     // Loading and git's comparison both read every file of a large change, so they run in parallel.
     let (files, changed_paths) = std::thread::scope(|threads| {
         let mut git_thread = None;
-        if let Some(Ok(BaseOrigin::Git(branch))) = &git_origin {
+        if let Some(BaseOrigin::Git(branch)) = &checkout.branch {
             let repository_root = &branch.tip.top;
             let start_commit = branch.start.as_deref();
             git_thread = Some(threads.spawn(move || git::changed_paths(repository_root, start_commit)));
@@ -49,8 +79,8 @@ pub fn open_revisions(
     let mut files = files?;
     let only_ours = classifier.files_with_only_our_resources();
 
-    let origin = match (git_origin, &options.against) {
-        (Some(origin), _) => origin.map(Some),
+    let origin = match (checkout.branch.clone(), &options.against) {
+        (Some(origin), _) => Ok(Some(origin)),
         (None, Some(directory)) => BaseOrigin::from_directory(directory, &files, &scope.paths).map(Some),
         (None, None) => Ok(None),
     };
@@ -63,11 +93,12 @@ pub fn open_revisions(
 
     let mut changes = None;
     if let Some(origin) = &origin
-        && let Some(before) = origin.files_before()
-        && let Some((_, root)) = origin.tree_and_root()
+        && let Some((before, root)) = origin.tree_and_root()
     {
         let found = match changed_paths {
-            Some(paths) => Changes::of_paths(paths?, [disk, before])?,
+            Some(paths) => {
+                Changes::of_paths(paths?.into_iter().chain(disk.merged_files().cloned()).collect(), [disk, before])?
+            }
             None => Changes::by_content(root, [disk, before], &mut |path, [new, old]| {
                 classifier.compare_resources(path, new, (before, old))
             })?,
@@ -87,7 +118,7 @@ fn require_named_paths(files: &mut Inventory, origin: Option<&BaseOrigin>) -> Re
 
 fn is_about_deleted_path(error: &CommandError, origin: Option<&BaseOrigin>) -> bool {
     let CommandError::Missing(path) = error else { return false };
-    let Some(before) = origin.and_then(BaseOrigin::files_before) else { return false };
+    let Some((before, _)) = origin.and_then(BaseOrigin::tree_and_root) else { return false };
     // If the base cannot list the path either, the error stands. A submodule that is not checked out has its own.
     let is_known = |entry: &TreeEntry| entry.omission.is_none_or(|why| why == Omission::Submodule);
     before.list(path).is_ok_and(|entries| entries.values().any(is_known))

@@ -14,7 +14,6 @@ use crate::repository::error::CommandError;
 use crate::repository::inventory::Inventory;
 use crate::repository::past::base::Base;
 use crate::repository::past::loader::Loader;
-use crate::repository::past::merge;
 use crate::repository::past::origin::BaseOrigin;
 use crate::repository::past::removed_schemas::RemovedSchema;
 use crate::repository::past::revision::Revision;
@@ -143,18 +142,9 @@ fn with_former_texts(current: &[Rc<Resource>], mut former: Vec<Rc<Resource>>) ->
 impl UnitResources {
     fn new(rendered: &RenderedEnvironment) -> UnitResources {
         let environment = &rendered.environment;
-        let (tip, fork) = match &rendered.base {
-            Some((tip, fork)) => (tip.inventory(), fork.as_ref().and_then(Rendering::inventory)),
-            None => (None, None),
-        };
-        let current = if let (Some(tip), Some(fork)) = (tip, fork) {
-            let merged = merge::merge_three_way(&rendered.head.resources, &fork.resources, &tip.resources);
-            group_of(environment, &merged)
-        } else {
-            group_of(environment, &rendered.head.resources)
-        };
+        let tip = rendered.base.as_ref().and_then(Rendering::inventory);
         UnitResources {
-            current,
+            current: group_of(environment, &rendered.head.resources),
             earlier: tip.map(|tip| group_of(environment, &tip.resources)),
             provides_context: rendered.purpose != RenderPurpose::Possible,
         }
@@ -209,7 +199,7 @@ impl UnitBuilder<'_> {
         &self,
         environment: Option<String>,
         mut head: Inventory,
-        rendered_base: Option<(Rendering, Option<Rendering>)>,
+        rendered_base: Option<Rendering>,
         mut loader: Loader,
     ) -> Result<ReviewUnit, CommandError> {
         if let Some(platform) = &self.platform {
@@ -243,9 +233,6 @@ impl UnitBuilder<'_> {
             base.require_complete(&head, self.options.allow_empty_base)?;
         }
 
-        if let Some(Base { fork: Some(fork), tip, .. }) = &base {
-            head.resources = merge::merge_three_way(&head.resources, &fork.resources, &tip.inventory.resources);
-        }
         if let Some(platform) = &self.platform {
             platform.mark(&mut head.resources);
         }

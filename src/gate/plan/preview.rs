@@ -146,7 +146,7 @@ fn plan_pipeline(
 }
 
 fn is_before_merge(unit: &ReviewUnit) -> bool {
-    unit.base.as_ref().is_some_and(|base| base.fork.is_some())
+    unit.base.as_ref().is_some_and(|base| base.is_ahead())
 }
 
 /// Whether the flags or the files show that the operator deploys them.

@@ -7,9 +7,9 @@ use crate::repository::environments::discovery::DiscoveryOptions;
 use crate::repository::environments::unchecked::transforming_files;
 use crate::repository::inventory::{FileState, Inventory};
 use crate::repository::paths;
+use crate::repository::tree::Tree;
 use crate::repository::renderers::cached_tree::CachedTree;
 use crate::repository::renderers::selection::inputs_of;
-use crate::repository::tree::disk::Disk;
 
 #[derive(Clone, Debug, PartialEq, thiserror::Error)]
 pub enum UnrenderedFile {
@@ -24,7 +24,7 @@ pub fn find(
     inventory: &Inventory,
     selection: &Selection,
     argument_paths: &[PathBuf],
-    disk: &Disk,
+    disk: &dyn Tree,
 ) -> Vec<UnrenderedFile> {
     let incomplete = inventory.files.values().filter_map(|file| match file.state {
         FileState::Incomplete(why) => Some(UnrenderedFile::TemplateOrPatch { file: file.name.clone(), why }),

@@ -11,7 +11,7 @@ use super::preflight::CheckedResources;
 use crate::api::Reason;
 use crate::codes;
 use crate::gate::diagnostic::Severity;
-use crate::repository::past::merge::ResourceMatcher;
+use crate::repository::past::matcher::ResourceMatcher;
 use crate::repository::past::revision::Revision;
 use crate::repository::resources::resource::{Resource, ResourceId};
 

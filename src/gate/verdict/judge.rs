@@ -37,7 +37,7 @@ use crate::reconcile::env::GivenPolicies;
 use crate::repository::error::CommandError;
 use crate::repository::formats::validate::Validator;
 use crate::repository::past::base::Base;
-use crate::repository::past::merge::ResourceMatcher;
+use crate::repository::past::matcher::ResourceMatcher;
 use crate::repository::past::revision::{PlacedSchema, Revision};
 use crate::repository::past::schema_past::SchemaPast;
 use crate::repository::resources::catalog::Catalog;

@@ -8,7 +8,7 @@ use super::warnings;
 use crate::codes;
 use crate::reconcile::schema::report::advice::{is_about_a_gap, is_about_lookups};
 use crate::repository::past::levels::config_resources;
-use crate::repository::past::merge::ResourceMatcher;
+use crate::repository::past::matcher::ResourceMatcher;
 use crate::repository::past::revision::{PlacedSchema, Revision};
 use crate::repository::resources::resource::{Resource, TypedResource};
 

@@ -23,6 +23,7 @@ use crate::gate::remote::{Connect, RegistryConnection, block_on};
 use crate::policy::PolicyScope;
 use crate::repository::error::CommandError;
 use crate::repository::inventory::Inventory;
+use crate::repository::inventory::reader::FileClassifier;
 use crate::repository::past::base::Base;
 use crate::repository::past::removed_settings::{RemovedSetting, removed_settings};
 use crate::repository::past::revision::Revision;
@@ -45,7 +46,7 @@ pub struct Review<'a> {
     /// Whether the command is `plan` or `apply`, as opposed to `check`.
     pub is_plan: bool,
     pub connect: &'a dyn Connect,
-    pub disk: &'a Disk,
+    pub disk: &'a dyn Tree,
     pub input: &'a CheckInput,
 }
 
@@ -194,19 +195,12 @@ impl Review<'_> {
     /// Two changes may each have current manifests, while their merge does not.
     fn stale_output(&self, unit: &ReviewUnit) -> Result<Vec<Diagnostic>, CommandError> {
         let (head, base) = (&unit.head, unit.base.as_ref());
-        if let Some(base) = base
-            && (head.has_generated_files() || base.tip.has_generated_files())
-            && let Some(merged) = base.merged_files(self.disk)?
-        {
-            let mut warnings = generated_files::warnings(&merged, || Some(&base.tip.inventory));
-            if !warnings.is_empty() {
-                // `head` has the merged resources.
-                let branch = Inventory::load(self.disk, &mut unit.loader.reader.borrow_mut(), &unit.loader.scope)?;
-                generated_files::ask_for_merge(&mut warnings, &branch, &base.label);
-            }
-            return Ok(warnings);
+        let mut warnings = generated_files::warnings(&head.inventory, || Some(&base?.tip.inventory));
+        if let Some(base) = base.filter(|base| base.is_ahead() && !warnings.is_empty()) {
+            let branch = Inventory::load(Disk::WHOLE, &mut FileClassifier::default(), &unit.loader.scope)?;
+            generated_files::ask_for_merge(&mut warnings, &branch, &base.label);
         }
-        Ok(generated_files::warnings(&head.inventory, || Some(&base?.tip.inventory)))
+        Ok(warnings)
     }
 
     pub async fn connect_for(&self, head: &Revision) -> Result<RegistryConnection, CommandError> {

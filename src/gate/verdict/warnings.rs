@@ -22,7 +22,7 @@ use crate::registry::Comparison;
 use crate::repository::formats::variables;
 use crate::repository::inventory::FileState;
 use crate::repository::past::levels;
-use crate::repository::past::merge::ResourceMatcher;
+use crate::repository::past::matcher::ResourceMatcher;
 use crate::repository::past::revision::{PlacedSchema, Revision};
 use crate::repository::past::schema_past::SchemaPast;
 use crate::repository::resources::flux;

@@ -1,11 +1,7 @@
 //! Loads the base: the revision that a change is compared with.
-//!
-//! With `--against-git main`, the *tip* is the latest commit of `main`. If `main` has moved on since the change
-//! branched off, the *fork* is their merge base.
 
 use std::collections::BTreeSet;
 use std::path::Path;
-use std::rc::Rc;
 
 use super::loader::{LoadMode, Loader};
 use super::origin::{BaseOrigin, Branch};
@@ -14,10 +10,7 @@ use crate::repository::cluster::Cluster;
 use crate::repository::environments::render::Rendering;
 use crate::repository::error::CommandError;
 use crate::repository::inventory::Inventory;
-use crate::repository::inventory::reader::FileClassifier;
 use crate::repository::paths;
-use crate::repository::project::Project;
-use crate::repository::tree::merged::MergedTree;
 use crate::repository::tree::{Tree, git};
 
 pub struct Base {
@@ -27,8 +20,6 @@ pub struct Base {
     pub tip: Revision,
     /// Why `tip` is empty, if its environment cannot be rendered.
     pub(super) failure: Option<String>,
-    /// The same files or environment at the merge base, if that is an earlier commit than the tip.
-    pub fork: Option<Inventory>,
     /// Says that an earlier commit stands in for one that cannot be rendered.
     pub note: Option<String>,
     pub(super) loader: Loader,
@@ -47,16 +38,15 @@ impl Base {
             BaseOrigin::Git(branch) => loader.read(&branch.tip)?,
             BaseOrigin::Cluster => Rendering::DidNotExist,
         };
-        let fork = origin.merge_base().map(|fork| loader.read(fork)).transpose()?;
-        Ok(Base::new(origin, loader, tip, fork))
+        Ok(Base::new(origin, loader, tip))
     }
 
-    /// Builds a base from an environment's renderings. A tip that fails to render deployed nothing, so the last earlier
+    /// Builds a base from an environment's rendering. A tip that fails to render deployed nothing, so the last earlier
     /// commit in which the environment renders takes its place.
     pub fn of_environment(
         origin: BaseOrigin,
         loader: Loader,
-        (tip, fork): (Rendering, Option<Rendering>),
+        tip: Rendering,
         head: &Inventory,
     ) -> Result<Base, CommandError> {
         if let Some(error) = tip.failure()
@@ -65,7 +55,7 @@ impl Base {
             let note = format!("{}: {error}; compared with {} instead", origin.label(), base.label);
             return Ok(Base { note: Some(note), ..base });
         }
-        Ok(Base::new(origin, loader, tip, fork))
+        Ok(Base::new(origin, loader, tip))
     }
 
     fn of_last_renderable_commit(
@@ -84,19 +74,15 @@ impl Base {
         for earlier in branch.earlier_states(&Vec::from_iter(folders)) {
             let rendering = loader.read(&earlier.tip)?;
             if matches!(rendering, Rendering::Complete(_)) {
-                return Ok(Some(Base::new(BaseOrigin::Git(earlier), loader.clone(), rendering, None)));
+                return Ok(Some(Base::new(BaseOrigin::Git(earlier), loader.clone(), rendering)));
             }
         }
         Ok(None)
     }
 
-    fn new(origin: BaseOrigin, loader: Loader, tip: Rendering, fork: Option<Rendering>) -> Base {
+    fn new(origin: BaseOrigin, loader: Loader, tip: Rendering) -> Base {
         let failure = tip.failure().map(ToString::to_string);
-        let fork = match fork {
-            Some(fork) if fork.failure().is_none() && failure.is_none() => Some(loader.revision_of(fork).inventory),
-            _ => None,
-        };
-        Base { label: origin.label(), tip: loader.revision_of(tip), failure, fork, note: None, loader, origin }
+        Base { label: origin.label(), tip: loader.revision_of(tip), failure, note: None, loader, origin }
     }
 
     /// The counterparts of `head` in the cluster.
@@ -104,7 +90,7 @@ impl Base {
         let resources = cluster.as_base(&head.resources);
         let tip = Revision::new(Inventory { resources, projects: head.projects.clone(), ..Inventory::default() }, None);
         let origin = BaseOrigin::Cluster;
-        Base { label: origin.label(), tip, failure: None, fork: None, note: None, loader, origin }
+        Base { label: origin.label(), tip, failure: None, note: None, loader, origin }
     }
 
     /// Fails if a base directory is empty, or has an unreadable file that the change does not have.
@@ -126,24 +112,9 @@ impl Base {
         Some(self.origin.tree_and_root()?.0)
     }
 
-    /// Reads the files as they will be after the merge. None if the base has changed none of them since the fork.
-    pub fn merged_files(&self, working_tree: &dyn Tree) -> Result<Option<Inventory>, CommandError> {
-        let (Some(fork), Some(fork_tree), Some(tip_tree)) = (&self.fork, self.origin.merge_base(), self.tree()) else {
-            return Ok(None);
-        };
-        let tip = &self.tip.inventory;
-        let digest = |inventory: &Inventory, path: &Path| inventory.files.get(path).map(|file| file.digest);
-        let files = fork.files.keys().chain(tip.files.keys());
-        let mut changed: BTreeSet<_> = files.filter(|path| digest(fork, path) != digest(tip, path)).collect();
-        let is_in_fork = |project: &&Rc<Project>| fork.projects.all().iter().any(|old| old.is_same_file(project));
-        changed.extend(tip.projects.all().iter().filter(|project| !is_in_fork(project)).map(|project| &project.file));
-        if changed.is_empty() {
-            return Ok(None);
-        }
-
-        let tree = MergedTree::new(working_tree, fork_tree, tip_tree, changed.into_iter());
-        // The shared classifier knows the files on disk by their paths, and would return their unmerged content.
-        Inventory::load(&tree, &mut FileClassifier::default(), &self.loader.scope).map(Some)
+    /// Whether it has commits that the working tree lacks, so that the two are merged.
+    pub fn is_ahead(&self) -> bool {
+        matches!(self.origin, BaseOrigin::Git(Branch { fork: Some(_), .. }))
     }
 
     /// The repository and the commit that the change starts from, if the base is in git.
@@ -160,9 +131,6 @@ impl Base {
 
     /// The files as they were before the change. A cluster has none.
     pub fn inventory_before_change(&self) -> Option<&Inventory> {
-        if matches!(self.origin, BaseOrigin::Cluster) {
-            return None;
-        }
-        Some(self.fork.as_ref().unwrap_or(&self.tip.inventory))
+        (!self.is_cluster()).then_some(&self.tip.inventory)
     }
 }

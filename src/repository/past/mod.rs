@@ -9,7 +9,7 @@ pub mod history;
 pub mod levels;
 pub mod lineage;
 pub mod loader;
-pub mod merge;
+pub mod matcher;
 pub mod origin;
 pub mod policies;
 mod relatives;

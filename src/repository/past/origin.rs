@@ -14,6 +14,7 @@ use crate::repository::paths;
 use crate::repository::renderers::kustomization;
 use crate::repository::tree::commit::Commit;
 use crate::repository::tree::disk::Disk;
+use crate::repository::tree::merged::MergedTree;
 use crate::repository::tree::{Omission, Tree, git};
 
 /// How many earlier states of an environment are tried if the base cannot be rendered.
@@ -119,17 +120,14 @@ impl BaseOrigin {
         }
     }
 
-    /// The merge base, if the revision has moved on since.
-    pub fn merge_base(&self) -> Option<&dyn Tree> {
+    /// The files that merging the working tree into this base would give.
+    pub fn merge(&self, working_tree: Disk) -> Result<MergedTree, CommandError> {
         match self {
-            BaseOrigin::Git(Branch { fork: Some(fork), .. }) => Some(fork),
-            _ => None,
+            BaseOrigin::Git(Branch { tip, hash: Some(hash), fork: Some(fork), start: Some(start), .. }) => {
+                MergedTree::new(working_tree, (fork, start), (tip, hash))
+            }
+            _ => Ok(MergedTree::of_only(working_tree)),
         }
-    }
-
-    /// Returns the files as they were before the change: those of the merge base, or else those of the base itself.
-    pub fn files_before(&self) -> Option<&dyn Tree> {
-        self.merge_base().or(self.tree_and_root().map(|(tree, _)| tree))
     }
 
     pub fn report_missing_submodules(&self, checked: &[PathBuf], head: &mut Inventory) -> Result<(), CommandError> {

@@ -14,8 +14,7 @@ use super::schema_past::{EarlierSubject, SchemaPast};
 use crate::repository::error::CommandError;
 use crate::repository::paths;
 use crate::repository::resources::deployed;
-use crate::repository::tree::disk::Disk;
-use crate::repository::tree::git;
+use crate::repository::tree::{Tree, git};
 
 impl Base {
     /// The past of each Schema in `head`. One that the base lacks may be in `removed_schemas`, or anywhere else in the
@@ -23,7 +22,7 @@ impl Base {
     pub fn schema_pasts(
         &self,
         head: &Revision,
-        disk: &Disk,
+        disk: &dyn Tree,
         removed_schemas: &RemovedSchemas,
         allows_empty: bool,
     ) -> Result<Vec<SchemaPast>, CommandError> {
@@ -53,7 +52,7 @@ impl Base {
     fn search_outside_scope(
         &self,
         head: &Revision,
-        disk: &Disk,
+        disk: &dyn Tree,
         found: &mut [RelatedSchemas],
     ) -> Result<(), CommandError> {
         let Some((tree, top)) = self.origin.tree_and_root() else { return Ok(()) };
@@ -75,7 +74,7 @@ impl Base {
     pub fn fill_missing_pasts(
         &self,
         head: &Revision,
-        disk: &Disk,
+        disk: &dyn Tree,
         pasts: &mut [SchemaPast],
     ) -> Result<(), CommandError> {
         let allows_empty = false;

@@ -21,7 +21,7 @@ pub const SUBMODULE_MODE: &str = "160000";
 const MAX_LINKS: usize = 40;
 
 /// An entry of git's tree. A file or link has the id of its blob.
-#[derive(Clone)]
+#[derive(Clone, PartialEq)]
 enum Node {
     File(Rc<str>),
     Link(Rc<str>),
@@ -61,6 +61,17 @@ impl Commit {
         let nodes = files.filter_map(|path| Some((path.clone(), self.nodes.get(path)?.clone()))).collect();
         let (readers, filters) = (self.readers.clone(), self.filters.clone());
         Commit { top: self.top.clone(), nodes, submodules: self.submodules.clone(), readers, filters }
+    }
+
+    /// Whether it has a file, a link or an unavailable submodule at this very path.
+    pub fn has_path(&self, path: &Path) -> bool {
+        self.nodes.contains_key(path)
+    }
+
+    pub fn paths_that_differ_in(&self, other: &Commit) -> Vec<PathBuf> {
+        let edited = self.nodes.iter().filter(|(path, node)| other.nodes.get(*path) != Some(node));
+        let added = other.nodes.iter().filter(|(path, _)| !self.has_path(path));
+        edited.chain(added).map(|(path, _)| path.clone()).collect()
     }
 
     fn add_repository(&mut self, top: &Path, hash: &str) -> Result<(), CommandError> {

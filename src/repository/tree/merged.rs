@@ -1,92 +1,180 @@
-//! The files of a branch, together with the edits that its base has gained since.
+//! The files that merging a branch into its base would give.
+//!
+//! As in git, *ours* is the working tree, *theirs* is the base's latest commit, and the *fork* is their merge base.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::io;
 use std::path::{Path, PathBuf};
 
+use super::commit::Commit;
+use super::disk::Disk;
 use super::{MAX_MIB, Tree, TreeEntry, TreeListing, git};
+use crate::repository::error::CommandError;
 use crate::repository::formats::source::InputError;
 
-pub struct MergedTree<'a> {
-    branch: &'a dyn Tree,
-    /// The merged text of each file that the base has changed, by its real path. None if it is deleted.
-    texts: BTreeMap<PathBuf, Option<String>>,
+pub struct MergedTree {
+    ours: Disk,
+    theirs: Option<Commit>,
+    /// The paths at which the merge differs from the working tree.
+    outcomes: BTreeMap<PathBuf, Outcome>,
 }
 
-impl<'a> MergedTree<'a> {
-    /// `changed` are the files that may differ between `fork` and `tip`. Only lines that conflict are the branch's.
-    pub fn new<'p>(
-        branch: &'a dyn Tree,
-        fork: &dyn Tree,
-        tip: &dyn Tree,
-        changed: impl Iterator<Item = &'p PathBuf>,
-    ) -> MergedTree<'a> {
-        let mut texts = BTreeMap::new();
-        for path in changed {
-            let [ours, original, theirs] = [branch, fork, tip].map(|tree| text_in(tree, path));
-            let merged = match (&ours, &original, &theirs) {
-                _ if original == theirs || ours == theirs => continue,
-                _ if ours == original => theirs,
-                (Some(ours), Some(original), Some(theirs)) => match git::merge_text(ours, original, theirs) {
-                    Ok(merged) => Some(merged),
-                    Err(_) => continue,
-                },
-                _ => continue,
+enum Outcome {
+    Deleted,
+    Theirs,
+    /// Both sides have edited it. Lines that conflict are ours.
+    Merged(String),
+}
+
+impl MergedTree {
+    /// For a base that has no commits of its own.
+    pub fn of_only(ours: Disk) -> MergedTree {
+        MergedTree { ours, theirs: None, outcomes: BTreeMap::new() }
+    }
+
+    /// Each commit comes with its hash.
+    pub fn new(ours: Disk, fork: (&Commit, &str), theirs: (&Commit, &str)) -> Result<MergedTree, CommandError> {
+        let ((fork, fork_hash), (theirs, their_hash)) = (fork, theirs);
+        let top = &theirs.top;
+        let edited: HashSet<_> = git::changed_paths(top, Some(fork_hash))?.into_iter().collect();
+        let is_edited = |path: &Path| path.ancestors().any(|above| edited.contains(above));
+        let their_edits = fork.paths_that_differ_in(theirs);
+
+        // Finding a moved file costs reads, and matters only if both sides have touched it.
+        let (mut our_moves, mut their_moves) = Default::default();
+        let contested = || their_edits.iter().filter(|path| is_edited(path) && fork.has_file(path));
+        if contested().any(|path| !ours.has_file(path)) {
+            our_moves = git::renames(top, &[fork_hash])?;
+        }
+        if contested().any(|path| !theirs.has_file(path)) {
+            their_moves = git::renames(top, &[fork_hash, their_hash])?;
+            their_moves.retain(|old, _| is_edited(old));
+        }
+
+        let mut outcomes = BTreeMap::new();
+        let is_moved_there = |path: &PathBuf| their_moves.values().any(|new| new == path);
+        for path in their_edits.iter().filter(|path| !is_moved_there(path)) {
+            if !is_edited(path) {
+                outcomes.insert(path.clone(), if theirs.has_path(path) { Outcome::Theirs } else { Outcome::Deleted });
+                continue;
+            }
+            let (our_path, their_path) = (our_moves.get(path).unwrap_or(path), their_moves.get(path).unwrap_or(path));
+            let (Some(our_text), Some(their_text)) = (text_in(&ours, our_path), text_in(theirs, their_path)) else {
+                continue;
             };
-            texts.insert(branch.file(path).map_or_else(|| path.clone(), |entry| entry.real), merged);
+            let common = text_in(fork, path).unwrap_or_default();
+            let merged =
+                if our_text == common { their_text } else { git::merge_text(&our_text, &common, &their_text)? };
+            if our_path == path && their_path != path {
+                outcomes.insert(path.clone(), Outcome::Deleted);
+                outcomes.insert(their_path.clone(), Outcome::Merged(merged));
+            } else if merged != our_text {
+                outcomes.insert(our_path.clone(), Outcome::Merged(merged));
+            }
         }
-        MergedTree { branch, texts }
+        Ok(MergedTree { ours, theirs: Some(theirs.clone()), outcomes })
     }
 
-    fn is_deleted(&self, entry: &TreeEntry) -> bool {
-        matches!(self.texts.get(&entry.real), Some(None))
+    /// The files that both sides have edited.
+    pub fn merged_files(&self) -> impl Iterator<Item = &PathBuf> {
+        self.outcomes.iter().filter(|(_, outcome)| matches!(outcome, Outcome::Merged(_))).map(|(path, _)| path)
+    }
+
+    /// The entry after the merge, of a path at which the working tree has `own`.
+    fn merge_entry(&self, path: &Path, own: Option<TreeEntry>) -> Option<TreeEntry> {
+        let of_link = || self.outcomes.get_key_value(&own.as_ref()?.real);
+        let Some((real, outcome)) = self.outcomes.get_key_value(path).or_else(of_link) else { return own };
+        let is_link = real != path && own.is_some_and(|own| own.is_link);
+        match outcome {
+            Outcome::Deleted => None,
+            Outcome::Theirs => {
+                let entry = self.theirs.as_ref()?.file(real)?;
+                Some(TreeEntry { is_link: is_link || entry.is_link, ..entry })
+            }
+            Outcome::Merged(_) => Some(TreeEntry { real: real.clone(), is_link, id: None, omission: None }),
+        }
+    }
+
+    fn outcomes_below<'a>(&'a self, path: &'a Path) -> impl Iterator<Item = (&'a PathBuf, &'a Outcome)> {
+        self.outcomes.range(path.to_owned()..).take_while(move |(file, _)| file.starts_with(path))
+    }
+
+    /// A blob is the same in any commit.
+    fn holder_of(&self, entry: &TreeEntry) -> &dyn Tree {
+        match &self.theirs {
+            Some(theirs) if entry.id.is_some() => theirs,
+            _ => &self.ours,
+        }
     }
 }
 
-/// The commands report an unreadable file by themselves.
+/// None unless it is a text. A checkout may have other line endings than git.
 fn text_in(tree: &dyn Tree, path: &Path) -> Option<String> {
-    tree.text(path, MAX_MIB)?.ok()
+    Some(tree.text(path, MAX_MIB)?.ok().filter(|text| !text.contains('\0'))?.replace("\r\n", "\n"))
 }
 
-fn added_entry(path: &Path) -> TreeEntry {
-    TreeEntry { real: path.to_owned(), is_link: false, id: None, omission: None }
-}
-
-impl Tree for MergedTree<'_> {
+impl Tree for MergedTree {
     fn list(&self, path: &Path) -> Result<TreeListing, InputError> {
-        let mut listing = self.branch.list(path)?;
-        for file in self.texts.keys().filter(|file| file.starts_with(path)) {
-            listing.entry(file.clone()).or_insert_with(|| added_entry(file));
+        let own = self.ours.list(path)?;
+        let Some(theirs) = &self.theirs else { return Ok(own) };
+        let merge = |(path, entry): (PathBuf, _)| Some((path.clone(), self.merge_entry(&path, Some(entry))?));
+        let mut listing: TreeListing = own.into_iter().filter_map(merge).collect();
+        for (file, outcome) in self.outcomes_below(path) {
+            match outcome {
+                _ if file.strip_prefix(path).is_ok_and(|rest| rest.iter().any(|part| part == "node_modules")) => {}
+                // It may be a link to a directory.
+                Outcome::Theirs => listing.extend(theirs.list(file)?),
+                _ => listing.extend(self.merge_entry(file, None).map(|entry| (file.clone(), entry))),
+            }
         }
-        listing.retain(|_, entry| !self.is_deleted(entry));
         Ok(listing)
     }
 
     fn file(&self, path: &Path) -> Option<TreeEntry> {
-        let entry = self.branch.file(path).or_else(|| self.texts.contains_key(path).then(|| added_entry(path)))?;
-        (!self.is_deleted(&entry)).then_some(entry)
+        self.merge_entry(path, self.ours.file(path))
+    }
+
+    fn has_file(&self, path: &Path) -> bool {
+        if self.outcomes.contains_key(path) { self.file(path).is_some() } else { self.ours.has_file(path) }
     }
 
     fn read(&self, entry: &TreeEntry, limit: u64) -> io::Result<Vec<u8>> {
-        match self.texts.get(&entry.real) {
-            Some(Some(text)) => Ok(text.bytes().take(usize::try_from(limit).unwrap_or(usize::MAX)).collect()),
-            _ => self.branch.read(entry, limit),
+        match self.outcomes.get(&entry.real) {
+            Some(Outcome::Merged(text)) => {
+                Ok(text.bytes().take(usize::try_from(limit).unwrap_or(usize::MAX)).collect())
+            }
+            _ => self.holder_of(entry).read(entry, limit),
         }
     }
 
+    fn is_filtered(&self, entry: &TreeEntry, stored: &[u8]) -> bool {
+        self.holder_of(entry).is_filtered(entry, stored)
+    }
+
     fn read_filtered(&self, entry: &TreeEntry) -> io::Result<Vec<u8>> {
-        self.branch.read_filtered(entry)
+        self.holder_of(entry).read_filtered(entry)
+    }
+
+    fn text(&self, path: &Path, mib: u64) -> Option<Result<String, InputError>> {
+        if self.outcomes.is_empty() { self.ours.text(path, mib) } else { super::read_text(self, path, mib) }
+    }
+
+    fn on_disk(&self, path: &Path) -> Option<PathBuf> {
+        self.ours.on_disk(path).filter(|_| self.outcomes.is_empty())
     }
 
     fn name(&self, path: &Path) -> String {
-        self.branch.name(path)
+        self.ours.name(path)
     }
 
     fn is_top(&self, directory: &Path) -> bool {
-        self.branch.is_top(directory)
+        self.ours.is_top(directory)
     }
 
     fn walk_files(&self, directory: &Path) -> Vec<PathBuf> {
-        self.list(directory).map(|listing| listing.into_keys().collect()).unwrap_or_default()
+        let own = self.ours.walk_files(directory).into_iter();
+        let mut files: BTreeSet<_> = own.chain(self.outcomes_below(directory).map(|(file, _)| file.clone())).collect();
+        files.retain(|file| !matches!(self.outcomes.get(file), Some(Outcome::Deleted)));
+        Vec::from_iter(files)
     }
 }

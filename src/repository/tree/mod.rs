@@ -124,12 +124,16 @@ pub trait Tree {
 
     /// Reads a text file of at most `mib` MiB. None if there is no such file.
     fn text(&self, path: &Path, mib: u64) -> Option<Result<String, InputError>> {
-        let entry = self.file(path)?;
-        let bytes = match self.read(&entry, (mib << 20) + 1) {
-            Ok(stored) if is_always_input(path) && self.is_filtered(&entry, &stored) => self.read_filtered(&entry),
-            other => other,
-        };
-        let bytes = bytes.map_err(|error| InputError::Unreadable { file: self.name(path), error });
-        Some(bytes.and_then(|bytes| decode_text(self.name(path), &bytes, mib)))
+        read_text(self, path, mib)
     }
+}
+
+fn read_text(tree: &(impl Tree + ?Sized), path: &Path, mib: u64) -> Option<Result<String, InputError>> {
+    let entry = tree.file(path)?;
+    let bytes = match tree.read(&entry, (mib << 20) + 1) {
+        Ok(stored) if is_always_input(path) && tree.is_filtered(&entry, &stored) => tree.read_filtered(&entry),
+        other => other,
+    };
+    let bytes = bytes.map_err(|error| InputError::Unreadable { file: tree.name(path), error });
+    Some(bytes.and_then(|bytes| decode_text(tree.name(path), &bytes, mib)))
 }

@@ -154,10 +154,11 @@ pub fn merge_text(ours: &str, common: &str, theirs: &str) -> Result<String, Comm
     Ok(String::from_utf8_lossy(&output.stdout).into_owned())
 }
 
-/// The new path of each file that has moved since a commit, by its old path.
-pub fn renames_since(top: &Path, hash: &str) -> Result<HashMap<PathBuf, PathBuf>, CommandError> {
+/// The new path of each file that has moved between two commits, or since one, by its old path.
+pub fn renames(top: &Path, hashes: &[&str]) -> Result<HashMap<PathBuf, PathBuf>, CommandError> {
     // Each entry has a status, the old name and the new name.
-    let output = run(top, &["diff", "--name-status", "--find-renames", "--diff-filter=R", "-z", hash, "--"])?;
+    let output =
+        run(top, &[&["diff", "--name-status", "--find-renames", "--diff-filter=R", "-z"], hashes, &["--"]].concat())?;
     let fields: Vec<_> = output.split('\0').collect();
     Ok(fields.chunks_exact(3).map(|entry| (top.join(entry[1]), top.join(entry[2]))).collect())
 }
