@@ -64,7 +64,7 @@ pub struct CheckArguments {
     /// registrar.yaml, and to the warnings that fail it by default.
     #[arg(long, value_name = "WHAT", value_delimiter = ',', value_parser = values::parse_fail_on)]
     pub fail_on: Vec<String>,
-    /// Also prints every file, warning, difference and override.
+    /// Also prints every file, warning and difference.
     #[arg(long, short)]
     pub verbose: bool,
     #[command(flatten)]

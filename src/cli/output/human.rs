@@ -32,8 +32,6 @@ struct Page<'a> {
     excerpts: usize,
 }
 
-const OVERRIDE_NOTE: &str = "if the break is intended, --verbose prints the override that permits it";
-
 pub fn lines(report: &Report, terminal: Terminal) -> Vec<String> {
     let causes = Causes::of(report);
     let sections = Sections::of(report, &causes);
@@ -46,9 +44,6 @@ pub fn lines(report: &Report, terminal: Terminal) -> Vec<String> {
     report.warnings.iter().for_each(|warning| page.add_text(&format!("warning: {warning}"), ""));
     notes(report, &causes).iter().for_each(|note| page.add_note(note));
     sections.errors.iter().for_each(|block| page.add_block(block));
-    if !report.is_verbose && report.entries.iter().any(|entry| entry.offer.is_some() && !entry.leads_with_override()) {
-        page.add_note(OVERRIDE_NOTE);
-    }
     report.closing_notes.iter().for_each(|note| page.add_note(note));
 
     if report.error.is_some() && report.entries.is_empty() {
@@ -80,22 +75,21 @@ impl Page<'_> {
             Some(entry) if self.report.is_verbose => self.add_details(entry, !block.causes.is_empty()),
             _ => self.add_changes(block.planned_settings()),
         }
+        for edit in block.entry.iter().flat_map(|entry| &entry.offer).flat_map(OverrideOffer::edits) {
+            self.add_text(&edit.instruction, "  ");
+            // It stays one line, so that it can be pasted.
+            self.lines.push(format!("    {}", message_line(&edit.block)));
+        }
         if self.lines.len() > heading_end {
             self.end_section();
         }
     }
 
-    /// Adds what changed, and last the override.
     fn add_details(&mut self, entry: &Change, follows_findings: bool) {
         if !entry.changes.is_empty() && follows_findings {
             self.add_text("what changed:", "  ");
         }
         self.add_changes(&entry.changes);
-        for edit in entry.offer.iter().flat_map(OverrideOffer::edits) {
-            self.add_text(&edit.instruction, "  ");
-            // It stays one line, so that it can be pasted.
-            self.lines.push(format!("    {}", message_line(&edit.block)));
-        }
     }
 
     fn add_changes(&mut self, changes: &[String]) {

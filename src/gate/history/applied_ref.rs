@@ -94,7 +94,8 @@ impl AppliedRef {
         };
         let listing = ask_origin(&["ls-remote", "--symref", "origin", "HEAD", name, &branch_ref(name, "*")])?;
         // In a reused workspace, the deleted branch `fix` would block a new `fix/a`.
-        let mut fetch_branches = vec!["fetch", "--quiet", "--prune", "origin", "+refs/heads/*:refs/remotes/origin/*"];
+        let mut fetch_branches =
+            vec!["fetch", "--quiet", "--prune", "--no-prune-tags", "origin", "+refs/heads/*:refs/remotes/origin/*"];
         fetch_branches.extend(git::is_shallow(&top).then_some("--unshallow"));
         ask_origin(&fetch_branches)?;
 

@@ -9,12 +9,6 @@ use crate::repository::past::lineage::Version;
 use crate::repository::past::revision::{PlacedSchema, is_same_version};
 use crate::repository::resources::catalog::Snapshot;
 
-/// A break that has lasted for more changes than this may well be registered.
-pub const RECENT_CHANGES: usize = 3;
-
-/// How many versions before a break show whether it is a revert or a correction.
-pub const VERSIONS_AROUND_A_BREAK: usize = 12;
-
 /// Whether a text certainly breaks the level that a revision gives it after some versions, and has no override.
 pub type Breaks<'a> = &'a dyn Fn(&PlacedSchema, &Snapshot, &[Version]) -> bool;
 
@@ -25,52 +19,68 @@ pub struct Rejection {
     pub before: Vec<Version>,
 }
 
+/// Whether a version breaks the level after the versions `before`, with each of the settings that it has had.
+fn is_rejected(version: &Version, before: &[Version], breaks: Breaks<'_>) -> bool {
+    version.revisions().all(|placed| breaks(placed, &version.snapshot, before))
+}
+
+fn is_among(version: &Version, versions: &[Version]) -> bool {
+    versions.iter().any(|old| is_same_version(&old.snapshot, &version.snapshot))
+}
+
+fn keeps_break(version: &Version, before: &[Version], breaks: Breaks<'_>) -> bool {
+    !is_among(version, before) && is_rejected(version, before, breaks)
+}
+
 /// Finds the rejections from position `start` on. The versions before it count as registered.
+///
+/// A break may have been registered after all. So a further break during it is a rejection of its own. Those that
+/// reach the last version come last, and the newest of them is the very last.
 pub fn replay(versions: &[Version], start: usize, breaks: Breaks<'_>) -> Vec<Rejection> {
     let start = start.max(1).min(versions.len());
+    // The registry's versions, if none of the open rejections has happened.
     let mut registered = versions[..start].to_vec();
-    let mut rejections = Vec::new();
-    let mut open: Option<Rejection> = None;
+    let (mut undone, mut open) = (Vec::new(), Vec::<Rejection>::new());
     let mut is_latest_overridden = false;
     for (position, version) in versions.iter().enumerate().skip(start) {
-        let is_same = |old: &Version| is_same_version(&old.snapshot, &version.snapshot);
-        let has_override = version.own_override(&versions[position - 1]).is_some();
-        let is_rejected = |before: &[Version]| {
-            let newest = &before[before.len().saturating_sub(VERSIONS_AROUND_A_BREAK)..];
-            !has_override && version.revisions().all(|placed| breaks(placed, &version.snapshot, newest))
-        };
-
-        if let Some(mut rejection) = open.take() {
-            let keeps_break = !registered.iter().any(is_same) && is_rejected(&rejection.before);
-            let is_old = rejection.positions.len() > RECENT_CHANGES;
-            // An override shows that the text which it replaces was registered. A further break suggests it of an old one.
-            if has_override || (keeps_break && is_old && is_rejected(&versions[position - 1..position])) {
-                registered.extend_from_slice(&versions[rejection.positions]);
-            } else if keeps_break {
-                rejection.positions.end += 1;
-                open = Some(rejection);
-                continue;
-            } else {
-                rejections.push(rejection);
-            }
+        // An override shows that the text which it replaces was registered.
+        if version.own_override(&versions[position - 1]).is_some() {
+            open.clear();
+            registered.push(version.clone());
+            is_latest_overridden = true;
+            continue;
         }
+        if let Some(ended) = open.iter().position(|rejection| !keeps_break(version, &rejection.before, breaks))
+            && let Some(rejection) = open.drain(ended..).next()
+        {
+            registered.clone_from(&rejection.before);
+            undone.push(rejection);
+        }
+        open.iter_mut().for_each(|rejection| rejection.positions.end += 1);
 
-        let before = is_rejected(&registered).then(|| without_older_breaks(&registered, &version.placed, breaks));
-        let is_registered = registered.iter().any(is_same);
-        match before.filter(|before| is_rejected(before)) {
+        let before = is_rejected(version, &registered, breaks)
+            .then(|| without_older_breaks(&registered, &version.placed, breaks));
+        let is_registered = is_among(version, &registered);
+        match before.filter(|before| is_rejected(version, before, breaks)) {
             // The later text stays the registry's latest version. A return across an override is rejected too.
-            Some(_) if is_registered && !is_latest_overridden => {}
-            Some(before) if is_registered || !versions[..position].iter().any(is_same) => {
-                open = Some(Rejection { positions: position..position + 1, before });
+            Some(_) if is_registered && !is_latest_overridden => continue,
+            Some(before) if is_registered || !is_among(version, &versions[..position]) => {
+                open.push(Rejection { positions: position..position + 1, before });
             }
-            _ => {
-                registered.push(version.clone());
-                is_latest_overridden = has_override;
-            }
+            _ => is_latest_overridden = false,
         }
+        registered.push(version.clone());
     }
-    rejections.extend(open);
-    rejections
+    undone.extend(open);
+    undone
+}
+
+/// The positions from a version that broke its level up to the first one that fits again. None if it broke nothing.
+pub fn rejected_from(versions: &[Version], start: usize, breaks: Breaks<'_>) -> Option<Range<usize>> {
+    let first = versions.get(start).filter(|_| start > 0)?;
+    let before = without_older_breaks(&versions[..start], &first.placed, breaks);
+    let keeping = versions[start + 1..].iter().take_while(|version| keeps_break(version, &before, breaks));
+    is_rejected(first, &before, breaks).then(|| start..start + 1 + keeping.count())
 }
 
 pub fn is_transitive(placed: &PlacedSchema) -> bool {

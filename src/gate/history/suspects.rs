@@ -6,7 +6,7 @@
 use std::collections::HashSet;
 
 use super::drafts::has_todays_project;
-use super::rejections::{Breaks, RECENT_CHANGES, Rejection, VERSIONS_AROUND_A_BREAK, is_transitive, replay};
+use super::rejections::{Breaks, Rejection, is_transitive, replay};
 use crate::repository::error::CommandError;
 use crate::repository::past::history::{GitHistory, HistoryDepth, HistorySearch, ReadLimit};
 use crate::repository::past::levels;
@@ -14,7 +14,7 @@ use crate::repository::past::lineage::Version;
 use crate::repository::past::revision::{PlacedSchema, Revision, is_same_version};
 use crate::repository::past::schema_past::{SchemaPast, SuspectCommit};
 
-/// Every changed Schema is searched, so an edit of many files must not read the whole history.
+/// Every changed Schema is searched, so an edit that passes must not read the whole history.
 pub(super) const LIMIT: ReadLimit = ReadLimit { commits: 5_000, revisions: 30 };
 
 /// Finds the suspects of each changed Schema.
@@ -30,17 +30,19 @@ pub fn find(
     let mut searches: Vec<_> = unread.iter().map(|index| search_of(changed[*index])).collect();
     let oldest_first = |search: &HistorySearch| search.versions.iter().rev().cloned().collect::<Vec<_>>();
 
-    history.extend_within(LIMIT, &mut searches, |_, versions| versions.len() > RECENT_CHANGES)?;
-    // The advice for a change that fails must not lead to a rejected text, even an older one.
+    // A change that passes can only keep the break of the last edit. One that fails may correct any earlier break.
     let fails = |(placed, past): (&PlacedSchema, &SchemaPast)| {
         placed.snapshot().is_some_and(|text| breaks(placed, &text, past.versions()))
     };
+    let failing: Vec<_> = changed.iter().copied().map(fails).collect();
+    let limit = if failing.contains(&true) { ReadLimit::NONE } else { LIMIT };
+    history
+        .extend_within(limit, &mut searches, |search_id, versions| !failing[unread[search_id]] && versions.len() > 1)?;
+    // Only the edits before it show whether that is a break, or the end of one.
     let is_worth_reading =
-        |(search, index): (_, &usize)| fails(changed[*index]) || !replay(&oldest_first(search), 0, breaks).is_empty();
+        |(search, index): (_, &usize)| failing[*index] || !replay(&oldest_first(search), 0, breaks).is_empty();
     let has_break: Vec<_> = searches.iter().zip(&unread).map(is_worth_reading).collect();
-    history.extend_within(LIMIT, &mut searches, |search_id, versions| {
-        !has_break[search_id] || versions.len() > VERSIONS_AROUND_A_BREAK
-    })?;
+    history.extend_within(limit, &mut searches, |search_id, _| !has_break[search_id])?;
 
     let mut suspects = Vec::new();
     for (index, (placed, past)) in changed.iter().enumerate() {
@@ -50,7 +52,7 @@ pub fn find(
             Err(_) => suspects_in(past.versions(), placed, breaks),
         });
     }
-    clear_permitted(history, changed, &mut suspects, breaks)?;
+    clear_permitted(history, limit, changed, &mut suspects, breaks)?;
 
     let hashes: Vec<_> = suspects.iter().flatten().map(|suspect| suspect.hash.clone()).collect();
     for suspect in suspects.iter_mut().flatten() {
@@ -66,9 +68,8 @@ fn suspects_in(versions: &[Version], current: &PlacedSchema, breaks: Breaks<'_>)
         let predates_project = has_todays_project(&versions[positions.start].as_first_committed, current)
             && !has_todays_project(&versions.last()?.placed, current);
         let is_undone = positions.end < versions.len();
-        let is_old = !is_undone && positions.len() > RECENT_CHANGES;
         let texts = versions[positions].to_vec();
-        Some(SuspectCommit { hash, texts, before, is_undone, is_old, is_shared: false, predates_project })
+        Some(SuspectCommit { hash, texts, before, is_undone, is_shared: false, predates_project })
     };
     let change = current.snapshot();
     let is_broken = |old: &[Version]| change.as_ref().is_some_and(|change| breaks(current, change, old));
@@ -77,19 +78,17 @@ fn suspects_in(versions: &[Version], current: &PlacedSchema, breaks: Breaks<'_>)
         return Vec::new();
     }
 
-    let mut recent = replay(versions, versions.len().saturating_sub(VERSIONS_AROUND_A_BREAK), breaks);
-    if let Some(last) = recent.pop().filter(|last| last.positions.end == versions.len()) {
-        return Vec::from_iter(suspect_of(last));
+    let mut undone = replay(versions, 0, breaks);
+    let mut open: Vec<_> = undone.extract_if(.., |rejection| rejection.positions.end == versions.len()).collect();
+    let corrected = open.iter().rposition(|rejection| !is_broken(&rejection.before)).filter(|_| is_broken(versions));
+    if let Some(position) = corrected.or(open.len().checked_sub(1)) {
+        return Vec::from_iter(suspect_of(open.swap_remove(position)));
     }
     // Such a level also holds the texts of undone breaks against the change. That only matters if it fits the base.
     if !is_transitive(current) || is_broken(&versions[versions.len() - 1..]) {
         return Vec::new();
     }
-    let Some(oldest) = versions.chunks(1).position(is_broken) else { return Vec::new() };
-    let mut undone = replay(versions, oldest.saturating_sub(RECENT_CHANGES), breaks);
-    undone.retain(|Rejection { positions, .. }| {
-        positions.end < versions.len() && versions[positions.clone()].chunks(1).any(is_broken)
-    });
+    undone.retain(|rejection| versions[rejection.positions.clone()].chunks(1).any(is_broken));
     undone.into_iter().filter_map(suspect_of).collect()
 }
 
@@ -97,6 +96,7 @@ fn suspects_in(versions: &[Version], current: &PlacedSchema, breaks: Breaks<'_>)
 /// lies beyond the limit is cleared too.
 fn clear_permitted(
     history: &GitHistory<'_>,
+    limit: ReadLimit,
     changed: &[(&PlacedSchema, &SchemaPast)],
     suspects: &mut [Vec<SuspectCommit>],
     breaks: Breaks<'_>,
@@ -108,7 +108,7 @@ fn clear_permitted(
         return Ok(());
     }
     let mut passed = HashSet::new();
-    history.visit_settings(LIMIT, &schemas, |hash, states| {
+    history.visit_settings(limit, &schemas, |hash, states| {
         passed.insert(hash.to_owned());
         for (current, suspects) in &mut open {
             for old in states.iter().filter_map(|state| counterpart_in(state, current)) {

@@ -7,9 +7,9 @@ use crate::repository::environments::discovery::DiscoveryOptions;
 use crate::repository::environments::unchecked::transforming_files;
 use crate::repository::inventory::{FileState, Inventory};
 use crate::repository::paths;
-use crate::repository::tree::Tree;
 use crate::repository::renderers::cached_tree::CachedTree;
 use crate::repository::renderers::selection::inputs_of;
+use crate::repository::tree::Tree;
 
 #[derive(Clone, Debug, PartialEq, thiserror::Error)]
 pub enum UnrenderedFile {

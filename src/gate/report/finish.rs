@@ -38,7 +38,6 @@ impl Report {
     pub fn finish(&mut self, is_apply: bool) {
         offer_one_line_for_shared_losses(&mut self.entries);
         for entry in &mut self.entries {
-            lead_with_override(entry);
             self.warnings.extend(warning_of_transitive_override(entry).filter(|new| !self.warnings.contains(new)));
             let is_plain = entry.is_plain;
             let of_findings =
@@ -73,16 +72,6 @@ fn offer_one_line_for_shared_losses(entries: &mut [Change]) {
         for (own, hint) in hints {
             *hint = hint.replace(&own, r#"{subject: "*","#);
         }
-    }
-}
-
-/// A tool may have written the text, whose author then cannot follow a diff.
-fn lead_with_override(entry: &mut Change) {
-    let Some(offer) = entry.offer.as_ref().filter(|_| entry.leads_with_override()) else { return };
-    let edits = Vec::from_iter(offer.edits().map(|edit| format!("{} {}", edit.instruction, edit.block))).join("; ");
-    let lead = edits.replace("WHY THIS IS SAFE", "all data stays valid");
-    if let Some(first) = entry.findings.iter_mut().find(|finding| finding.is_violation) {
-        first.hint = Some(first.hint.as_ref().map_or(lead.clone(), |edit| format!("{lead}; otherwise {edit}")));
     }
 }
 

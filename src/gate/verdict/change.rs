@@ -3,8 +3,6 @@
 use serde::Serialize;
 
 use crate::api::{BrokenConsumer, Level};
-use crate::codes::Audience;
-use crate::compat::advice::Code;
 use crate::gate::diagnostic::{Diagnostic, Severity, environments_suffix};
 use crate::reconcile::producer::obstacle::LookupProblem;
 use crate::reconcile::settings::LevelChange;
@@ -86,8 +84,6 @@ pub struct Change {
     pub is_bound_by_base: bool,
     /// The level that the change breaks, whether or not an override permits that.
     pub broken_level: Option<Level>,
-    /// Whether the registry rejects the change although all data stays valid.
-    pub keeps_data_valid: bool,
     /// Names the commit after which a rejected change would pass.
     pub first_step: Option<String>,
     /// Whether it was compared at BACKWARD only because nothing names a level.
@@ -169,22 +165,6 @@ impl Change {
 
     pub fn has_error(&self) -> bool {
         self.findings.iter().any(|finding| finding.severity == Severity::Error)
-    }
-
-    /// Whether the help leads with the override, because nothing speaks against it. An override permits the whole text.
-    pub fn leads_with_override(&self) -> bool {
-        let is_objection = |finding: &Diagnostic| {
-            let is_about_data =
-                finding.code.parse::<Code>().is_ok_and(|code| code.finding().audience == Audience::Author);
-            !finding.is_violation && (finding.severity == Severity::Error || is_about_data)
-        };
-        let mut violations = self.findings.iter().filter(|finding| finding.is_violation);
-        let passes_if_lenient = violations
-            .all(|finding| finding.hint.as_ref().is_some_and(|hint| hint.contains("compatibilityPolicy: LENIENT")));
-        let has_better_way = self.first_step.is_some() || passes_if_lenient;
-        let is_harmless =
-            self.keeps_data_valid && self.broken_consumers.is_empty() && !self.findings.iter().any(is_objection);
-        is_harmless && self.offer.is_some() && !has_better_way
     }
 
     pub fn warn(&mut self, code: &str, message: String, location: Location) {

@@ -10,7 +10,7 @@ use super::offline::{self, Assumptions, SchemaReview};
 use crate::api::Acknowledgement;
 use crate::codes::{self, Code};
 use crate::gate::diagnostic::Diagnostic;
-use crate::gate::history::rejections::{self, Breaks, VERSIONS_AROUND_A_BREAK};
+use crate::gate::history::rejections::{self, Breaks};
 use crate::gate::history::suspects;
 use crate::repository::past::base::Base;
 use crate::repository::past::lineage::Version;
@@ -80,7 +80,6 @@ pub fn prepare(
         let (placed, past) = (&head.schemas[index], &mut pasts[index]);
         past.suspects = suspects;
         if let [suspect] = &past.suspects[..]
-            && !suspect.is_old
             && is_acknowledged(placed, &suspect.hash)
             && fits(&offline::result_of(placed, &without_suspects(past), assumptions))
         {
@@ -97,12 +96,11 @@ fn leave_out_corrected(past: &mut SchemaPast, is_acknowledged: impl Fn(&str) -> 
     let EarlierSubject::Versions(versions) = &mut past.past else { return };
     let mut position = 1;
     while position < versions.len() {
-        if is_acknowledged(&versions[position].commit) {
-            let near = &versions[..versions.len().min(position + VERSIONS_AROUND_A_BREAK)];
-            let rejected = rejections::replay(near, position, breaks).into_iter().next().map(|first| first.positions);
-            if let Some(rejected) = rejected.filter(|range| range.start == position && range.end < near.len()) {
-                versions.drain(rejected);
-            }
+        if is_acknowledged(&versions[position].commit)
+            && let Some(rejected) = rejections::rejected_from(versions, position, breaks)
+            && rejected.end < versions.len()
+        {
+            versions.drain(rejected);
         }
         position += 1;
     }
@@ -143,19 +141,23 @@ pub fn explain(
         let mut hint = Some(offers.join("; "));
         // The earlier loss may be registered, so the line of this one comes first.
         if let Some(own) = entry.findings.iter_mut().find(|finding| finding.loss.is_some()) {
-            let offer = hint.filter(|_| !suspect.is_old);
-            own.hint = Some(Vec::from_iter(own.hint.take().into_iter().chain(offer)).join("; "));
+            own.hint = Some(Vec::from_iter(own.hint.take().into_iter().chain(hint)).join("; "));
             return;
         }
         // An override would name the rejected text.
-        entry.keeps_data_valid = false;
+        if let Some(offer) = &mut entry.offer {
+            offer.instruction.insert_str(0, "only if that commit is registered: ");
+        }
         // The hints and the advice would all lead back to a rejected text.
         entry.findings.retain(|finding| finding.code.parse::<Code>().is_err());
         for violation in entry.findings.iter_mut().filter(|finding| finding.is_violation) {
             violation.hint = hint.take();
             violation.fix.clear();
         }
-    } else if without_suspect.is_incompatible && !suspect.predates_project && !suspect.is_old {
+    } else if without_suspect.is_incompatible
+        && !suspect.predates_project
+        && (suspect.is_undone || suspect.texts.len() == 1)
+    {
         take_hints(&without_suspect, entry);
         if !suspect.is_undone {
             warn_of_kept_break(suspect, without_suspect, entry);
@@ -165,12 +167,6 @@ pub fn explain(
 
 fn offer_of_acknowledgement(suspect: &SuspectCommit, placed: &PlacedSchema, head: &Revision) -> String {
     let SuspectCommit { hash, is_shared, is_undone, .. } = suspect;
-    if suspect.is_old {
-        return format!(
-            "commit {hash:.8} was incompatible itself, and this change fits the text before it; if check --registry \
-             passes, the registry has rejected that commit, so add the override that --verbose prints"
-        );
-    }
     let subject = serde_json::Value::from(if *is_shared { "*" } else { &placed.subject });
     let project = &head.inventory.project_of(&placed.resource).file;
     let file = match project.as_os_str().is_empty() {
@@ -210,7 +206,7 @@ fn warn_of_kept_break(suspect: &SuspectCommit, without_suspect: Change, entry: &
     let remedy = violation.hint.unwrap_or_else(|| "revert that commit".to_owned());
     let hint = format!(
         "{remedy}; if that commit is registered, acknowledge {} instead; to keep its break, add the override that check \
-         --registry --verbose prints",
+         --registry prints",
         codes::DRAFT_IN_HISTORY
     );
     let warning = Diagnostic::warning(codes::DRAFT_IN_HISTORY, message, violation.location);

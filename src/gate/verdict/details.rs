@@ -12,7 +12,6 @@ use crate::compat::explain::locate::{Side, locate_all};
 use crate::compat::formats;
 use crate::compat::hint::diff::of_fix;
 use crate::compat::model::direction::Direction;
-use crate::compat::model::impact::Impact;
 use crate::compat::model::levels::directions;
 use crate::compat::model::profile::CONFLUENT_7_9;
 use crate::compat::source::path::offset_of_path;
@@ -67,8 +66,6 @@ impl EntryDetails<'_> {
         }
 
         let assessed = self.work.map(|work| work.assess_with(work.profile).findings).unwrap_or_default();
-        let mut breaks = assessed.iter().map(|one| &one.violation.difference).filter(|found| found.breaks).peekable();
-        self.entry.keeps_data_valid = breaks.peek().is_some() && breaks.all(|found| found.harm == Impact::None);
         let mut fixes = self.fixes_by_hint(assessed);
         let mut searched_directions = Vec::new();
         for violation in all.into_iter().take(MAX_LISTED) {

@@ -41,6 +41,10 @@ pub struct ReadLimit {
     pub revisions: usize,
 }
 
+impl ReadLimit {
+    pub const NONE: ReadLimit = ReadLimit { commits: usize::MAX, revisions: usize::MAX };
+}
+
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub enum HistoryDepth {
     /// Load only the latest version of the subject.
@@ -268,7 +272,7 @@ impl GitHistory<'_> {
         searches: &mut [HistorySearch],
         is_enough: impl Fn(usize, &[Version]) -> bool,
     ) -> Result<(), CommandError> {
-        self.extend_within(ReadLimit { commits: usize::MAX, revisions: usize::MAX }, searches, is_enough)
+        self.extend_within(ReadLimit::NONE, searches, is_enough)
     }
 
     /// Like [`extend`](Self::extend). The searches that reach the limit cannot be continued.

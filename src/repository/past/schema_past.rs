@@ -39,8 +39,6 @@ pub struct SuspectCommit {
     pub before: Vec<Version>,
     /// Whether a later commit has ended the break.
     pub is_undone: bool,
-    /// Whether its break has lasted so long that only the registry can tell.
-    pub is_old: bool,
     /// Whether it is suspect for other changed subjects too.
     pub is_shared: bool,
     /// Whether registrar.yaml was added after it, so that its text may be the first that was ever applied.

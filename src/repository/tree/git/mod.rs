@@ -19,7 +19,7 @@ use crate::repository::paths;
 const OLDEST_VERSION: [u32; 2] = [2, 30];
 
 /// The user's settings must not change what git prints, fetches or pushes. Credentials, proxies and filters still apply.
-const PINNED_SETTINGS: [&str; 19] = [
+const PINNED_SETTINGS: [&str; 17] = [
     "color.ui=false",
     "color.diff=false",
     "color.grep=false",
@@ -36,8 +36,6 @@ const PINNED_SETTINGS: [&str; 19] = [
     "log.showSignature=false",
     "push.followTags=false",
     "push.recurseSubmodules=no",
-    "remote.origin.mirror=false",
-    "remote.origin.pruneTags=false",
     "submodule.recurse=false",
 ];
 
