@@ -13,6 +13,7 @@ use super::pem::{PemPart, read_pem};
 use super::secret_path::existing;
 use super::{token_file, values};
 use crate::api::{DataKind, ImplementationChoice, Management, Reason, SchemaRegistry, SchemaRegistrySpec};
+use crate::cli::output::print_diagnostic;
 use crate::gate::remote::RegistryConnection;
 use crate::reconcile::connection::session::Session;
 use crate::reconcile::connection::{CHECK_ACCESS, CLOUD_RATE};
@@ -395,7 +396,7 @@ fn add_secret(secrets: &mut Secrets, flags: &str, data: &[(&str, &str)]) -> Valu
 /// For a command that has found subjects to be absent.
 pub fn warn_if_subjects_may_be_hidden(connection: &Connection) {
     if connection.may_hide_subjects() {
-        eprintln!("warning: {CHECK_ACCESS}");
+        print_diagnostic(&format!("warning: {CHECK_ACCESS}"));
     }
 }
 

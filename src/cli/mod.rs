@@ -18,6 +18,7 @@ pub use self::commands::operator::RunArguments;
 use self::commands::{
     apply, audit, backup, check, compare, explain, export, generate, history, init, lookup, operator, usage,
 };
+use self::output::print_diagnostic;
 use crate::api::{crds, to_yaml};
 use crate::gate::counterexample;
 use crate::gate::remote::block_on;
@@ -180,7 +181,10 @@ pub fn main(arguments: Arguments) -> ExitCode {
         Command::Counterexample => print(counterexample::run()),
     };
     ExitCode::from(result.unwrap_or_else(|error| {
-        error.message_lines().iter().for_each(|line| eprintln!("schema-registrar: {}", output::message_line(line)));
+        error
+            .message_lines()
+            .iter()
+            .for_each(|line| print_diagnostic(&format!("schema-registrar: {}", output::message_line(line))));
         2
     }))
 }
@@ -198,7 +202,7 @@ fn completion_script(shell: clap_complete::Shell) -> String {
 
 fn print_crds() -> ExitCode {
     let failed = |why: String| {
-        eprintln!("schema-registrar: {why}");
+        print_diagnostic(&format!("schema-registrar: {why}"));
         ExitCode::from(2)
     };
     let yaml: Result<Vec<String>, _> = crds().iter().map(to_yaml).collect();

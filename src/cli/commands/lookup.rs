@@ -10,6 +10,7 @@ use serde_json::{Value, json};
 use crate::cli::connect::RegistryFlags;
 use crate::cli::output::columns::align_columns;
 use crate::cli::output::files::write_atomically;
+use crate::cli::output::print_diagnostic;
 use crate::cli::output::{self, Format, escape_controls_in_json, message_line};
 use crate::gate::lookup::input::{self, Input};
 use crate::gate::lookup::wait::look_up_all;
@@ -84,7 +85,8 @@ async fn look_up(arguments: &LookupArguments) -> Result<u8, CommandError> {
     }
 
     let connection = arguments.connection.connect_without_probe()?;
-    let announce = |line: &str| eprintln!("waiting up to {} s: {}", arguments.wait, message_line(line));
+    let announce =
+        |line: &str| print_diagnostic(&format!("waiting up to {} s: {}", arguments.wait, message_line(line)));
     let outcomes = look_up_all(&connection, &schemas, Duration::from_secs(arguments.wait.into()), announce).await?;
     let results: Vec<_> = schemas.iter().zip(&outcomes).collect();
     let found: Vec<_> =
@@ -101,7 +103,10 @@ async fn look_up(arguments: &LookupArguments) -> Result<u8, CommandError> {
             output::print(&table(&found))?;
             for (schema, outcome) in results {
                 if let Err(missing) = outcome {
-                    eprintln!("not found: {}", message_line(&format!("{}: {}", schema.file, missing.message(schema))));
+                    print_diagnostic(&format!(
+                        "not found: {}",
+                        message_line(&format!("{}: {}", schema.file, missing.message(schema)))
+                    ));
                 }
             }
         }

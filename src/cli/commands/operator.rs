@@ -11,6 +11,7 @@ use kube::Client;
 use tokio::net::TcpListener;
 use tokio::sync::watch;
 
+use crate::cli::output::print_diagnostic;
 use crate::cli::values;
 use crate::controller::service_account_tokens::ServiceAccountTokens;
 use crate::controller::webhook::server::{RunningWebhook, Webhook, tls_config};
@@ -89,7 +90,7 @@ pub fn run(arguments: &RunArguments) -> ExitCode {
     match runtime.map_err(RunError::from).and_then(|runtime| runtime.block_on(run_operator(arguments))) {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
-            eprintln!("schema-registrar: {error}");
+            print_diagnostic(&format!("schema-registrar: {error}"));
             ExitCode::FAILURE
         }
     }

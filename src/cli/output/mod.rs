@@ -112,8 +112,13 @@ pub fn message_line(text: &str) -> String {
     line
 }
 
+/// Writes a line to standard error. If that is closed or full, the command still has to do its work.
+pub fn print_diagnostic(line: &str) {
+    let _ = writeln!(io::stderr(), "{line}");
+}
+
 pub fn print_warning(text: &str) {
-    eprintln!("warning: {}", message_line(text));
+    print_diagnostic(&format!("warning: {}", message_line(text)));
 }
 
 /// Replaces control characters without changing byte offsets.

@@ -22,7 +22,9 @@ pub enum Format {
 
 pub fn render_report(report: &Report, format: Format) -> std::io::Result<String> {
     let lines = match format {
-        Format::Human => human::lines(report, Terminal::of_standard_output()),
+        Format::Human => {
+            human::lines(report, Terminal::of_standard_output()).iter().map(|line| as_log_text(line)).collect()
+        }
         Format::Github => github_annotations(report, &RepositoryRoot::find()),
         Format::Markdown => markdown::lines(report),
         Format::Json => vec![machine::render_json(report)],
@@ -30,6 +32,11 @@ pub fn render_report(report: &Report, format: Format) -> std::io::Result<String>
         Format::Junit => vec![machine::render_junit(report)?],
     };
     Ok(lines.join("\n") + "\n")
+}
+
+/// GitHub and Azure Pipelines take these marks for a command, anywhere in a line of the log.
+fn as_log_text(line: &str) -> String {
+    line.replace("##[", "# #[").replace("##vso[", "# #vso[")
 }
 
 /// Workflow commands, which GitHub shows as annotations.
@@ -70,10 +77,8 @@ fn github_annotations(report: &Report, root: &RepositoryRoot) -> Vec<String> {
     };
     let with_writes = |entry: &Change| [&[entry.heading()], entry.further_writes()].concat();
     let applied = report.entries.iter().filter(is_listed).flat_map(with_writes);
-    // A log line that starts with `::` or contains `##[` would be a command.
-    let log = applied
-        .chain(offers)
-        .chain(file_lines(report))
-        .map(|line| format!("| {}", message_line(&line).replace("##[", "# #[")));
+    // A log line that starts with `::` would be a command.
+    let log =
+        applied.chain(offers).chain(file_lines(report)).map(|line| format!("| {}", as_log_text(&message_line(&line))));
     log.chain(notes).chain(warnings).chain(annotations).chain([totals_line(report, &causes)]).collect()
 }

@@ -118,6 +118,8 @@ fn missing_import(snapshot: &Snapshot) -> Option<SchemaError> {
     // The subject of that path is shared, and may hold only a stub.
     let remedy = if is_plain && missing.iter().all(|path| path.ends_with("validate/validate.proto")) {
         "copy the file below a directory of include, and give it a subject of your own in a rule"
+    } else if let Some(remedy) = &snapshot.resource.source.import_remedy {
+        remedy
     } else if is_plain {
         "add the file, or list the directory that the import is relative to in registrar.yaml or in a valid buf.yaml; \
          if only the registry has it, list it under references in a rule"

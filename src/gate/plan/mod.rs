@@ -20,7 +20,7 @@ pub mod request;
 mod result;
 pub mod selection;
 mod stepwise;
-mod unnamed;
+pub mod unnamed;
 pub mod unrendered;
 pub mod warnings;
 

@@ -68,15 +68,18 @@ pub fn problem_of_change(
     problem_with_subject(referenced, resource, entry.subject.as_deref()?)
 }
 
-/// Whether a revision has a file outside any project whose subject `apply` would not create.
-pub fn has_refused_file(revision: &Revision) -> bool {
+/// The files whose subjects `apply` would not create.
+pub fn problems_in(revision: &Revision) -> Vec<(&Resource, SubjectProblem)> {
     let selection = Selection::of(revision, None);
     let referenced = reference_names(&selection);
-    revision.schemas.iter().any(|PlacedSchema { resource, subject, .. }| {
-        resource.source.role == Role::Loose
-            && !resource.source.is_only_inlined()
-            && problem_with_subject(&referenced, resource, subject).is_some()
-    })
+    let with_subject = revision.schemas.iter().filter(|placed| !placed.resource.source.is_only_inlined());
+    let problem_of = |placed: &PlacedSchema| problem_with_subject(&referenced, &placed.resource, &placed.subject);
+    with_subject.filter_map(|placed| Some((&*placed.resource, problem_of(placed)?))).collect()
+}
+
+/// Whether a revision has such a file outside any project.
+pub fn has_refused_file(revision: &Revision) -> bool {
+    problems_in(revision).iter().any(|(resource, _)| resource.source.role == Role::Loose)
 }
 
 fn problem_with_subject(referenced: &ReferenceNames<'_>, resource: &Resource, subject: &str) -> Option<SubjectProblem> {

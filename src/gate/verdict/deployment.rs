@@ -7,16 +7,16 @@ use std::path::Path;
 use super::change::{Action, Change};
 use super::offline::{Assumptions, Compatibility, SchemaReview};
 use super::preflight::CheckedResources;
-use crate::api::Level;
+use crate::api::{Adoption, Level, Reason};
 use crate::codes;
 use crate::gate::diagnostic::Diagnostic;
 use crate::repository::coverage::levels::{UnreadCause, UnreadLevel};
 use crate::repository::coverage::overlays::OverlayLevel;
 use crate::repository::past::levels;
-use crate::repository::past::revision::PlacedSchema;
+use crate::repository::past::revision::{PlacedSchema, is_new_version};
 use crate::repository::past::schema_past::SchemaPast;
 use crate::repository::paths;
-use crate::repository::resources::resource::Resource;
+use crate::repository::resources::resource::{Resource, Role};
 
 /// Warns of each new Schema of an environment that is a removed one under another subject, unless it returns to that.
 pub fn warn_of_moved_subjects(
@@ -162,4 +162,43 @@ pub fn warn_of_assumed_level(placed: &PlacedSchema, past: &SchemaPast, assumptio
         "{level} was assumed, because the files do not show whether this {kind} is deployed with the Schema; if it is not, give that environment a {kind} of its own"
     );
     entry.warn(codes::LEVEL_ASSUMED, message, resource.document.locate_field("/spec"));
+}
+
+/// A renamed Schema is a new resource, which by default adopts its subject only with the latest text.
+pub fn warn_of_edited_rename(placed: &PlacedSchema, past: &SchemaPast, entry: &mut Change) {
+    let PlacedSchema { resource, subject, .. } = placed;
+    let (Some(schema), Some(old)) = (resource.schema(), past.predecessors.first()) else { return };
+    let is_renamed = past.predecessors.iter().all(|old| old.resource.key != resource.key) && old.subject == *subject;
+    let is_manifest = |resource: &Resource| resource.source.role == Role::Manifest;
+    let is_edited = || placed.snapshot().zip(old.snapshot()).is_some_and(|(new, old)| is_new_version(&old, &new));
+    if is_renamed
+        && entry.action == Action::Update
+        && schema.spec.adoption == Adoption::IfLatest
+        && is_manifest(resource)
+        && is_manifest(&old.resource)
+        && is_edited()
+    {
+        let message = format!(
+            "this Schema replaces {:?} and has another text, so the operator would not adopt subject {subject:?}; \
+             rename it in one commit, and edit its text in a second one, once it is Ready",
+            old.resource.key.name
+        );
+        entry.warn(Reason::NotAdopted.as_str(), message, resource.document.locate_field("/metadata/name"));
+    }
+}
+
+/// Plain `kubectl apply` keeps a copy of the resource in an annotation, whose size Kubernetes limits.
+pub fn warn_of_large_manifest(placed: &PlacedSchema, entry: &mut Change) {
+    const MAX_ANNOTATION_BYTES: usize = 256 * 1024;
+    let Resource { document, source, .. } = &*placed.resource;
+    let is_deployed =
+        source.role == Role::Manifest || source.project.as_ref().is_some_and(|project| project.output.is_some());
+    // Escapes cannot make a much shorter text that long.
+    let is_large = document.text("/spec/schema").len() > MAX_ANNOTATION_BYTES / 2
+        && document.value.to_string().len() > MAX_ANNOTATION_BYTES;
+    if is_deployed && is_large && entry.writes_a_version() {
+        let message = "this Schema has more than 256 KiB, so plain kubectl apply fails; use kubectl apply --server-side, or \
+                       in Argo CD ServerSideApply=true";
+        entry.warn_tentatively(codes::NOT_DEPLOYED, message.to_owned(), document.locate_field("/spec/schema"));
+    }
 }

@@ -328,7 +328,12 @@ impl EntryDetails<'_> {
         self.entry.summary = format!("{level}{verb} policy {:?}{listed}", first.policy);
         self.entry.action = if self.entry.is_incompatible { Action::Rejected } else { action };
         self.entry.is_bound_by_base = true;
-        // No override passes a policy.
+        // Neither an override nor LENIENT passes a policy.
         self.entry.offer = None;
+        for violation in self.entry.findings.iter_mut().filter(|finding| finding.is_violation) {
+            if violation.hint.take_if(|hint| hint.contains("compatibilityPolicy: LENIENT")).is_some() {
+                violation.fix.clear();
+            }
+        }
     }
 }

@@ -40,6 +40,8 @@ pub fn add_schema_warnings(placed: &PlacedSchema, past: &SchemaPast, assumptions
     deployment::warn_of_substituted_text(&placed.resource, entry);
     warn_of_changed_subject(placed, past, entry);
     explain_break_after_move(placed, past, entry);
+    deployment::warn_of_edited_rename(placed, past, entry);
+    deployment::warn_of_large_manifest(placed, entry);
     warn_of_unused_part(placed, past, entry);
     warn_of_shared_subject(placed, past, assumptions, entry);
 }

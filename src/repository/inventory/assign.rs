@@ -158,7 +158,13 @@ impl InventoryBuilder<'_> {
                 Some(output) => self.tree.has_file(&output.join(format!("{name}.yaml"))),
                 None => generated_names.contains(name),
             };
-            self.result.resources.extend(derive::derive_resources(&project, &members, &modules.roots, has_manifest));
+            self.result.resources.extend(derive::derive_resources(
+                &project,
+                &members,
+                &modules.roots,
+                has_manifest,
+                |file| self.tree.has_file(file),
+            ));
         }
     }
 

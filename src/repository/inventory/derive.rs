@@ -1,14 +1,17 @@
 //! Turns the plain files of one project into Schemas, and into the SubjectConfigs that their settings need. No IO.
 
+use std::cell::LazyCell;
 use std::collections::{HashMap, HashSet};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use serde_json::{Value, json};
 
+use super::missing_imports::{self, ImportCandidates};
 use super::usage::{Candidate, usages};
 use crate::api::{Acknowledgement, Adoption, Level, SchemaType};
 use crate::codes::{self, Code};
+use crate::reconcile::history::references::MAX_REFERENCES;
 use crate::repository::formats::document::Document;
 use crate::repository::formats::outline::SchemaFile;
 use crate::repository::formats::plain::{PlainFile, ResolvedReferences};
@@ -153,12 +156,13 @@ impl<'a> DerivedSubject<'a> {
 }
 
 /// Builds a Schema for each subject of each member, with the references between them. `has_manifest` says whether a
-/// Schema of some name was generated before.
+/// Schema of some name was generated before, and `has_file` whether a file exists.
 pub fn derive_resources(
     project: &Rc<Project>,
     members: &[ProjectMember],
     import_roots: &[PathBuf],
     has_manifest: impl Fn(&str) -> bool,
+    has_file: impl Fn(&Path) -> bool,
 ) -> Vec<Rc<Resource>> {
     let files: Vec<_> = members.iter().map(|member| &*member.plain).collect();
     let index = ImportIndex::new(&files, import_roots);
@@ -175,12 +179,24 @@ pub fn derive_resources(
         names_by_subject.insert(derived.subject.as_str(), derived.resource_name());
     }
 
+    let candidates =
+        LazyCell::new(|| ImportCandidates::new(subjects.iter().map(|one| (&*one.member.plain, &*one.subject))));
     let mut resources = Vec::new();
     for (derived, (imports, problem)) in subjects.iter().zip(resolved) {
         let plain = &derived.member.plain;
+        let missing = missing_imports::of(plain, project, &imports);
+        let import_remedy =
+            (!missing.is_empty()).then(|| candidates.remedy(plain, project, &missing, &has_file)).flatten();
         let found = imports.into_iter().map(|(name, target)| (name, names_by_file[&target.key()].as_str())).collect();
         let references = references_as_json(found, project.references_of(plain), &names_by_subject);
-        resources.push(Resource::new(derived.document(project, references), derived.source(project, problem)));
+        let too_many = (references.len() > MAX_REFERENCES).then(|| {
+            format!(
+                "it needs {} references, and at most {MAX_REFERENCES} are possible; merge some of the files",
+                references.len()
+            )
+        });
+        let source = ResourceSource { import_remedy, ..derived.source(project, problem.or(too_many)) };
+        resources.push(Resource::new(derived.document(project, references), source));
         resources.extend(derived.subject_config(project));
     }
     resources

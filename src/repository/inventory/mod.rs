@@ -14,6 +14,7 @@ mod known_forms;
 mod kustomize;
 mod load;
 pub mod misnamed;
+mod missing_imports;
 mod overlays;
 pub mod reader;
 mod retained;

@@ -307,11 +307,6 @@ impl Project {
         self.text == text
     }
 
-    /// Whether both were read from the same path, with the same text.
-    pub fn is_same_file(&self, other: &Project) -> bool {
-        self.file == other.file && self.text == other.text
-    }
-
     pub fn directory(&self) -> &Path {
         paths::parent(&self.file)
     }

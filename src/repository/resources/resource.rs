@@ -64,6 +64,8 @@ pub struct ResourceSource {
     pub plain: Option<Rc<PlainFile>>,
     /// Why no reliable resource can be derived from the plain file.
     pub problem: Option<String>,
+    /// How to provide the Protobuf imports that it lacks, if they seem to mean files of the repository.
+    pub import_remedy: Option<String>,
     /// Whether its compatibility level is a variable without a known value, such as Flux's `${LEVEL}`.
     pub has_unknown_level: bool,
     /// The JSON pointers of the fields that have such a variable.
@@ -148,6 +150,7 @@ impl ResourceSource {
             project: None,
             plain: None,
             problem: None,
+            import_remedy: None,
             has_unknown_level: false,
             unfilled_fields: Vec::new(),
             damaged_by_flux: None,

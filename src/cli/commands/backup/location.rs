@@ -18,6 +18,7 @@ use crate::backup::store::followed::SeriesSoFar;
 use crate::backup::store::keys::Identity;
 use crate::backup::store::series::{MANUAL_WRITER, SUFFIX, Series};
 use crate::cli::output::message_line;
+use crate::cli::output::print_diagnostic;
 use crate::ids::set::IdSet;
 use crate::ids::timeline::Record;
 use crate::repository::error::CommandError;
@@ -93,7 +94,10 @@ impl Location {
                 let followed = SeriesSoFar::read(series).await?;
                 let skips = selection.decision == Some(Decision::Skip);
                 let assembled = assemble(series, &followed, |record| selection.includes(record), skips).await?;
-                assembled.notes.iter().for_each(|note| eprintln!("schema-registrar: {}", message_line(note)));
+                assembled
+                    .notes
+                    .iter()
+                    .for_each(|note| print_diagnostic(&format!("schema-registrar: {}", message_line(note))));
                 let undecided = UndecidedIds::of(series, &followed, selection);
                 return Ok(LoadedBackup {
                     contents: assembled.contents.with_unrecorded_gaps(),

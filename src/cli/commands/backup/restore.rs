@@ -20,6 +20,7 @@ use crate::backup::restore::send::RestoreError;
 use crate::backup::restore::target::Method;
 use crate::backup::restore::topic;
 use crate::cli::connect::{RegistryFlags, warn_if_subjects_may_be_hidden};
+use crate::cli::output::print_diagnostic;
 use crate::cli::output::{self, Format};
 use crate::reconcile::Connection;
 use crate::registry::archive::model::matches_any;
@@ -217,7 +218,7 @@ pub async fn run(arguments: &RestoreArguments) -> Result<u8, CommandError> {
     match arguments.output {
         RestoreFormat::Human => print(Format::Human, &text, &json)?,
         RestoreFormat::Json => print(Format::Json, &text, &json)?,
-        RestoreFormat::Topic => eprint!("{}", text.as_str()),
+        RestoreFormat::Topic => print_diagnostic(text.as_str().trim_end()),
     }
     Ok(code)
 }

@@ -12,6 +12,7 @@ mod verdict;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
+use crate::cli::output::print_diagnostic;
 use crate::cli::output::{self, Format, Terminal, message_line};
 use crate::cli::values;
 use crate::gate::counterexample::{DecodingSide, SearchBudget};
@@ -113,7 +114,7 @@ pub fn run(arguments: &CompareArguments) -> ExitCode {
         _ => run_batch(arguments.profile),
     };
     result.unwrap_or_else(|error| {
-        eprintln!("schema-registrar: {}", message_line(&error.to_string()));
+        print_diagnostic(&format!("schema-registrar: {}", message_line(&error.to_string())));
         ExitCode::from(EXIT_ERROR)
     })
 }

@@ -11,6 +11,7 @@ use wildmatch::WildMatch;
 
 use crate::api::{Reason, SubjectConfigSpec};
 use crate::cli::connect::{RegistryFlags, warn_if_subjects_may_be_hidden};
+use crate::cli::output::print_diagnostic;
 use crate::cli::output::{self, files, message_line};
 use crate::gate::progress::progress_bar;
 use crate::reconcile::connection::session::Session;
@@ -88,9 +89,11 @@ pub async fn run(arguments: &ExportArguments) -> Result<u8, CommandError> {
     }
     texts.iter().try_for_each(|(path, text)| files::write_atomically(path, text))?;
     for (path, loss) in changed.iter().filter_map(|(path, loss)| Some((path.display(), loss.as_ref()?))) {
-        eprintln!("warning: {}", message_line(&format!("{path}: discarded {loss}")));
+        print_diagnostic(&format!("warning: {}", message_line(&format!("{path}: discarded {loss}"))));
     }
-    skipped.iter().for_each(|why| eprintln!("schema-registrar: skipped subject {}", message_line(why)));
+    skipped
+        .iter()
+        .for_each(|why| print_diagnostic(&format!("schema-registrar: skipped subject {}", message_line(why))));
     output::print(&format!("Subjects exported to {}: {}.\n", arguments.dir.display(), texts.len()))?;
     Ok(u8::from(!skipped.is_empty()))
 }

@@ -7,12 +7,14 @@ use std::path::PathBuf;
 use std::rc::Rc;
 
 use self::output_directory::{OutputDirectory, generated_manifests};
+use crate::cli::output::print_diagnostic;
 use crate::cli::output::{self, files, message_line, print_warning};
 use crate::compat::diff::listed;
 use crate::compat::model::profile::CONFLUENT_8_3;
 use crate::gate::diagnostic::Severity;
 use crate::gate::input::invalid::{self, SchemaErrorCause};
 use crate::gate::input::locations::location_in_text;
+use crate::gate::plan::unnamed;
 use crate::gate::verdict::change::{Action, Change};
 use crate::gate::verdict::file_outcomes;
 use crate::gate::verdict::judge::validate;
@@ -28,7 +30,7 @@ use crate::repository::tree::disk::Disk;
 
 #[derive(clap::Args, Debug)]
 pub struct GenerateArguments {
-    /// Directories that imports are relative to, or files. Default: include in registrar.yaml.
+    /// Directories that imports are relative to, or files. Default: include in registrar.yaml, or without that file the current directory.
     #[arg(value_name = "PATH")]
     paths: Vec<PathBuf>,
     /// The directory for the resources. Default: output in registrar.yaml, or else standard output.
@@ -48,6 +50,9 @@ pub struct GenerateArguments {
 pub fn run(arguments: &GenerateArguments) -> Result<u8, CommandError> {
     let mut scope = InputScope::new(&arguments.paths, arguments.config.as_deref())?;
     let mut project = scope.single_project(&Disk::default())?;
+    if scope.paths.is_empty() && project.file.as_os_str().is_empty() {
+        scope.paths.push(paths::current_directory().to_owned());
+    }
     if let Some(directory) = &arguments.dir {
         Rc::make_mut(&mut project).output = Some(paths::absolute(directory));
     }
@@ -99,6 +104,13 @@ fn generate_manifests(
     errors.extend(
         findings.map(|finding| CommandError::for_file(finding.location.to_string(), finding.message_with_hint())),
     );
+    if project.file.as_os_str().is_empty() {
+        let has_manifest = |resource: &Resource| {
+            project.output.as_ref().is_some_and(|output| output.join(resource.generated_file_name()).exists())
+        };
+        let new = unnamed::problems_in(&revision).into_iter().filter(|(resource, _)| !has_manifest(resource));
+        errors.extend(new.map(|(resource, problem)| CommandError::for_file(resource.document.file_name(), problem)));
+    }
     if !errors.is_empty() {
         return Err(CommandError::Several(errors));
     }
@@ -110,7 +122,9 @@ fn generate_manifests(
     remote
         .chain(&unused)
         .for_each(|finding| print_warning(&format!("{}: {}", finding.location, finding.message_with_hint())));
-    notes_on_parts(&revision, project).iter().for_each(|note| eprintln!("note: {}", message_line(note)));
+    notes_on_parts(&revision, project)
+        .iter()
+        .for_each(|note| print_diagnostic(&format!("note: {}", message_line(note))));
     Ok(checked
         .iter()
         .map(|(resource, _)| (resource.generated_file_name(), files::to_lossless_yaml(&resource.document.value)))

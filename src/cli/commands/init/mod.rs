@@ -64,7 +64,11 @@ pub fn run(arguments: &InitArguments) -> Result<u8, CommandError> {
     let render = |layout: &Layout| template::render_project_file(layout, releases, &directory);
     let layout = Layout::inspect(&directory, arguments.connection.is_given().then_some(&registry), render)?;
     let text = render(&layout);
-    let created = std::fs::File::create_new(&file).and_then(|mut created| created.write_all(text.as_bytes()));
+    // A part of the file would keep the next run from starting.
+    let write = |mut created: std::fs::File| {
+        created.write_all(text.as_bytes()).inspect_err(|_| drop(std::fs::remove_file(&file)))
+    };
+    let created = std::fs::File::create_new(&file).and_then(write);
     created.map_err(|error| CommandError::for_file(&name, format!("cannot write it: {error}")))?;
 
     let mut lines = vec![format!("Wrote {name}.")];

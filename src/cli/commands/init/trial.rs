@@ -35,6 +35,9 @@ pub fn unresolved_imports(text: &str, top: &Path) -> Result<BTreeSet<String>, Co
                     "Producers look up the import {import:?} under that subject, but it gets {subject:?}; give each \
                      import a path of its own."
                 ))),
+                None if let Some(remedy) = &placed.resource.source.import_remedy => {
+                    problems.insert(format!("An import of {} is not found; {remedy}", plain.name));
+                }
                 None => drop(problems.insert(format!(
                     "The import {import:?} has no file to register. If it has only options, as protovalidate does, do not copy \
                      it; Java producers then need a stub, as the clients guide shows. Otherwise add it below an include \

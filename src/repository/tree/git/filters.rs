@@ -17,7 +17,7 @@ pub fn is_pointer(bytes: &[u8]) -> bool {
 /// What a checkout would write for a file of the repository at `top`. Without an `id`, that is the file in the index.
 pub fn filtered_text(top: &Path, file: &Path, id: Option<&str>) -> io::Result<Vec<u8>> {
     let name = paths::with_slashes(file.strip_prefix(top).unwrap_or(file));
-    let (path, in_index) = (format!("--path={name}"), format!(":./{name}"));
+    let (path, in_index) = (format!("--path={name}"), format!(":0:{name}"));
     let arguments = ["cat-file", "--filters", &path, id.unwrap_or(&in_index)];
     let why = match unread::may_fail(|| execute(top, &arguments, |code| code == 0)) {
         Ok(output) if !is_pointer(&output.stdout) => return Ok(output.stdout),
