@@ -55,13 +55,14 @@ enum Command {
 
 Exit codes: 0 clean, 1 findings, 2 error or no verdict.")]
     Check(check::CheckArguments),
-    /// Shows what the operator would do in a registry. Never writes.
+    /// Shows what the operator or apply would do in a registry. Never writes.
     #[command(after_help = help::MORE, after_long_help = "Examples:
   schema-registrar plan manifests --registry https://registry.example.com
   schema-registrar plan --registry https://registry.example.com --against-git origin/main -o markdown
+  schema-registrar plan --registry https://registry.example.com --applied-ref refs/applied/production
 
 Exit codes: 0 no changes, 1 rejected, 2 error, 3 changes.")]
-    Plan(check::CheckArguments),
+    Plan(apply::PlanArguments),
     /// Registers schemas and sets their levels, without a cluster. Never deletes.
     #[command(after_help = help::MORE, after_long_help = "Examples:
   schema-registrar apply --registry http://localhost:8081 --new-registry --wait 60
@@ -164,7 +165,7 @@ pub fn main(arguments: Arguments) -> ExitCode {
         Command::Crd => return print_crds(),
         Command::Init(arguments) => init::run(&arguments),
         Command::Check(arguments) => check::run(&arguments, false),
-        Command::Plan(arguments) => check::run(&arguments, true),
+        Command::Plan(arguments) => apply::plan(&arguments),
         Command::Apply(arguments) => apply::run(&arguments),
         Command::Generate(arguments) => generate::run(&arguments),
         Command::Export(arguments) => block_on(export::run(&arguments)),

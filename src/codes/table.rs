@@ -547,10 +547,10 @@ other_findings! {
         remedy: "declare a level for the rejected environment too",
     }
     /// A new Schema, or a generated one that changes, is in a file that no kustomization lists and no deployer applies.
-    /// Or a change takes a generated Schema out of all environments.
+    /// Or a change takes a generated Schema out of all environments. Or a Schema is too large for plain `kubectl apply`.
     NOT_DEPLOYED = "NotDeployed" {
         reporter: CommandLine, audience: Author,
-        remedy: "add the file to `resources`, or move it",
+        remedy: "add the file to `resources`, or move it. Apply a large Schema with `--server-side`",
     }
     /// A moved file, or a changed rule or name, gives the Schema another subject. Or an inlined type loses its last user, and gains one.
     SUBJECT_CHANGED = "SubjectChanged" {
@@ -617,7 +617,7 @@ other_findings! {
         reporter: CommandLine, audience: Author,
         remedy: "make the change compatible with that text too",
     }
-    /// An earlier text in git was probably never registered. Either the change keeps the break of a recent commit, or it
+    /// An earlier text in git was probably never registered. Either the change keeps the break of the file's last edit, or it
     /// breaks an older text that the base breaks too.
     DRAFT_IN_HISTORY = "DraftInHistory" {
         reporter: CommandLine, audience: Author,

@@ -3,15 +3,13 @@
 use std::collections::HashSet;
 use std::rc::Rc;
 
-use crate::api::Reason;
 use crate::compat::diff::listed;
-use crate::gate::diagnostic::Severity;
 use crate::gate::input::options::Options;
 use crate::gate::input::read::read_input;
 use crate::gate::input::registered_forms::read_for_registry;
 use crate::gate::input::revisions::Checkout;
 use crate::gate::input::{dropped_output, needed};
-use crate::gate::plan::{preview, warnings};
+use crate::gate::plan::warnings;
 use crate::gate::remote::Connect;
 use crate::gate::report::{Report, fail_on};
 use crate::gate::verdict::change::Action;
@@ -20,16 +18,15 @@ use crate::gate::verdict::result::UnitResult;
 use crate::gate::verdict::review::Review;
 use crate::gate::verdict::unchecked::unchecked_parts;
 use crate::repository::error::CommandError;
+use crate::repository::paths;
 
 /// Runs `check` or `plan`, and returns its report.
 pub fn run(options: &Options, is_plan: bool, connect: &dyn Connect) -> Result<Report, CommandError> {
-    let of_promotion = if is_plan { preview::options_of_promotion(options) } else { None };
-    let to_read = of_promotion.as_ref().unwrap_or(options);
-    let checkout = Checkout::open(to_read)?;
+    let checkout = Checkout::open(options)?;
     let input = if options.asks_a_registry(is_plan) {
-        read_for_registry(to_read, &checkout, is_plan, connect)
+        read_for_registry(options, &checkout, is_plan, connect)
     } else {
-        read_input(to_read, Rc::default(), &checkout, /* is_live */ false, is_plan)
+        read_input(options, Rc::default(), &checkout, /* is_live */ false, is_plan)
     };
     let input = input.map_err(|error| {
         let message = error.to_string();
@@ -47,16 +44,10 @@ pub fn run(options: &Options, is_plan: bool, connect: &dyn Connect) -> Result<Re
     let results = results_of_units(&review)?;
     let unchecked = unchecked_parts(&review, &results)?;
     let mut report = Report::of_units(results, options);
-    let findings = report
-        .entries
-        .iter()
-        .flat_map(|entry| &entry.findings)
-        .chain(report.files.iter().flat_map(|file| &file.findings));
-    for invalid in findings
-        .filter(|finding| finding.severity == Severity::Error && finding.code == Reason::InvalidSchema.to_string())
-    {
+    for invalid in report.invalid_texts() {
         checkout.ask_for_merge(|file| file == invalid.location.file, &invalid.message).map_or(Ok(()), Err)?;
     }
+    report.merged_files = checkout.files.merged_files().map(|file| paths::display(file)).collect();
     if options.against_git.is_some() {
         let is_idle = report.entries.iter().all(|entry| matches!(entry.action, Action::Unchanged | Action::Valid));
         needed::require_read(&input.projects, &options.paths, input.changes.as_ref().filter(|_| is_idle))?;
@@ -98,13 +89,8 @@ fn results_of_units(review: &Review<'_>) -> Result<Vec<UnitResult>, CommandError
     let mut results = Vec::new();
     let mut continued = HashSet::new();
     for unit in &review.input.units {
-        let judged = if review.is_plan {
-            preview::judge(review, unit)?
-        } else {
-            let mut judged = review.judge(unit)?;
-            warnings::of_verdicts(review, &mut judged);
-            judged
-        };
+        let mut judged = review.judge(unit)?;
+        warnings::of_verdicts(review, &mut judged);
         continued.extend(judged.continued_schemas());
         results.push(review.complete(judged)?);
     }

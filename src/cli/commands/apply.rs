@@ -1,4 +1,4 @@
-//! The flags and the output of `apply`.
+//! The flags and the output of `apply`, and of its dry run.
 
 use std::path::Path;
 use std::time::Duration;
@@ -6,6 +6,7 @@ use std::time::Duration;
 use super::check::CheckArguments;
 use crate::cli::output;
 use crate::cli::output::render::{Format, render_report};
+use crate::gate::apply::Mode;
 use crate::gate::history::applied_ref::{AppliedRef, WriteRight};
 use crate::gate::history::trigger::Trigger;
 use crate::gate::history::{pull_request, tags};
@@ -29,6 +30,28 @@ use crate::repository::tree::git;
     mut_arg("profile", |flag| flag.hide(true)),
 )]
 pub struct ApplyArguments {
+    #[command(flatten)]
+    pipeline: PipelineFlags,
+    #[command(flatten)]
+    input: CheckArguments,
+}
+
+#[derive(clap::Args, Debug)]
+#[command(
+    mut_arg("applied_ref", |flag| flag.help("Shows what apply would do with this ref, which is not moved").long_help("Shows what apply would do with this ref and with the same further flags, in any job. The ref is not moved.")),
+    mut_args(|flag| if FLAGS_OF_APPLY.contains(&flag.get_id().as_str()) { flag.requires("applied_ref").hide(true) } else { flag }),
+)]
+pub struct PlanArguments {
+    #[command(flatten)]
+    pipeline: PipelineFlags,
+    #[command(flatten)]
+    input: CheckArguments,
+}
+
+const FLAGS_OF_APPLY: [&str; 7] = ["branch", "new_registry", "catch_up", "adopt", "disposable", "global", "wait"];
+
+#[derive(clap::Args, Debug)]
+struct PipelineFlags {
     /// For a pipeline: the ref on origin that records the last applied commit.
     ///
     /// An example is refs/applied/production. The registry must have that commit's schemas. After a success the ref
@@ -69,21 +92,41 @@ pub struct ApplyArguments {
     /// How long to wait for a registry that is starting.
     #[arg(long, value_name = "SECONDS", default_value_t = 0, value_parser = clap::value_parser!(u32).range(..=86_400))]
     pub wait: u32,
-    #[command(flatten)]
-    pub input: CheckArguments,
 }
 
-pub fn run(arguments: &ApplyArguments) -> Result<u8, CommandError> {
-    let ApplyArguments { new_registry, catch_up, adopt, disposable, global, wait, ref input, .. } = *arguments;
-    let permissions = Permissions {
-        new_registry: new_registry || disposable,
-        catch_up,
-        adopt: adopt || disposable,
-        is_disposable: disposable,
-        global,
+impl PipelineFlags {
+    fn permissions(&self) -> Permissions {
+        let PipelineFlags { new_registry, catch_up, adopt, disposable, global, .. } = *self;
+        Permissions {
+            new_registry: new_registry || disposable,
+            catch_up,
+            adopt: adopt || disposable,
+            is_disposable: disposable,
+            global,
+        }
+    }
+
+    fn wait(&self) -> Duration {
+        Duration::from_secs(self.wait.into())
+    }
+}
+
+/// With `--applied-ref`, it is the dry run of `apply`. Otherwise it is the operator's.
+pub fn plan(PlanArguments { pipeline, input }: &PlanArguments) -> Result<u8, CommandError> {
+    let Some(name) = &pipeline.applied_ref else {
+        return super::check::run(input, /* is_plan */ true);
     };
-    let wait = Duration::from_secs(wait.into());
-    let connect = async || input.connection.connect_within(wait).await;
+    let applied_ref = AppliedRef::fetch(name, &input.paths.first().cloned().unwrap_or_default())?;
+    let connect = async || input.connection.connect_within(pipeline.wait()).await;
+    let report = apply::run(input.options(), pipeline.permissions(), Some(&applied_ref), &connect, Mode::DryRun)?;
+    print(&report, input.output)?;
+    let code = exit_code(&report, /* is_plan */ true);
+    report.error.map_or(Ok(code), Err)
+}
+
+pub fn run(ApplyArguments { pipeline: arguments, input }: &ApplyArguments) -> Result<u8, CommandError> {
+    let PipelineFlags { catch_up, disposable, .. } = *arguments;
+    let connect = async || input.connection.connect_within(arguments.wait()).await;
     let mut options = input.options();
     let first_path = options.paths.first().cloned().unwrap_or_default();
     let applied_ref = arguments.applied_ref.as_ref().map(|name| AppliedRef::fetch(name, &first_path)).transpose()?;
@@ -108,21 +151,26 @@ pub fn run(arguments: &ApplyArguments) -> Result<u8, CommandError> {
         return Ok(report.exit_code(is_plan));
     }
 
-    let mut report = apply::run(options, permissions, applied_ref.as_ref(), &connect)?;
+    let mut report = apply::run(options, arguments.permissions(), applied_ref.as_ref(), &connect, Mode::Write)?;
     if let WriteRight::Doubtful(warning) = right {
         report.warnings.push(warning);
     }
-    let code = exit_code(&report);
+    let code = exit_code(&report, /* is_plan */ false);
     let advanced = match &applied_ref {
         Some(applied_ref) if code == 0 => applied_ref.advance(&trigger),
         _ => Ok(None),
     };
     report.notes.extend(advanced.iter().flatten().cloned());
-    // A refusal has only the table of the releases, without which the other formats would look clean.
-    if report.error.is_none() || !report.entries.is_empty() || matches!(input.output, Format::Human | Format::Json) {
-        output::print(&render_report(&report, input.output)?)?;
-    }
+    print(&report, input.output)?;
     report.error.map_or(advanced.map(|_| code), Err)
+}
+
+fn print(report: &Report, format: Format) -> Result<(), CommandError> {
+    // A refusal has only the table of the releases, without which the other formats would look clean.
+    if report.error.is_none() || !report.entries.is_empty() || matches!(format, Format::Human | Format::Json) {
+        output::print(&render_report(report, format)?)?;
+    }
+    Ok(())
 }
 
 /// Fails in a pull request's job, unless it runs after the merge.
@@ -147,7 +195,7 @@ fn require_merge(trigger: &Trigger, branches: &[String], path: &Path) -> Result<
 }
 
 /// A resource that was left unwritten is an error only if no rejection explains that.
-fn exit_code(report: &Report) -> u8 {
+fn exit_code(report: &Report, is_plan: bool) -> u8 {
     let has_error = report.entries.iter().any(|entry| entry.action == Action::Unknown && entry.has_error());
-    if !has_error && report.count_with_action(Action::Rejected) > 0 { 1 } else { report.exit_code(false) }
+    if !has_error && report.count_with_action(Action::Rejected) > 0 { 1 } else { report.exit_code(is_plan) }
 }

@@ -24,7 +24,7 @@ pub struct CheckArguments {
     pub against: Option<PathBuf>,
     /// The git revision that the change will be merged into.
     ///
-    /// Only changes since the merge base are judged. To plan a run of apply, name the last applied commit.
+    /// The files that the merge would give are judged.
     #[arg(long, value_name = "REV", conflicts_with = "against")]
     pub against_git: Option<String>,
     /// Accepts a base that is empty, or that lacks a rendered file. Their Schemas count as new.
@@ -97,7 +97,7 @@ impl CheckArguments {
 }
 
 pub fn run(arguments: &CheckArguments, is_plan: bool) -> Result<u8, CommandError> {
-    // `plan` shows the operator's view and the pipeline's, which must rest on the same state.
+    // A plan writes nothing, so each answer of the registry stays true.
     let answers = is_plan.then(Arc::default);
     let connect = async || arguments.connection.connect_with_answers(answers.clone()).await;
     let options = Options { uses_fail_on_of_projects: !is_plan, ..arguments.options() };

@@ -103,7 +103,7 @@ impl Repository {
             let connect = async || arguments.connection.connect().await;
             let permissions = Permissions { new_registry: true, ..Permissions::default() };
             let report = match command {
-                "apply" => apply::run(arguments.options(), permissions, None, &connect),
+                "apply" => apply::run(arguments.options(), permissions, None, &connect, apply::Mode::Write),
                 _ => check::run(&arguments.options(), /* is_plan */ false, &connect),
             };
             assert_eq!(report.unwrap().exit_code(/* is_plan */ false), 0);

@@ -137,7 +137,14 @@ impl Page<'_> {
         // Its location is in the base.
         let is_removed = entry.action == Action::Remove;
         let path = Path::new(&location.file);
-        if is_whole_file || is_removed || may_have_password || self.excerpts == MAX_EXCERPTS || !path.is_file() {
+        let is_merged = self.report.merged_files.contains(&location.file);
+        if is_whole_file
+            || is_removed
+            || is_merged
+            || may_have_password
+            || self.excerpts == MAX_EXCERPTS
+            || !path.is_file()
+        {
             return None;
         }
         self.excerpts += 1;

@@ -31,12 +31,20 @@ use crate::repository::scope::InputScope;
 
 const UNFINISHED: &str = "not everything was applied; correct the cause, and the same command continues";
 
+#[derive(Clone, Copy, PartialEq)]
+pub enum Mode {
+    Write,
+    /// For `plan --applied-ref`.
+    DryRun,
+}
+
 /// Runs `apply`. An ambiguous or incomplete input is refused before the registry is contacted.
 pub fn run(
     mut options: Options,
     permissions: Permissions,
     applied_ref: Option<&AppliedRef>,
     connect: &dyn Connect,
+    mode: Mode,
 ) -> Result<Report, CommandError> {
     // For `apply`, `--against-git` names the last applied commit. Take it out of the options, because the reader
     // would merge the working tree with it, as for a pull request.
@@ -66,7 +74,6 @@ pub fn run(
     let request = Request {
         permissions,
         ref_check,
-        is_before_merge: false,
         review: &review,
         unit,
         selection: &selection,
@@ -89,7 +96,7 @@ pub fn run(
 
     earlier.require_named_revision()?;
     request.ref_check.iter().try_for_each(RefCheck::require_committed)?;
-    block_on(async { carry_out(request.plan().await?, &request).await })
+    block_on(async { finish(request.plan().await?, &request, mode).await })
 }
 
 /// Writes nothing, but says whether the later `commit` has passed over this checkout's release.
@@ -107,43 +114,65 @@ async fn report_of_late_job(commit: &str, request: &Request<'_>) -> Result<Repor
     Ok(Report { closing_notes: vec![note], ..report_of(result, request) })
 }
 
-async fn carry_out(plan: Plan, request: &Request<'_>) -> Result<Report, CommandError> {
-    let Plan { refusals, warnings, mut result, mut checked, notes, mut steps } = plan;
-    let mut ledger = steps.releases.ledger.take();
-    if !refusals.is_empty() {
-        ledger.iter_mut().for_each(|ledger| ledger.record_writes(|_| None));
-        let mut weaker = rejected::weaker_levels(request, &steps.planned);
-        // A dependency or a release that is left out may be the cause of a rejection, so such lines replace the report.
-        let lines: Vec<_> = refusals.iter().filter_map(Refusal::line).collect();
-        if !lines.is_empty() {
-            let error = refusal([lines, Vec::from_iter(rejected::warning_of(&weaker))].concat());
-            let Some(ledger) = ledger else { return Err(error) };
-            let table = ledger.table();
-            let result = UnitResult { releases: Some(table), ..UnitResult::default() };
-            return Ok(Report { error: Some(error), ..report_of(result, request) });
-        }
-        // A later commit may declare the looser setting again.
-        let has_tightenings = steps.resets.scopes().next().is_some() || !weaker.is_empty();
-        let may_tighten = has_tightenings && request.earlier.later_commit()?.is_none();
-        let note = steps.resets.withhold(/* keeps_tightenings */ may_tighten);
-        let mut written = Tightenings::default();
-        let mut error = None;
-        if may_tighten {
-            error = written.write(steps.resets, &mut weaker, &steps.remote, request).await.err();
-        } else {
-            written.resets = steps.resets;
-        }
-        if has_tightenings || ledger.is_some() {
-            result = request.result(&checked, &written.resets, &notes, /* is_written */ true);
-            request.add_releases(ledger.as_ref(), &mut result);
-        }
-        let mut report = Report { error, ..report_of(result, request) };
-        report.closing_notes.push(written.closing_note());
-        report.notes.extend(note);
-        report.warnings = Vec::from_iter(rejected::warning_of(&weaker));
-        return Ok(report);
+async fn finish(mut plan: Plan, request: &Request<'_>, mode: Mode) -> Result<Report, CommandError> {
+    if !plan.refusals.is_empty() {
+        plan.steps.releases.ledger.iter_mut().for_each(|ledger| ledger.record_writes(|_| None));
+    }
+    // A dependency or a release that is left out may be the cause of a rejection, so such lines replace the report.
+    let lines: Vec<_> = plan.refusals.iter().filter_map(Refusal::line).collect();
+    if !lines.is_empty() {
+        let weaker = rejected::warning_of(&rejected::weaker_levels(request, &plan.steps.planned));
+        let error = refusal([lines, Vec::from_iter(weaker)].concat());
+        let Some(ledger) = plan.steps.releases.ledger else { return Err(error) };
+        let result = UnitResult { releases: Some(ledger.table()), ..UnitResult::default() };
+        return Ok(Report { error: Some(error), ..report_of(result, request) });
+    }
+    match mode {
+        Mode::DryRun => Ok(report_of_dry_run(plan, request)),
+        Mode::Write if plan.refusals.is_empty() => carry_out(plan, request).await,
+        Mode::Write => end_rejected_run(plan, request).await,
+    }
+}
+
+fn report_of_dry_run(plan: Plan, request: &Request<'_>) -> Report {
+    let Plan { warnings, mut checked, notes, steps, .. } = plan;
+    for (resource, entry) in checked.iter_mut().filter(|(_, entry)| entry.writes_a_version()) {
+        steps.releases.report.list_steps(resource, entry);
+    }
+    let mut result = request.result(&checked, &steps.resets, &notes, /* is_written */ false);
+    request.add_releases(steps.releases.ledger.as_ref(), &mut result);
+    let mut report = report_of(result, request);
+    report.warnings.extend(warnings);
+    report
+}
+
+async fn end_rejected_run(plan: Plan, request: &Request<'_>) -> Result<Report, CommandError> {
+    let Plan { checked, notes, mut steps, .. } = plan;
+    let mut weaker = rejected::weaker_levels(request, &steps.planned);
+    let has_tightenings = steps.resets.scopes().next().is_some() || !weaker.is_empty();
+    // A later commit may declare the looser setting again.
+    let may_tighten = has_tightenings && request.earlier.later_commit()?.is_none();
+    let note = steps.resets.withhold(/* keeps_tightenings */ may_tighten);
+    let mut written = Tightenings::default();
+    let mut error = None;
+    if may_tighten {
+        error = written.write(steps.resets, &mut weaker, &steps.remote, request).await.err();
+    } else {
+        written.resets = steps.resets;
     }
 
+    let mut result = request.result(&checked, &written.resets, &notes, /* is_written */ true);
+    request.add_releases(steps.releases.ledger.as_ref(), &mut result);
+    let mut report = Report { error, ..report_of(result, request) };
+    report.closing_notes.push(written.closing_note());
+    report.notes.extend(note);
+    report.warnings = Vec::from_iter(rejected::warning_of(&weaker));
+    Ok(report)
+}
+
+async fn carry_out(plan: Plan, request: &Request<'_>) -> Result<Report, CommandError> {
+    let Plan { warnings, result, mut checked, notes, mut steps, .. } = plan;
+    let mut ledger = steps.releases.ledger.take();
     let before = outcome::seen_by_plan(&steps.planned.schemas);
     let mut writes = Writes::default();
     let error = writes.carry_out(steps, &result, request).await.err();

@@ -167,14 +167,6 @@ impl<'a> EarlierRuns<'a> {
         Ok(ancestry.commit_outside_head(against_git)?.map(|hash| (format!("commit {hash:.8}"), hash)))
     }
 
-    /// The commit of `--against-git`, if that continues HEAD and is a record such as `refs/applied/production`. A
-    /// branch may be ahead without having been applied.
-    pub fn later_recorded_commit(&self) -> Result<Option<String>, CommandError> {
-        let (Some(name), Some(ancestry)) = (self.named_revision(), self.git_history()) else { return Ok(None) };
-        let is_record = name.split('/').any(|part| part == "applied") && ancestry.merge_base(name)? == ancestry.head;
-        if is_record { ancestry.commit_outside_head(name) } else { Ok(None) }
-    }
-
     /// The versions that only the commit has which this checkout is behind.
     pub fn later_versions(&self, schemas: &[&PlacedSchema]) -> Result<VersionHistories, CommandError> {
         let (Some((_, hash)), Some(ancestry)) = (self.later_commit()?, self.git_history()) else {
@@ -441,11 +433,6 @@ impl<'a> EarlierRuns<'a> {
         let text_in = |revision: &Revision| Some(revision.schemas_of_subject(subject).next()?.snapshot()?.stored);
         let texts = text_in(applied).zip(text_in(&self.unit.head));
         texts.is_some_and(|(before, now)| !is_spelled_alike(now.schema_type, &before.text, &now.text))
-    }
-
-    /// Whether there is a history, and no part of it is cut off.
-    pub fn is_complete(&self) -> bool {
-        matches!(self.source, HistorySource::Directory) || self.git_history().is_some_and(|git| !git.is_shallow)
     }
 
     /// The value of `--against-git`.

@@ -30,19 +30,20 @@ pub fn find(
     let mut searches: Vec<_> = unread.iter().map(|index| search_of(changed[*index])).collect();
     let oldest_first = |search: &HistorySearch| search.versions.iter().rev().cloned().collect::<Vec<_>>();
 
-    // A change that passes can only keep the break of the last edit. One that fails may correct any earlier break.
+    // A change that passes can only keep the break of the last edit, which may follow a revert. One that fails may
+    // correct any earlier break.
     let fails = |(placed, past): (&PlacedSchema, &SchemaPast)| {
         placed.snapshot().is_some_and(|text| breaks(placed, &text, past.versions()))
     };
     let failing: Vec<_> = changed.iter().copied().map(fails).collect();
     let limit = if failing.contains(&true) { ReadLimit::NONE } else { LIMIT };
     history
-        .extend_within(limit, &mut searches, |search_id, versions| !failing[unread[search_id]] && versions.len() > 1)?;
+        .extend_within(limit, &mut searches, |search_id, versions| !failing[unread[search_id]] && versions.len() > 2)?;
     // Only the edits before it show whether that is a break, or the end of one.
     let is_worth_reading =
         |(search, index): (_, &usize)| failing[*index] || !replay(&oldest_first(search), 0, breaks).is_empty();
     let has_break: Vec<_> = searches.iter().zip(&unread).map(is_worth_reading).collect();
-    history.extend_within(limit, &mut searches, |search_id, _| !has_break[search_id])?;
+    history.extend(&mut searches, |search_id, _| !has_break[search_id])?;
 
     let mut suspects = Vec::new();
     for (index, (placed, past)) in changed.iter().enumerate() {

@@ -1,4 +1,4 @@
-//! The plan of a pipeline: `plan` shows it, and `apply` carries it out. Reads only.
+//! The plan of a pipeline: `plan --applied-ref` shows it, and `apply` carries it out. Reads only.
 //!
 //! `request` collects the registry's answers and git's history, and `refusals` lists why nothing may be written.
 
@@ -11,7 +11,6 @@ mod old_levels;
 mod ownership;
 pub mod permissions;
 mod planning;
-pub mod preview;
 pub mod ref_proof;
 pub mod refusals;
 pub mod releases;

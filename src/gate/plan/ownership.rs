@@ -105,7 +105,7 @@ struct InSync<'a> {
 
 impl OwnershipSearch<'_> {
     /// Searches the main line of history, the merged branches, an applied side branch, and the commits after HEAD.
-    pub async fn find(&self, schemas: &[&PlacedSchema], is_before_merge: bool) -> Result<Ownership, CommandError> {
+    pub async fn find(&self, schemas: &[&PlacedSchema]) -> Result<Ownership, CommandError> {
         let Some(main_line) = self.earlier.main_line()? else { return Ok(Ownership::default()) };
         let mut records = self.records(schemas, &main_line).await?;
 
@@ -128,12 +128,6 @@ impl OwnershipSearch<'_> {
                 warnings.push((placed.resource.key.clone(), warning));
             }
             records.extend(found);
-        }
-
-        if is_before_merge && let Some(target) = self.earlier.named_revision() {
-            let remaining = without_record(schemas, &records);
-            records.extend(self.records(&remaining, &Line::From(target.to_owned())).await?);
-            return Ok(Ownership { records, warnings, ..Ownership::default() });
         }
 
         let later: HashMap<_, _> =

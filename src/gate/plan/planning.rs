@@ -27,7 +27,6 @@ const ASSUMES_OWNERSHIP: bool = false;
 
 pub struct Planner<'a> {
     pub permissions: Permissions,
-    pub is_before_merge: bool,
     /// The Schemas to write.
     pub schemas: &'a [&'a PlacedSchema],
     pub earlier: &'a EarlierRuns<'a>,
@@ -60,7 +59,7 @@ impl Planner<'_> {
         }
 
         let search = OwnershipSearch { earlier: self.earlier, manifests, remote: self.remote };
-        let mut ownership = search.find(&edited, self.is_before_merge).await?;
+        let mut ownership = search.find(&edited).await?;
         let not_latest = planned.schemas.iter().filter(|schema| !is_latest_or_new(schema)).map(key_of);
         ownership.foreign = not_latest.filter(|key| !ownership.records.contains_key(key)).collect();
         self.report_drift_of_reverts(manifests, &edited, &ownership)?;

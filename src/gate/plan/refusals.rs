@@ -13,7 +13,7 @@ use super::unnamed::{self, SubjectProblem};
 use super::unrendered::UnrenderedFile;
 use crate::api::{Level, ManagedKind, Management, Mode, Role as RegistryRole, SchemaRegistry};
 use crate::codes;
-use crate::gate::diagnostic::{Diagnostic, Severity};
+use crate::gate::diagnostic::Diagnostic;
 use crate::gate::verdict::change::{Action, Change, Edit};
 use crate::gate::verdict::offer::missing_level;
 use crate::gate::verdict::preflight::CheckedResources;
@@ -79,9 +79,7 @@ pub enum Refusal {
     Input(InputProblem),
     Change(Rc<Resource>, ChangeProblem),
     Run(RunProblem),
-    /// The dry run rejects a resource, with this first error.
-    Rejected(Rc<Resource>, Diagnostic),
-    /// The report of the dry run fails, if only for a file or for `--fail-on`.
+    /// The report of the dry run fails, for a resource, a file or for `--fail-on`.
     FailedReport,
 }
 
@@ -144,10 +142,6 @@ pub fn refusals(facts: &Facts<'_>) -> Vec<Refusal> {
     all.extend(change_refusals(facts));
     if let (Verdicts::OfApply(run), Some(selection)) = (facts.verdicts, facts.selection) {
         all.extend(run_problems(selection, run).into_iter().map(Refusal::Run));
-        for (resource, entry) in &run.result.checked {
-            let error = entry.findings.iter().find(|finding| finding.severity == Severity::Error);
-            all.extend(error.map(|error| Refusal::Rejected(resource.clone(), error.clone())));
-        }
         all.extend(run.result.fails(run.fail_on).then_some(Refusal::FailedReport));
     }
     all
@@ -167,7 +161,7 @@ impl Refusal {
             Refusal::Input(problem) => Some(problem.to_string()),
             Refusal::Change(resource, problem) => Some(format!("{}: {problem}", resource.document.file_name())),
             Refusal::Run(problem) => Some(problem.to_string()),
-            Refusal::Rejected(..) | Refusal::FailedReport => None,
+            Refusal::FailedReport => None,
         }
     }
 }
@@ -346,6 +340,7 @@ mod tests {
     use rstest::rstest;
 
     use super::*;
+    use crate::gate::diagnostic::Severity;
     use crate::gate::verdict::judge::validate;
     use crate::repository::inventory::Inventory;
     use crate::repository::inventory::reader::FileClassifier;
@@ -383,7 +378,6 @@ mod tests {
                 Refusal::Input(problem) => format!("{problem:?}"),
                 Refusal::Change(_, problem) => format!("{problem:?}"),
                 Refusal::Run(problem) => format!("{problem:?}"),
-                Refusal::Rejected(..) => "Rejected".to_owned(),
                 Refusal::FailedReport => "FailedReport".to_owned(),
             };
             text.chars().take_while(char::is_ascii_alphabetic).collect::<String>()
@@ -458,7 +452,7 @@ mod tests {
     #[rstest]
     #[case::all_is_well(ORDERS, None, |_: &mut DryRun<'_>| {}, "")]
     #[case::unnamed_subject(UNNAMED, None, |_: &mut DryRun<'_>| {}, "UnnamedSubject")]
-    #[case::error(ORDERS, Some(finding("NotAdopted", Severity::Error)), |_: &mut DryRun<'_>| {}, "Rejected FailedReport")]
+    #[case::error(ORDERS, Some(finding("NotAdopted", Severity::Error)), |_: &mut DryRun<'_>| {}, "FailedReport")]
     #[case::warning(ORDERS, Some(finding("Other", Severity::Warning)), |_: &mut DryRun<'_>| {}, "")]
     #[case::selected_warning(ORDERS, Some(finding("Selected", Severity::Warning)), |_: &mut DryRun<'_>| {}, "FailedReport")]
     #[case::no_tags(ORDERS, None, |run: &mut DryRun<'_>| run.unknown_releases = Some("why".into()), "UnknownReleases")]

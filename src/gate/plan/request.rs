@@ -44,8 +44,6 @@ pub struct Request<'a> {
     pub permissions: Permissions,
     /// None without `--applied-ref`.
     pub ref_check: Option<RefCheck<'a>>,
-    /// Whether the input is merged with a later commit, as for a pull request, so that it is not behind that commit.
-    pub is_before_merge: bool,
     pub review: &'a Review<'a>,
     pub unit: &'a ReviewUnit,
     pub selection: &'a Selection,
@@ -179,7 +177,7 @@ impl Request<'_> {
         self.reject_moved_files(checked)?;
         remedies::add_levels_to_offers(head, checked, /* is_live */ true);
         unnamed::leave_out_inlined_records(checked, planned);
-        if !self.permissions.adopt && !self.is_before_merge {
+        if !self.permissions.adopt {
             old_levels::reject(checked, head, self.earlier)?;
             old_levels::reject_beside_foreign_versions(checked, head, ownership, self.earlier)?;
         }
@@ -202,14 +200,7 @@ impl Request<'_> {
             manifests.policies.insert(placed.resource.key.clone(), given);
         }
 
-        let is_before_merge = self.is_before_merge;
-        let planner = Planner {
-            permissions: self.permissions,
-            is_before_merge,
-            schemas: &schemas,
-            earlier: self.earlier,
-            remote,
-        };
+        let planner = Planner { permissions: self.permissions, schemas: &schemas, earlier: self.earlier, remote };
         let (mut planned, ownership) = planner.plan(manifests).await?;
         let Some(tags) = self.tags else { return Ok((planned, ownership, Releases::default())) };
         let working_tree = &self.unit.head;

@@ -9,7 +9,8 @@ mod finish;
 use std::collections::HashSet;
 
 use self::coverage::Coverage;
-use crate::gate::diagnostic::Diagnostic;
+use crate::api::Reason;
+use crate::gate::diagnostic::{Diagnostic, Severity};
 use crate::gate::release_table::ReleaseTable;
 use crate::gate::verdict::change::{Action, Change};
 use crate::gate::verdict::file_entry::{FileEntry, Status};
@@ -28,6 +29,8 @@ pub struct Report {
     pub notes: Vec<String>,
     /// Says that the run wrote nothing, or not everything.
     pub closing_notes: Vec<String>,
+    /// The files whose positions are those in the merge with the base, and not those on disk.
+    pub merged_files: Vec<String>,
     /// Warnings about the run itself. They have no code, and change no exit code.
     pub warnings: Vec<String>,
     /// What has ended `apply` after it began to write, or after it had looked the releases up.
@@ -98,6 +101,13 @@ impl Report {
     /// Whether this finding fails the command: it is an error, or `--fail-on` selects it.
     pub fn has_failing_findings(&self, finding: &Diagnostic) -> bool {
         finding.fails(&self.fail_on)
+    }
+
+    pub fn invalid_texts(&self) -> impl Iterator<Item = &Diagnostic> {
+        let is_invalid = |finding: &&Diagnostic| {
+            finding.severity == Severity::Error && finding.code == Reason::InvalidSchema.as_str()
+        };
+        self.findings().map(|(_, finding)| finding).filter(is_invalid)
     }
 
     /// Returns 2 if a verdict is unknown, else 1 if something fails, else 3 if `plan` has changes, and else 0.

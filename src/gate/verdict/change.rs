@@ -79,13 +79,8 @@ pub struct Change {
     pub referenced_subjects: Vec<String>,
     /// Whether a comparison rejected it, as opposed to validation.
     pub is_incompatible: bool,
-    /// Whether a policy, an immutable field or the rule of a moved file rejects it. The base's rules count for those, so
-    /// a dry run of `apply` cannot overrule that.
-    pub is_bound_by_base: bool,
     /// The level that the change breaks, whether or not an override permits that.
     pub broken_level: Option<Level>,
-    /// Names the commit after which a rejected change would pass.
-    pub first_step: Option<String>,
     /// Whether it was compared at BACKWARD only because nothing names a level.
     pub is_level_assumed: bool,
     /// The lines of `changes` that are writes of their own, such as a reset.
@@ -181,7 +176,6 @@ impl Change {
             violation.hint = Some(advice.clone());
             violation.fix.clear();
         }
-        self.first_step = Some(advice);
     }
 
     /// The writes that the summary does not name. A Schema's other changes only retell the diff.

@@ -45,9 +45,6 @@ use crate::repository::resources::deployed;
 use crate::repository::resources::resource::{Resource, ResourceId, Role};
 use crate::repository::resources::sets::DeploymentSet;
 
-/// The verdicts of a dry run of `apply`, which has not compared them with the base.
-pub type GivenVerdicts = HashMap<ResourceId, Change>;
-
 pub struct Judge<'a> {
     head: &'a Revision,
     /// The base, and the past of each Schema in `head`.
@@ -240,13 +237,11 @@ impl<'a> Judge<'a> {
         self.unchanged.get_or_insert_with(|| UnchangedSchemas::new(&self.head.schemas, pasts, self.scopes))
     }
 
-    /// Checks all resources against a registry. Also returns the notes for the report. The verdicts in `given` replace
-    /// those of the operator's dry run.
+    /// Checks all resources against a registry. Also returns the notes for the report.
     pub async fn check_against_registry(
         &mut self,
         remote: &RegistryConnection,
         is_plan: bool,
-        given: &GivenVerdicts,
     ) -> Result<(CheckedResources, Vec<String>), CommandError> {
         let mut all = CheckedResources::new();
         let mut notes = Vec::new();
@@ -257,7 +252,7 @@ impl<'a> Judge<'a> {
             if self.base.is_some() && set.own.iter().all(|resource| resource.source.role == Role::Incidental) {
                 all.extend(self.check_incidental_files(set, remote).await?);
             } else {
-                all.extend(self.check_set_against_registry(set, remote, is_plan, given, &mut notes).await?);
+                all.extend(self.check_set_against_registry(set, remote, is_plan, &mut notes).await?);
             }
         }
         notes.dedup();
@@ -292,7 +287,6 @@ impl<'a> Judge<'a> {
         set: &DeploymentSet,
         remote: &RegistryConnection,
         is_plan: bool,
-        given: &GivenVerdicts,
         notes: &mut Vec<String>,
     ) -> Result<CheckedResources, CommandError> {
         let mut checked = self.preflight(set, &set.catalog.resources);
@@ -310,20 +304,8 @@ impl<'a> Judge<'a> {
         let policies = self.given_policies(&set.catalog);
         notes.extend(live::review_against_registry(&set.catalog, &mut checked, base, policies, remote).await?);
         self.reject_denied_loosenings(set, &mut checked, /* is_live */ true);
-        if !given.is_empty() {
-            for (resource, entry) in &mut checked {
-                if let Some(verdict) = given.get(&resource.id) {
-                    entry.clone_from(verdict);
-                }
-            }
-            self.judge_edits(set, checked.iter_mut().filter(|(resource, _)| given.contains_key(&resource.id)));
-        }
 
-        // Only `apply` keeps the subject of a part current without a manifest.
-        let shows_apply = is_plan && !self.is_for_operator;
-        checked.retain(|(resource, entry)| {
-            self.needs_own_verdict(resource, entry) || (shows_apply && parts::has_own_subject(entry))
-        });
+        checked.retain(|(resource, entry)| self.needs_own_verdict(resource, entry));
         for (resource, entry) in &mut checked {
             self.compare_unregistered_with_base(
                 resource,
@@ -475,7 +457,6 @@ impl<'a> Judge<'a> {
                 _ if self.restores_subject(&set.catalog, resource) => {}
                 Edit::Rejected(why) => {
                     entry.reject(Reason::InvalidSubject, why, resource.document.locate_field("/spec/subject"));
-                    entry.is_bound_by_base = true;
                 }
                 Edit::Uncertain(why) => {
                     let location = resource.document.locate_field("/spec/registryRef");

@@ -46,7 +46,6 @@ pub fn reject_if_it_left_its_rule(old: &PlacedSchema, new: &PlacedSchema, head: 
          acknowledge SubjectChanged"
     );
     entry.action = Action::Rejected;
-    entry.is_bound_by_base = true;
     entry.summary = "moved away from its rule".to_owned();
     entry.findings.retain(|finding| finding.code != codes::SUBJECT_CHANGED);
     let error = Diagnostic::error(Reason::InvalidSubject, message, project.places().of(Place::Rule(rule.to_owned())));

@@ -327,7 +327,6 @@ impl EntryDetails<'_> {
         let level = if self.entry.is_incompatible { format!("{}, and ", self.entry.summary) } else { String::new() };
         self.entry.summary = format!("{level}{verb} policy {:?}{listed}", first.policy);
         self.entry.action = if self.entry.is_incompatible { Action::Rejected } else { action };
-        self.entry.is_bound_by_base = true;
         // Neither an override nor LENIENT passes a policy.
         self.entry.offer = None;
         for violation in self.entry.findings.iter_mut().filter(|finding| finding.is_violation) {

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use super::change::Action;
-use super::judge::{GivenVerdicts, Judge};
+use super::judge::Judge;
 use super::offline::Assumptions;
 use super::preflight::CheckedResources;
 use super::resets::Resets;
@@ -18,7 +18,6 @@ use crate::gate::history::applied::EarlierRuns;
 use crate::gate::input::options::Options;
 use crate::gate::input::read::CheckInput;
 use crate::gate::input::units::ReviewUnit;
-use crate::gate::release_table::ReleaseTable;
 use crate::gate::remote::{Connect, RegistryConnection, block_on};
 use crate::policy::PolicyScope;
 use crate::repository::error::CommandError;
@@ -59,8 +58,6 @@ pub struct JudgedUnit<'a> {
     /// In the order of the unit's Schemas. Empty without a base.
     pasts: Vec<SchemaPast>,
     policy_scopes: Vec<PolicyScope>,
-    /// The table of the releases, and the warnings about their patterns. Only `plan` has them.
-    pub releases: Option<(ReleaseTable, Vec<Diagnostic>)>,
     resets: Resets,
     /// The files whose resources got no verdict, each with the reason.
     skipped: HashMap<PathBuf, String>,
@@ -95,12 +92,7 @@ impl Review<'_> {
     }
 
     pub fn judge<'a>(&self, unit: &'a ReviewUnit) -> Result<JudgedUnit<'a>, CommandError> {
-        self.judge_with(unit, &GivenVerdicts::new())
-    }
-
-    /// Like [`judge`](Self::judge), but with `given` in place of the operator's verdicts on those Schemas.
-    pub fn judge_with<'a>(&self, unit: &'a ReviewUnit, given: &GivenVerdicts) -> Result<JudgedUnit<'a>, CommandError> {
-        let judged = self.judge_once(unit, given, &HashSet::new())?;
+        let judged = self.judge_once(unit, &HashSet::new())?;
         // Only history shows whether a loss is a revert or a correction. Losses are rare, so it is read only then.
         let with_losses = judged.checked.iter().filter(|(_, entry)| entry.loses_data());
         let losing: HashSet<_> = with_losses.map(|(resource, _)| resource.id).collect();
@@ -108,13 +100,12 @@ impl Review<'_> {
         if losing.is_empty() || self.asks_a_registry() || !has_history {
             return Ok(judged);
         }
-        self.judge_once(unit, given, &losing)
+        self.judge_once(unit, &losing)
     }
 
     fn judge_once<'a>(
         &self,
         unit: &'a ReviewUnit,
-        given: &GivenVerdicts,
         losing: &HashSet<ResourceId>,
     ) -> Result<JudgedUnit<'a>, CommandError> {
         let head = &unit.head;
@@ -129,7 +120,7 @@ impl Review<'_> {
                 let mut remote = self.connect_for(head).await?;
                 let is_apply = false;
                 let resets = Resets::plan(self.removed_settings(unit)?, head, &mut remote, is_apply).await?;
-                Ok((resets, judge.check_against_registry(&remote, self.is_plan, given).await?))
+                Ok((resets, judge.check_against_registry(&remote, self.is_plan).await?))
             })?
         } else {
             (Resets::predict(self.removed_settings(unit)?), judge.check_offline())
@@ -148,13 +139,12 @@ impl Review<'_> {
         withhold_verdicts(&self.input.other_rules.unreadable, head, &mut checked);
 
         let removed = self.removed_resources(unit, &pasts, &mut notes);
-        Ok(JudgedUnit { unit, checked, notes, removed, pasts, policy_scopes, releases: None, resets, skipped })
+        Ok(JudgedUnit { unit, checked, notes, removed, pasts, policy_scopes, resets, skipped })
     }
 
     /// Adds the warnings about deployment, the resets and the outcome of each file.
     pub fn complete(&self, judged: JudgedUnit<'_>) -> Result<UnitResult, CommandError> {
-        let JudgedUnit { unit, mut checked, mut notes, mut removed, pasts, policy_scopes, releases, resets, skipped } =
-            judged;
+        let JudgedUnit { unit, mut checked, mut notes, mut removed, pasts, policy_scopes, resets, skipped } = judged;
         let head = &unit.head;
         let base = unit.base.as_ref();
         let before = base.and_then(Base::inventory_before_change);
@@ -177,19 +167,14 @@ impl Review<'_> {
 
         let is_written = false;
         resets.report(head, &mut checked, &mut removed, is_written);
-        let mut result = UnitResult {
+        Ok(UnitResult {
             environment: unit.environment.clone(),
             checked: without_acknowledged(head, checked),
             removed: without_acknowledged(head, removed),
             files,
             notes,
             releases: None,
-        };
-        if let Some((table, warnings)) = releases {
-            result.add_releases(table, head, &self.options.fail_on);
-            file_outcomes::attach_findings(&mut result.files, warnings);
-        }
-        Ok(result)
+        })
     }
 
     /// Two changes may each have current manifests, while their merge does not.

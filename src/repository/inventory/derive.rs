@@ -188,13 +188,15 @@ pub fn derive_resources(
         let import_remedy =
             (!missing.is_empty()).then(|| candidates.remedy(plain, project, &missing, &has_file)).flatten();
         let found = imports.into_iter().map(|(name, target)| (name, names_by_file[&target.key()].as_str())).collect();
-        let references = references_as_json(found, project.references_of(plain), &names_by_subject);
+        let mut references = references_as_json(found, project.references_of(plain), &names_by_subject);
         let too_many = (references.len() > MAX_REFERENCES).then(|| {
             format!(
                 "it needs {} references, and at most {MAX_REFERENCES} are possible; merge some of the files",
                 references.len()
             )
         });
+        // Otherwise the CRD's limit would be reported first.
+        references.truncate(MAX_REFERENCES);
         let source = ResourceSource { import_remedy, ..derived.source(project, problem.or(too_many)) };
         resources.push(Resource::new(derived.document(project, references), source));
         resources.extend(derived.subject_config(project));

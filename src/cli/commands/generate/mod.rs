@@ -104,7 +104,7 @@ fn generate_manifests(
     errors.extend(
         findings.map(|finding| CommandError::for_file(finding.location.to_string(), finding.message_with_hint())),
     );
-    if project.file.as_os_str().is_empty() {
+    if errors.is_empty() && project.file.as_os_str().is_empty() {
         let has_manifest = |resource: &Resource| {
             project.output.as_ref().is_some_and(|output| output.join(resource.generated_file_name()).exists())
         };

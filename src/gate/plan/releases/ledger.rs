@@ -87,15 +87,6 @@ impl Ledger {
         }
     }
 
-    /// Drops the plan, because a later commit is applied already.
-    pub fn record_as_late(&mut self) {
-        for outcome in &mut self.outcomes {
-            if matches!(outcome, Outcome::Planned(_) | Outcome::Missing { reason: Omission::Unwritten, .. }) {
-                *outcome = Outcome::missing(Omission::Superseded);
-            }
-        }
-    }
-
     pub fn table(&self) -> ReleaseTable {
         ReleaseTable(self.tags.iter().zip(&self.is_new).map(|(tag, is_new)| self.row(tag, *is_new)).collect())
     }

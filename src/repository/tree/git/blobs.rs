@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::process::{ChildStdin, ChildStdout};
 use std::rc::Rc;
 
-use super::{GitProcess, git_command};
+use super::process::{GitProcess, git_command};
 
 /// The most requests that wait for an answer. They fit into a pipe's buffer, so sending them never blocks.
 const MAX_PENDING_REQUESTS: usize = 128;

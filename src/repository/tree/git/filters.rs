@@ -5,7 +5,7 @@ use std::io::{self, BufRead, BufReader, Write};
 use std::path::{Path, PathBuf};
 use std::process::{ChildStdin, ChildStdout};
 
-use super::{GitProcess, execute};
+use super::process::{GitProcess, execute, git_command};
 use crate::repository::paths;
 use crate::repository::tree::unread::{self, Cause, Unread};
 
@@ -54,7 +54,7 @@ impl Filters {
     fn ask(&mut self, top: &Path, file: &Path) -> io::Result<bool> {
         let (process, mut input, mut output) = match self.process.take() {
             Some(running) => running,
-            None => GitProcess::start(super::git_command(top).args(["check-attr", "--stdin", "-z", "filter"]))?,
+            None => GitProcess::start(git_command(top).args(["check-attr", "--stdin", "-z", "filter"]))?,
         };
         input.write_all(format!("{}\0", paths::with_slashes(file.strip_prefix(top).unwrap_or(file))).as_bytes())?;
         // The answer has the path, the attribute and its value.

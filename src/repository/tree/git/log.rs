@@ -4,7 +4,7 @@ use std::io::{self, BufRead, BufReader, Split, Write};
 use std::path::{Path, PathBuf};
 use std::process::{ChildStdin, ChildStdout};
 
-use super::{GitProcess, git_command, git_error, recorded};
+use super::process::{GitProcess, git_command, git_error, recorded};
 use crate::repository::error::CommandError;
 
 /// A commit, with what it changed against its first parent.

@@ -1,0 +1,107 @@
+//! Starts git. Each failure is also [recorded](crate::repository::tree::unread), so that it cannot pass for an answer.
+
+use std::io::{self, BufReader};
+use std::path::Path;
+use std::process::{Child, ChildStdin, ChildStdout, Command, Output, Stdio};
+
+use crate::repository::error::CommandError;
+use crate::repository::tree::unread::{Cause, Unread};
+
+/// The first release in which `rev-parse` has `--end-of-options`.
+const OLDEST_VERSION: [u32; 2] = [2, 30];
+
+/// The user's settings must not change what git prints, fetches or pushes. Credentials, proxies and filters still apply.
+const PINNED_SETTINGS: [&str; 17] = [
+    "color.ui=false",
+    "color.diff=false",
+    "color.grep=false",
+    "diff.autoRefreshIndex=true",
+    "diff.relative=false",
+    "diff.renames=true",
+    "fetch.prune=false",
+    "fetch.pruneTags=false",
+    "fetch.recurseSubmodules=no",
+    "i18n.logOutputEncoding=UTF-8",
+    "log.diffMerges=separate",
+    "log.follow=false",
+    "log.showRoot=true",
+    "log.showSignature=false",
+    "push.followTags=false",
+    "push.recurseSubmodules=no",
+    "submodule.recurse=false",
+];
+
+pub fn git_command(directory: &Path) -> Command {
+    let mut git = Command::new("git");
+    // Git sets this in hooks, where it would make any directory look like the top level.
+    git.env_remove("GIT_DIR");
+    git.arg("-C").arg(directory).args(PINNED_SETTINGS.iter().flat_map(|setting| ["-c", setting]));
+    git
+}
+
+/// Each command says by itself what it cannot do without git, so that is not recorded.
+pub fn git_error(error: io::Error) -> CommandError {
+    let message = format!("{error}; check that git is installed");
+    if error.kind() == io::ErrorKind::NotFound { CommandError::Git(message) } else { recorded(message) }
+}
+
+pub fn recorded(message: String) -> CommandError {
+    let unread = Unread { file: None, cause: Cause::Command(too_old().unwrap_or(message)) };
+    let error = unread.error();
+    unread.record();
+    error
+}
+
+/// Says so if git is too old, which then explains any failure.
+pub fn too_old() -> Option<String> {
+    let output = String::from_utf8(Command::new("git").arg("version").output().ok()?.stdout).ok()?;
+    let version = output.split_whitespace().nth(2)?;
+    let numbers = version.split('.').take(2).map(str::parse).collect::<Result<Vec<u32>, _>>().ok()?;
+    let [major, minor] = OLDEST_VERSION;
+    (numbers[..] < OLDEST_VERSION[..])
+        .then(|| format!("version {version} is too old; install {major}.{minor} or newer"))
+}
+
+/// Fails unless the exit code `is_answer`.
+pub fn execute(directory: &Path, arguments: &[&str], is_answer: fn(i32) -> bool) -> Result<Output, CommandError> {
+    let output = git_command(directory).args(arguments).output().map_err(git_error)?;
+    if output.status.code().is_some_and(is_answer) {
+        return Ok(output);
+    }
+    let message = summary_of(&String::from_utf8_lossy(&output.stderr));
+    // Outside a repository, git has nothing to deliver.
+    let is_in_repository = dunce::canonicalize(directory)
+        .is_ok_and(|real| real.is_dir() && real.ancestors().any(|above| above.join(".git").exists()));
+    Err(if is_in_repository { recorded(message) } else { CommandError::Git(message) })
+}
+
+/// The first line of git's message or the first lines of a server's, and git's remedy for a repository of another user.
+fn summary_of(message: &str) -> String {
+    // A failed push starts with the address, and a hook may frame its text.
+    let has_text = |line: &&str| line.trim_start_matches("remote:").contains(char::is_alphanumeric);
+    let mut lines = message.lines().map(str::trim).filter(|line| !line.starts_with("To ")).filter(has_text);
+    let mut first = lines.next().unwrap_or("failed").to_owned();
+    first.extend(lines.map_while(|line| line.strip_prefix("remote:")).take(2));
+    match message.lines().skip(1).find(|line| line.contains("safe.directory")) {
+        Some(command) => format!("{first}; if you trust it, run: {}", command.trim()),
+        None => first,
+    }
+}
+
+/// A git process that is ended on drop.
+pub struct GitProcess(pub Child);
+
+impl GitProcess {
+    pub fn start(command: &mut Command) -> io::Result<(GitProcess, ChildStdin, BufReader<ChildStdout>)> {
+        let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::null()).spawn()?;
+        let input = child.stdin.take().ok_or(io::ErrorKind::BrokenPipe)?;
+        let output = child.stdout.take().ok_or(io::ErrorKind::BrokenPipe)?;
+        Ok((GitProcess(child), input, BufReader::new(output)))
+    }
+}
+
+impl Drop for GitProcess {
+    fn drop(&mut self) {
+        let _ = self.0.kill().and_then(|()| self.0.wait());
+    }
+}
