@@ -7,7 +7,7 @@ use std::process::Command;
 
 use rstest::rstest;
 use test_support::harness::workspace::Workspace;
-use test_support::harness::{node, programs, python, tools};
+use test_support::harness::{Output, node, programs, python, tools};
 
 use self::Tool::{Dataclasses, Pydantic, Zod};
 use self::WayOn::{Class, Override, Passes, Setting};
@@ -81,12 +81,18 @@ const CLOSED_WITH_NOTE: &str = "model_config = ConfigDict(extra='forbid'); note:
 #[rstest]
 #[case::optional_field(Pydantic, "", "note: str | None = None", "set compatibilityPolicy: LENIENT", Setting(LENIENT))]
 #[case::rename(Pydantic, "note: str = ''", "comment: str = ''", "warning[RenameWithoutAlias]", Setting(LENIENT))]
-#[case::enum_becomes_optional(Pydantic, "state: State", "state: State | None = None", "help: to register it", Override)]
+#[case::enum_becomes_optional(
+    Pydantic,
+    "state: State",
+    "state: State | None = None",
+    "to register it anyway",
+    Override
+)]
 #[case::literal_gains_a_value(
     Pydantic,
     "via: Literal['web']",
     "via: Literal['web', 'app']",
-    "help: to register",
+    "to register it anyway",
     Override
 )]
 #[case::wider_number(Pydantic, "total: int", "total: float", "0 warnings", Passes)]
@@ -135,11 +141,71 @@ async fn help_can_be_followed_without_editing_the_export(
         Setting(line) => workspace.write("registrar.yaml", format!("{PROJECT}{line}")),
         Class(fields) => tool.export(&workspace, fields).await,
         Override => {
-            let entry = output.split_once("- {subject").and_then(|(_, rest)| rest.split_once('}')).expect(&output).0;
+            let entry = output
+                .split_once("- {subject")
+                .and_then(|(_, rest)| rest.split_once('}'))
+                .expect(&output)
+                .0
+                .replace("WHY THIS", "it");
             workspace.write("registrar.yaml", format!("{PROJECT}overrides: [{{subject{entry}}}]"));
         }
     }
 
     // A rename must not pass in silence.
     workspace.expect(CHECK, 0, if help.starts_with("warning") { help } else { "" }).await;
+}
+
+/// Runs the guide's CI step with bash, which by itself would go on after a failed command.
+async fn run_ci_step(workspace: &Workspace, variables: &[(&str, &str)]) -> Output {
+    let python = python::with(&format!("{DIRECTORY}/requirements.txt"));
+    let mut command = Command::new("bash");
+    command.envs(python.get_envs().filter_map(|(name, value)| Some((name, value?)))).envs(variables.iter().copied());
+    let script =
+        format!("python() {{ python3 -B \"$@\"; }}\n{}\necho the next step", script_of_guide("check_export.sh"));
+    command.current_dir(workspace.0.path()).args(["-c", &script]);
+    tools::run("the CI step", command, "").await
+}
+
+#[rstest]
+#[case::current("", 0, "the next step")]
+#[case::stale("class", 1, "run the export, and commit")]
+#[case::crash("crash", 1, "ZeroDivisionError")]
+#[case::ignored("ignore", 1, "git must not ignore")]
+#[case::other_owner("owner", 128, "dubious ownership")]
+#[tokio::test]
+async fn ci_step_fails_and_says_why(#[case] mistake: &str, #[case] code: i32, #[case] part: &str) {
+    if programs::on_path("python3").is_none() {
+        return programs::skip("python3 is not installed");
+    }
+    let workspace = Workspace::new();
+    workspace.write(".gitignore", if mistake == "ignore" { "*.json" } else { "" });
+    Pydantic.export(&workspace, "").await;
+    workspace.commit();
+    let class = workspace.read("events.py");
+    match mistake {
+        "class" => workspace.write("events.py", class + "    note: str\n"),
+        "crash" => workspace.write("events.py", class + "1 / 0\n"),
+        _ => {}
+    }
+    let other_owner =
+        [("GIT_TEST_ASSUME_DIFFERENT_OWNER", "1"), ("GIT_CONFIG_GLOBAL", "/dev/null"), ("GIT_CONFIG_NOSYSTEM", "1")];
+
+    let ran = run_ci_step(&workspace, if mistake == "owner" { &other_owner } else { &[] }).await;
+
+    let output = ran.stdout + &ran.stderr;
+    assert!(ran.code == code && output.contains(part), "{}: {output}", ran.code);
+}
+
+#[tokio::test]
+async fn renamed_field_keeps_its_name_and_its_value_in_the_data() {
+    if programs::on_path("python3").is_none() {
+        return programs::skip("python3 is not installed");
+    }
+    let mut python = python::with(&format!("{DIRECTORY}/requirements.txt"));
+    let write = "print(Order(comment='hello').model_dump_json(), list(Order.model_json_schema()['properties']))";
+    python.args(["-B", "-c", &format!("{}{write}", script_of_guide("events.py"))]);
+
+    let ran = tools::run("python", python, "").await;
+
+    assert_eq!(ran.stdout.trim(), r#"{"note":"hello"} ['note']"#, "{}", ran.stderr);
 }

@@ -43,6 +43,7 @@ async fn two_hundred_proto_files_become_ready() {
         );
     };
     (0..200).for_each(|at| file(at, ""));
+    it.write("registrar.yaml", "subject: '{default}'");
     it.expect("generate p -d out", 0, "up to date: 200").await;
     it.expect(&format!("plan out {}", flags(&stage)), 3, "200 new").await;
     apply(&stage, &it, 0).await;

@@ -1,5 +1,5 @@
-//! For random histories with reverts, hotfixes, overrides, levels and another client's versions, `apply` does what `plan`
-//! has shown, or `plan` has warned that it would refuse. Its report has every write, also if a later one fails.
+//! For random histories with reverts, hotfixes, overrides, levels and another client's versions, `apply` does what its
+//! dry run has shown. Its report has every write, also if a later one fails.
 //!
 //! `PROPERTY_SEED` selects other histories.
 
@@ -13,7 +13,7 @@ use test_support::harness::workspace::{Workspace, record};
 
 use super::histories::number;
 use crate::backup::support::flags;
-use crate::cli::apply::{registry, writes};
+use crate::cli::apply::{as_dry_run, end_dry_run, registry, writes};
 
 const SUBJECTS: [&str; 2] = ["a-value", "b-value"];
 const REGISTER: &str = "POST /subjects/{}/versions";
@@ -117,13 +117,13 @@ impl History {
 
     /// Returns whether the commit was applied.
     async fn deploy(&mut self, seed: u64) -> bool {
-        let (planned, plan) = self.run("plan").await;
+        let (planned, plan) = self.run(&as_dry_run(&self.workspace, "apply")).await;
+        end_dry_run(&self.workspace);
         let case = format!("seed {seed} after {:?}: {plan:#}", self.events);
         let (backup, before) = (self.fake.backup(), SUBJECTS.map(|subject| self.state(subject)));
         let code = self.apply(&case).await;
-        let is_announced = planned == 1 || plan.to_string().contains("ApplyWouldRefuse");
-        assert_eq!(code != 0, is_announced, "{case}");
-        if is_announced {
+        assert_eq!(code, planned % 3, "{case}");
+        if code != 0 {
             assert_eq!(writes(&self.fake), [""; 0], "{case}");
             // A person takes over.
             self.fake.restore(registry(Flavour::Confluent).await.backup());

@@ -210,14 +210,15 @@ impl History {
         let flags = format!("--registry {}", self.fake.url());
         let apply = format!("apply {flags} --applied-ref refs/applied/production");
         let before = self.stored_texts();
-        let mut plan = self.repository.report(&format!("plan {flags} --against-git at/{}", self.applied)).await;
+        let dry_run = format!("{} -o json", apply.replacen("apply", "plan", 1));
+        let mut plan = self.repository.pipe(&dry_run, "").await;
         let mut run = self.repository.pipe(&format!("{apply} -o json"), "").await;
         if run.stderr.contains("only this clone has") {
             assert_eq!(self.stored_texts(), before);
             std::mem::take(&mut self.unpushed)
                 .iter()
                 .for_each(|tag| self.repository.git(&format!("tag --delete {tag}")));
-            plan = self.repository.report(&format!("plan {flags} --against-git at/{}", self.applied)).await;
+            plan = self.repository.pipe(&dry_run, "").await;
             run = self.repository.pipe(&format!("{apply} -o json"), "").await;
         }
         let context = format!("commit {commit} after {}: {}{}", self.applied, run.stdout, run.stderr);
@@ -231,10 +232,14 @@ impl History {
         if commit >= self.key_from {
             let report: Value = run.stdout.parse().expect(&context);
             self.assert_accounted_for(commit, &report, &context);
-            if commit >= self.applied {
-                let planned = format!("{:?}", states_in(&plan)).replace("planned", "registered");
-                assert_eq!(planned, format!("{:?}", states_in(&report)), "{plan:#}\n{context}");
-            }
+            let planned =
+                format!("{:?}", states_in(&plan.stdout.parse().expect(&context))).replace("planned", "registered");
+            assert_eq!(
+                (plan.code % 3, planned),
+                (run.code, format!("{:?}", states_in(&report))),
+                "{}\n{context}",
+                plan.stdout
+            );
         }
         if run.code == 0 {
             self.applied = self.applied.max(commit);

@@ -60,3 +60,34 @@ async fn sorting_the_keys_of_a_json_schema_is_a_warning(#[case] setting: &str, #
     it.write("schemas/orders-value.json", r#"{"properties": {"id": {"type": "string"}}, "type": "object"}"#);
     assert_eq!(it.expect(super::repository::CHECK, 0, "").await.contains("warning[NotFindable]"), is_warned);
 }
+
+#[tokio::test]
+async fn without_a_project_it_finds_and_names_files_as_apply_does() {
+    let it = Workspace::new();
+    it.write("conf/topics/order.avsc", record("Order", "id:string"));
+    for line in ["generate", "generate ."] {
+        it.expect(line, 2, "conf/topics/order.avsc: nothing names its subject").await;
+    }
+
+    it.remove("conf/topics/order.avsc");
+    it.write("conf/topics/orders-value.avsc", record("Order", "id:string"));
+
+    it.expect("generate", 0, "subject: orders-value").await;
+}
+
+#[cfg(target_os = "linux")]
+#[test]
+fn full_standard_error_changes_no_result() {
+    let it = Workspace::new();
+    let exit_code = |line: &str| {
+        let full = std::fs::File::options().write(true).open("/dev/full").unwrap();
+        it.command(line).stdout(std::process::Stdio::null()).stderr(full).status().unwrap().code()
+    };
+    assert_eq!(exit_code("generate"), Some(2));
+
+    it.write("registrar.yaml", "include: [s]\noutput: out\nrules: [{files: unused.avsc, subject: unused}]");
+    it.write("s/orders-value.avsc", record("Order", "id:string"));
+
+    assert_eq!(exit_code("generate"), Some(0));
+    assert!(it.read("out/orders-value.yaml").contains("kind: Schema"));
+}

@@ -4,7 +4,7 @@ use rstest::rstest;
 use serde_json::{Value, json};
 use test_support::harness::workspace::{Workspace, record};
 
-use crate::cli::repository::{CHECK, GOOD, avro, committed, json_schema};
+use crate::cli::repository::{CHECK, GOOD, avro, committed, generate_by_path, json_schema};
 
 const MONEY: &str = "syntax = \"proto3\"; package shop; message Money { int64 units = 1; }";
 const ORDER: &str =
@@ -86,7 +86,7 @@ async fn init_keeps_copies_of_a_schema_and_excludes_build_output() {
 #[tokio::test]
 async fn init_keeps_the_subjects_and_directory_of_existing_resources() {
     let it = committed(&[("s/x/Money.avsc", &record("Money", GOOD))]);
-    it.expect("generate . -d deploy", 0, "").await;
+    it.expect(&format!("{} -d deploy", generate_by_path(&it)), 0, "").await;
     it.write("s/x/a-value.avsc", avro(GOOD));
     it.write("a.yaml", crate::cli::repository::resource("a-value", GOOD));
     it.commit();
@@ -205,4 +205,19 @@ async fn init_prints_only_the_settings_of_the_languages_that_use_kafka() {
     let printed = workspace.expect("init", 0, "Settings for Go").await;
 
     assert_eq!(printed.matches("Settings for").count(), 1, "{printed}");
+}
+
+#[tokio::test]
+async fn failed_write_leaves_no_file() {
+    let it = Workspace::new();
+    it.write("schemas/orders-value.avsc", record("Order", "id:string"));
+    let mut limited = std::process::Command::new("sh");
+    limited
+        .current_dir(it.0.path())
+        .args(["-c", "trap '' XFSZ; ulimit -f 0; exec \"$0\" init"])
+        .arg(it.command("").get_program());
+
+    let ran = test_support::harness::tools::run("init", limited, "").await;
+
+    assert!(ran.code == 2 && !it.0.join("registrar.yaml").exists(), "{}", ran.stderr);
 }

@@ -29,3 +29,9 @@ pub fn json_schema(kind: &str) -> String {
     serde_json::json!({"type": "object", "properties": {"id": {"type": kind}}, "additionalProperties": false})
         .to_string()
 }
+
+/// A command line for `generate .` that accepts the paths of the files as their subjects.
+pub fn generate_by_path(workspace: &Workspace) -> &'static str {
+    workspace.write(".git/names.yaml", "subject: '{default}'");
+    "generate . --config .git/names.yaml"
+}

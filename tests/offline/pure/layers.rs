@@ -298,7 +298,7 @@ fn one_file_warns_of_what_apply_would_refuse() {
 /// `plan` takes a verdict from the operator's view or from the pipeline's, and never compares their findings.
 #[test]
 fn plan_merges_no_reports_by_their_codes() {
-    for module in ["gate::plan::preview", "gate::plan::warnings", "gate::check"] {
+    for module in ["gate::plan::warnings", "gate::check"] {
         assert!(modules_with(module, ".code").is_empty(), "{module}");
     }
 }

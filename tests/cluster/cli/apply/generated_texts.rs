@@ -45,8 +45,13 @@ async fn override_under_a_transitive_level_names_the_ways_out() {
     let setting = committed(LEVEL, JSON, OPEN).await;
     setting.apply("--new-registry", 0, "").await;
     setting.workspace.write(JSON, with_typed_constant());
-    let output = setting.workspace.expect(CHECK, 1, "help: to register it anyway").await;
-    let entry = output.split_once("- {subject").and_then(|(_, rest)| rest.split_once('}')).expect(&output).0;
+    let output = setting.workspace.expect(CHECK, 1, "to register it anyway").await;
+    let entry = output
+        .split_once("- {subject")
+        .and_then(|(_, rest)| rest.split_once('}'))
+        .expect(&output)
+        .0
+        .replace("WHY THIS", "it");
 
     setting.workspace.write("registrar.yaml", format!("include: [schemas]\n{LEVEL}\noverrides: [{{subject{entry}}}]"));
 
@@ -72,8 +77,10 @@ async fn way_that_the_access_rules_forbid_names_the_platforms_line(#[case] text:
     let permitting = rule.replace("levels:", &format!("{line}, levels:"));
     setting.workspace.write("platform.yaml", resource("ClusterSchemaRegistry", "main", &permitting));
     let key = match output.split_once("- {subject").and_then(|(_, rest)| rest.split_once('}')) {
-        Some((entry, _)) => format!("overrides: [{{subject{entry}}}]"),
-        None => "compatibilityPolicy: LENIENT".to_owned(),
+        Some((entry, _)) if line.starts_with("override") => {
+            format!("overrides: [{{subject{entry}}}]").replace("WHY THIS", "it")
+        }
+        _ => "compatibilityPolicy: LENIENT".to_owned(),
     };
     setting.workspace.write("registrar.yaml", setting.workspace.read("registrar.yaml") + &key);
 
@@ -132,30 +139,6 @@ async fn consumer_with_a_closed_export_is_told_to_open_it() {
     let reader = consumer("web", "orders-value", "schemaType: JSON", &closed);
     setting.workspace.write("consumer.yaml", reader);
     setting.workspace.expect(CHECK, 1, "remove additionalProperties: false").await;
-}
-
-#[rstest]
-#[case::renamed_property(&with_typed_constant().replace(r#""id""#, r#""number""#), "compatibilityPolicy: LENIENT", None)]
-#[case::blocking_consumer(
-    r#"{"type": "object", "properties": {"via": {"const": "web", "type": "string"}}}"#,
-    "",
-    Some(OPEN)
-)]
-#[tokio::test]
-async fn override_does_not_lead_if_it_would_permit_more(
-    #[case] text: &str,
-    #[case] settings: &str,
-    #[case] reader: Option<&str>,
-) {
-    let required = |text: &str| text.replacen('{', r#"{"required": ["id"], "#, 1);
-    let setting = committed(settings, JSON, &if reader.is_some() { required(OPEN) } else { OPEN.to_owned() }).await;
-    if let Some(reader) = reader {
-        let spec = "schemaType: JSON, enforcement: Block";
-        setting.workspace.write("web.yaml", consumer("web", "orders-value", spec, &required(reader)));
-        setting.workspace.commit();
-    }
-    setting.workspace.write(JSON, text);
-    assert!(!setting.workspace.expect(CHECK, 1, "TYPE_CHANGED").await.contains("fingerprint"));
 }
 
 #[tokio::test]

@@ -90,6 +90,14 @@ impl Setting {
         self.workspace.expect(&self.line(more).replacen("apply", "plan", 1), code, part).await
     }
 
+    /// The dry run of [`apply`](Self::apply).
+    async fn dry_run(&self, more: &str, code: i32, part: &str) -> String {
+        let line = as_dry_run(&self.workspace, &self.line(more));
+        let output = self.workspace.expect(&line, code, part).await;
+        end_dry_run(&self.workspace);
+        output
+    }
+
     /// Like [`apply`](Self::apply), and asserts that the registry gets no write.
     async fn apply_without_writes(&self, more: &str, code: i32, part: &str) -> String {
         self.fake.clear_log();
@@ -114,6 +122,17 @@ impl Setting {
         let body = serde_json::json!({"schema": record(name, fields)});
         assert_eq!(self.fake.behind("POST", &format!("/subjects/{subject}/versions"), body).status, 200);
     }
+}
+
+/// Turns a command line of `apply` into that of its dry run. The ref does not exist, so the other flags name the last
+/// applied commit. The repository is its own origin until [`end_dry_run`].
+pub fn as_dry_run(workspace: &Workspace, line: &str) -> String {
+    workspace.git("remote add origin .");
+    line.replacen("apply", "plan --applied-ref refs/applied/none", 1)
+}
+
+pub fn end_dry_run(workspace: &Workspace) {
+    workspace.git("remote remove origin");
 }
 
 /// A fake that gives real verdicts.

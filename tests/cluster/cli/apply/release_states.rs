@@ -12,7 +12,12 @@ const LOOKUP: &str = "POST /subjects/{}";
 impl Setting {
     /// Each tag with its state, such as `v1=registered`.
     async fn states(&self, command: &str, more: &str) -> String {
-        let report = self.workspace.report(&self.line(more).replacen("apply", command, 1)).await;
+        let is_dry_run = command == "plan";
+        let line = if is_dry_run { as_dry_run(&self.workspace, &self.line(more)) } else { self.line(more) };
+        let report = self.workspace.report(&line).await;
+        if is_dry_run {
+            end_dry_run(&self.workspace);
+        }
         let rows = report["releases"].as_array().unwrap_or_else(|| panic!("{report}"));
         let states: Vec<_> = rows.iter().map(|row| format!("{}={}", row["tag"], row["state"])).collect();
         states.join(" ").replace('"', "")
@@ -149,7 +154,7 @@ async fn tag_that_the_remote_lacks_is_not_passed_over() {
     setting.release("v2", C);
     setting.workspace.git("push --quiet origin v0");
 
-    setting.plan("", 3, "only this clone has v1;").await;
+    setting.plan("--applied-ref refs/applied/none", 2, "only this clone has v1;").await;
     setting.apply_without_writes("", 2, "only this clone has v1;").await;
     setting.workspace.git("tag --delete v1");
 

@@ -122,7 +122,7 @@ async fn hotfix_of_an_older_release_ships_once_it_is_merged() {
     setting.publish("v1.0.1", "id:string h:int=0");
     setting.workspace.git("checkout --quiet master");
 
-    let plan = r#"schema-registrar plan --registry "$PRODUCTION" --against-git v1.1.0"#;
+    let plan = r#"schema-registrar plan --registry "$PRODUCTION" --applied-ref refs/applied/production"#;
     setting.in_clone("v1.0.1", "", plan, 1, "merge the two").await;
     assert!(!setting.promote("v1.0.1", 1, "merge the two").await.contains("--adopt"));
 
@@ -163,8 +163,7 @@ async fn plan_completes_a_shallow_clone() {
     let setting = Setting::with_workflow().await;
     setting.publish("v1.1.0", B);
     setting.publish("v1.2.0", D);
-    let plan = r#"git fetch --quiet --depth=1 origin refs/applied/production &&
-        schema-registrar plan --registry "$PRODUCTION" --against-git FETCH_HEAD"#;
+    let plan = r#"schema-registrar plan --registry "$PRODUCTION" --applied-ref refs/applied/production"#;
     setting.in_clone("v1.2.0", "--depth=1", plan, 3, "+ release v1.1.0").await;
 }
 
@@ -194,8 +193,8 @@ async fn plan_of_a_late_tag_agrees_with_its_job() {
     setting.publish("v1.2.0", A);
     setting.promote("v1.2.0", 0, "").await;
 
-    let plan = r#"git fetch --quiet origin refs/applied/production:refs/applied/production &&
-        schema-registrar plan --registry "$PRODUCTION" --against-git refs/applied/production"#;
+    let plan = r#"schema-registrar plan --registry "$PRODUCTION" --applied-ref refs/applied/production"#;
+    assert!(!setting.in_clone("v1.1.0", "", plan, 0, "is applied already").await.contains("would register"));
     setting.in_clone("v1.1.0", "", &format!("{plan}{FLAG}"), 1, "do not publish it").await;
     setting.promote("v1.1.0", 1, "do not publish it").await;
 }

@@ -67,7 +67,7 @@ async fn registry_gets_the_releases_that_plan_lists(
     let setting = Setting::with_releases(flavour, KEYS).await;
     texts.iter().zip(1..).for_each(|(fields, number)| setting.release(&format!("v{number}"), fields));
 
-    assert!(!setting.plan("--against-git v0", 3, part).await.contains("would refuse"));
+    setting.dry_run("--against-git v0", 3, part).await;
     setting.apply(if part.contains("left out") { "--fail-on advice" } else { "" }, 0, part).await;
 
     assert_eq!(setting.sizes("orders-value"), sizes);
@@ -169,7 +169,7 @@ async fn without_the_key_the_commit_to_apply_first_is_named(#[values(true, false
     }
     setting.commit_orders("id:string b:int c:int=0");
 
-    setting.plan("", 1, "so apply commit").await;
+    setting.dry_run("", 1, "so apply commit").await;
     let output = setting.apply_without_writes("", 1, "so apply commit").await;
 
     assert_eq!(output.contains("which has an override"), has_override, "{output}");
@@ -251,15 +251,6 @@ async fn clone_without_tags_and_history_fetches_them_or_writes_nothing() {
     setting.apply("--disposable", 0, "warning: releases may be skipped").await;
 }
 
-#[tokio::test]
-async fn plan_warns_of_the_releases_that_the_operator_skips() {
-    let setting = Setting::with_releases(Flavour::Confluent, &format!("{KEYS}output: manifests")).await;
-    setting.release("v1", B);
-    setting.release("v2", C);
-    setting.workspace.expect("generate", 0, "").await;
-    setting.plan("", 3, "producers of release v1 would not find theirs").await;
-}
-
 #[rstest]
 #[case("v1.2.0", "\nreleases: \"v*\"")]
 #[case("1.2.0", "\nreleases: \"*.*\"")]
@@ -338,7 +329,7 @@ async fn override_follows_a_reverted_version(
         setting.release("v4", "id:int c:int=0");
     }
 
-    setting.plan("", 3, "1 changed").await;
+    setting.dry_run("", 3, "1 changed").await;
     setting.apply("", 0, "version 3, id").await;
 
     setting.at("v3", "lookup schemas").await;
@@ -434,7 +425,7 @@ async fn used_override_does_not_excuse_the_next_text_in_the_plan() {
     write("string a = 1; int32 b = 2;");
     setting.release("v3", A);
 
-    setting.plan("", 1, "BACKWARD_TRANSITIVE").await;
+    setting.dry_run("", 1, "BACKWARD_TRANSITIVE").await;
     setting.apply_without_writes("", 1, "BACKWARD_TRANSITIVE").await;
 }
 

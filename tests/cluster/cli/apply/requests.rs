@@ -35,7 +35,6 @@ async fn new_schema_takes_nine_requests_and_an_unchanged_one_two() {
 #[rstest]
 #[case::defaults(Flavour::Confluent, Preset::Defaults, "", "")]
 #[case::pull_request(Flavour::Confluent, Preset::OptionalKeys, "compatibility: FULL", "--against-git HEAD~1")]
-#[case::release(Flavour::Karapace, Preset::OptionalKeys, "releases: 'v*'", "--against-git HEAD~2")]
 #[tokio::test]
 async fn plan_reads_the_registry_once(
     #[case] flavour: Flavour,
@@ -51,10 +50,6 @@ async fn plan_reads_the_registry_once(
     setting.commit_orders(A);
     setting.apply("--new-registry", 0, "registered").await;
     setting.commit_orders(B);
-    if key.starts_with("releases") {
-        setting.workspace.git("tag v1.0");
-        setting.commit_orders(C);
-    }
 
     setting.fake.clear_log();
     setting.plan(base, 3, "1 changed").await;

@@ -77,7 +77,7 @@ async fn edit_on_top_of_another_clients_version_is_announced(#[values("", " --ag
     setting.register("orders-value", "Order", B);
     setting.commit_orders(C);
 
-    setting.plan(&format!("--fail-on advice{base}"), 3, "warning[ApplyWouldRefuse]").await;
+    setting.dry_run(base.trim(), 1, "NotAdopted").await;
     setting.apply_without_writes("", 1, "NotAdopted").await;
 }
 
@@ -90,16 +90,44 @@ async fn pull_request_that_is_behind_gets_no_refusal() {
 }
 
 #[tokio::test]
+async fn dry_run_writes_nothing_and_moves_no_ref_in_any_job() {
+    let setting = Setting::with_history(&[A]).await;
+    setting.commit_orders(B);
+    let mut command = setting.workspace.command(&as_dry_run(&setting.workspace, &setting.line("")));
+    command.envs([("GITHUB_ACTIONS", "true"), ("GITHUB_EVENT_NAME", "pull_request")]);
+    setting.fake.clear_log();
+
+    let ran = test_support::harness::tools::run("schema-registrar", command, "").await;
+
+    assert_eq!((ran.code, writes(&setting.fake)), (3, Vec::new()), "{}{}", ran.stdout, ran.stderr);
+    assert!(!setting.workspace.0.join(".git/refs/applied").exists());
+    setting.plan("--adopt", 2, "--applied-ref").await;
+}
+
+#[tokio::test]
+async fn dry_run_of_a_hotfix_does_not_claim_to_loosen_the_level() {
+    let setting = Setting::with_manifest("compatibility: BACKWARD").await;
+    setting.commit_manifest("compatibility: FULL", A);
+    setting.apply("", 0, "").await;
+    setting.workspace.git("checkout --quiet -b hotfix HEAD~1");
+    setting.commit_manifest("compatibility: BACKWARD", B);
+
+    let planned = setting.dry_run("--against-git master", 1, "NotLatest").await;
+
+    assert!(!planned.contains("LevelLoosened"), "{planned}");
+    setting.apply_without_writes("--against-git master", 1, "NotLatest").await;
+}
+
+#[tokio::test]
 async fn loosened_global_level_is_planned() {
     let setting = Setting::with_history(&[A]).await;
     setting.workspace.write("registrar.yaml", "include: [schemas]\nglobalCompatibility: NONE");
     setting.workspace.commit();
 
-    setting.plan("", 3, "loosens the global level from BACKWARD to NONE").await;
-    setting.workspace.commit();
-    setting.plan("", 0, "apply --global would set the global level").await;
+    setting.dry_run("--global", 3, "loosens the global level from BACKWARD to NONE").await;
+    assert_eq!(setting.level(""), None);
     setting.apply("--global", 0, "loosens the global level from BACKWARD to NONE").await;
-    setting.plan("", 0, "0 warnings").await;
+    setting.dry_run("--global", 0, "0 warnings").await;
 }
 
 #[tokio::test]

@@ -100,7 +100,7 @@ async fn only_changes_since_the_merge_base_are_checked_against_the_tip_of_the_ba
     it.commit();
     it.git("tag tip");
     it.git("checkout --quiet topic");
-    it.expect("check --against-git tip", 0, "2 resources: 2 unchanged; 0 warnings").await;
+    it.expect("check --against-git tip", 0, "3 resources: 3 unchanged; 0 warnings").await;
     it.write("a.yaml", resource("a", "id:int n:int=0"));
     it.write("b.yaml", resource("b", "id:long"));
     let output = it.expect("check --against-git tip", 1, "a.yaml: Schema a: not BACKWARD compatible").await;

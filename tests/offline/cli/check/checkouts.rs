@@ -43,10 +43,10 @@ async fn partial_clone_that_cannot_fetch_stops_only_a_change_of_a_schema() {
 /// Git stores each JSON file in an encoding that only the filter can read.
 fn with_filter(files: &[(&str, &str)]) -> Workspace {
     let it = Workspace::new();
-    it.write(".gitattributes", "*.json filter=lfs\n");
+    it.write(".gitattributes", "*.json filter=encoded\n");
     it.write(
         ".git/config",
-        it.read(".git/config") + "[filter \"lfs\"]\nclean = base64\nsmudge = base64 -d\nrequired = true\n",
+        it.read(".git/config") + "[filter \"encoded\"]\nclean = base64\nsmudge = base64 -d\nrequired = true\n",
     );
     files.iter().for_each(|(name, text)| it.write(name, text));
     it.commit();
@@ -61,7 +61,7 @@ async fn filtered_schema_is_compared_by_its_text(#[values("orders-value.json", "
 
     it.expect(CHECK, 1, "not BACKWARD compatible").await;
 
-    it.git("config filter.lfs.smudge false");
+    it.git("config filter.encoded.smudge false");
     it.expect(CHECK, 2, &format!("{name}: its git filter gives no text")).await;
 }
 

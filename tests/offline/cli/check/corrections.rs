@@ -108,7 +108,7 @@ async fn printed_line_passes_no_other_break_and_hides_no_warning() {
 #[case::new_break_after_a_correction(&[INT, STRING, LONG, "id:bytes"], 1, false)]
 #[case::correction_came_after_a_second_try(&[INT, "id:int c:string", "id:int c:int", "id:int c:int=0", "id:int c:int=0 d:int=0"], 0, false)]
 #[case::revert_left_the_later_text_as_the_latest(&[INT, LONG, INT, "id:int a:int=0", "id:int a:int=0 b:int=0"], 0, true)]
-#[case::break_is_old(&[INT, STRING, "id:string a:int=0", "id:string b:int=0", "id:string c:int=0", LONG], 1, false)]
+#[case::break_is_not_the_last_edit(&[INT, STRING, "id:string a:int=0", "id:string a:int=0 b:int=0"], 0, false)]
 #[tokio::test]
 async fn change_gets_no_line(#[case] texts: &[&str], #[case] code: i32, #[case] warns: bool) {
     let output = history("", texts).expect(&format!("{CHECK} --fail-on advice"), code, "").await;
@@ -287,10 +287,34 @@ async fn file_that_returns_to_its_subject_is_compared_with_its_text_there(
     assert!(workspace.expect(CHECK, code, part).await.contains("warning[SubjectChanged]"));
 }
 
+#[rstest]
 #[tokio::test]
-async fn correction_of_an_old_break_is_not_led_back_to_it() {
-    let workspace = history("", &[INT, STRING, "id:string a:int=0", "id:string b:int=0", "id:string c:int=0", LONG]);
-    assert!(!workspace.expect(CHECK, 1, "was incompatible itself").await.contains("keep "));
+async fn one_line_passes_the_correction_of_a_break_of_any_age(
+    #[values("", "compatibility: BACKWARD_TRANSITIVE")] settings: &str,
+) {
+    let edits: Vec<_> = (0..35).map(|number| format!("{STRING} f{number}:int=0")).collect();
+    let texts: Vec<_> = [INT, STRING].into_iter().chain(edits.iter().map(String::as_str)).chain([LONG]).collect();
+    let workspace = history(settings, &texts);
+    let output = workspace.expect(CHECK, 1, "was incompatible itself").await;
+    assert!(!output.contains("keep "), "{output}");
+
+    acknowledge(&workspace, &offered_line(&output));
+
+    workspace.expect(CHECK, 0, "counts as rejected").await;
+    workspace.commit();
+    workspace.write(ORDERS, avro("id:long z:int=0"));
+    workspace.expect(CHECK, 0, "0 warnings").await;
+}
+
+#[tokio::test]
+async fn line_names_the_break_before_which_the_change_fits() {
+    let workspace = history("", &["id:boolean", INT, "id:int a:int=0", STRING, LONG]);
+
+    acknowledge(&workspace, &offered_line(&workspace.expect(CHECK, 1, "was incompatible itself").await));
+
+    workspace.expect(CHECK, 0, "counts as rejected").await;
+    workspace.write(ORDERS, avro("id:long a:string=\"\""));
+    workspace.expect(CHECK, 1, "").await;
 }
 
 #[rstest]

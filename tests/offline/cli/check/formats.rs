@@ -3,14 +3,14 @@
 use rstest::rstest;
 use test_support::harness::workspace::manifest;
 
-use crate::cli::repository::{BROKEN, CHECK, GOOD, avro, committed, json_schema};
+use crate::cli::repository::{BROKEN, CHECK, GOOD, avro, committed, generate_by_path, json_schema};
 
 #[tokio::test]
 async fn avro_idl_is_compiled_with_its_imports_at_each_revision() {
     let order = "@namespace(\"shop\")\nprotocol P {\n  import idl \"types/money.avdl\";\n  record Order {\n    string id;\n    Money total;\n  }\n}";
     let money = |kind| format!("@namespace(\"shop\") protocol M {{ record Money {{ {kind} units; }} }}");
     let it = committed(&[("order.avdl", order), ("types/money.avdl", &money("long"))]);
-    let generated = it.expect("generate .", 0, "subject: shop.Order").await;
+    let generated = it.expect(generate_by_path(&it), 0, "subject: shop.Order").await;
     assert_eq!(generated.matches("kind: Schema").count(), 1);
     it.write("types/money.avdl", money("string"));
     it.expect(CHECK, 1, "types/money.avdl:1:55: error[TYPE_MISMATCH]").await;
@@ -29,7 +29,8 @@ async fn idl_file_with_a_main_schema_or_a_subject_name_generates_one_schema(
     #[case] text: &str,
     #[case] subject: &str,
 ) {
-    let generated = committed(&[(name, text)]).expect("generate .", 0, subject).await;
+    let it = committed(&[(name, text)]);
+    let generated = it.expect(generate_by_path(&it), 0, subject).await;
     assert!(generated.matches("kind: Schema").count() == 1 && generated.contains("\"Order\""), "{generated}");
 }
 
@@ -44,7 +45,7 @@ async fn violation_in_a_yaml_json_schema_points_to_the_yaml_line() {
 #[tokio::test]
 async fn a_yaml_source_beside_its_json_is_checked_but_not_generated() {
     let it = committed(&[("a-value.yaml", &json_schema("string")), ("a-value.json", &json_schema("string"))]);
-    assert_eq!(it.expect("generate .", 0, "").await.matches("kind: Schema").count(), 1);
+    assert_eq!(it.expect(generate_by_path(&it), 0, "").await.matches("kind: Schema").count(), 1);
     it.write("a-value.yaml", json_schema("integer"));
     it.expect(CHECK, 1, "a-value.yaml: Schema a-value: not BACKWARD").await;
 }
@@ -66,7 +67,7 @@ async fn imports_are_relative_to_buf_modules(#[case] name: &str, #[case] config:
     let money = |kind| format!("syntax = \"proto3\"; message Money {{ {kind} units = 1; }}");
     let order = "syntax = \"proto3\"; import \"types/money.proto\"; message Order { Money total = 1; }";
     let it = committed(&[(name, config), ("api/order.proto", order), ("shared/types/money.proto", &money("int64"))]);
-    it.expect("generate .", 0, "name: types/money.proto").await;
+    it.expect(generate_by_path(&it), 0, "name: types/money.proto").await;
     it.write("shared/types/money.proto", money("string"));
     it.expect(CHECK, 1, "2 rejected").await;
 }
@@ -113,7 +114,7 @@ async fn generate_names_every_invalid_file_with_its_line_and_column() {
 #[tokio::test]
 async fn yaml_schemas_have_the_booleans_of_yaml_1_2() {
     let it = committed(&[("a.yaml", "$schema: http://json-schema.org/draft-07/schema#\nenum: [SE, NO, true]\n")]);
-    assert!(it.expect("generate .", 0, "\"NO\",").await.contains(" true\n"));
+    assert!(it.expect(generate_by_path(&it), 0, "\"NO\",").await.contains(" true\n"));
 }
 
 #[tokio::test]

@@ -18,7 +18,7 @@ async fn generate_writes_the_reference_lists_that_confluent_accepted(#[values(0,
     for line in RECORDED.lines().skip(share).step_by(3) {
         let (case, it): (Value, _) = (line.parse().unwrap(), Workspace::new());
         case["files"].as_object().unwrap().iter().for_each(|(name, text)| it.write(name, text.to_string()));
-        let ran = it.pipe("generate .", "").await;
+        let ran = it.pipe(crate::cli::repository::generate_by_path(&it), "").await;
         let resources: Vec<Value> = serde_saphyr::from_multiple(&ran.stdout).unwrap();
         let subject =
             |name: &Value| resources.iter().find(|it| it["metadata"]["name"] == *name).map(|it| &it["spec"]["subject"]);

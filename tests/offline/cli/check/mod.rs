@@ -16,6 +16,8 @@ mod json_references;
 mod lenient;
 mod levels;
 mod losses;
+mod merges;
+mod missing_imports;
 mod moved_files;
 mod numbered_files;
 mod output;

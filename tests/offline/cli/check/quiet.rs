@@ -117,10 +117,9 @@ async fn errors_stand_right_above_the_summary() {
 
     let output = workspace.expect(CHECK, 1, "").await;
 
-    let order =
-        ["m.yaml: Schema m: new", "warning[LevelLoosened]", "error[", "example: ", "--verbose prints the override"];
+    let order = ["m.yaml: Schema m: new", "warning[LevelLoosened]", "error[", "example: ", "override: {fingerprint"];
     assert!(order.map(|part| output.find(part).expect(part)).is_sorted(), "{output}");
-    assert!(!output.contains("fingerprint") && !output.contains("what changed"), "{output}");
+    assert!(!output.contains("what changed"), "{output}");
 }
 
 #[tokio::test]

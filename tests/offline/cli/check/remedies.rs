@@ -1,7 +1,7 @@
 //! A finding is printed once, in the edited file, and with a remedy that works.
 
 use rstest::rstest;
-use test_support::harness::workspace::{Workspace, record};
+use test_support::harness::workspace::{Workspace, manifest, record};
 
 use crate::cli::repository::{CHECK, avro, committed};
 
@@ -211,4 +211,55 @@ async fn moved_file_with_a_break_is_told_how_to_start_a_new_subject() {
     workspace.commit();
     workspace.git("rm -r a");
     workspace.expect(CHECK, 0, "1 removed").await;
+}
+
+#[tokio::test]
+async fn renamed_schema_with_an_edit_is_told_to_take_two_commits() {
+    let named = |name: &str, fields: &str| manifest(name, "subject: orders-value", &avro(fields));
+    let it = committed(&[("orders.yaml", &named("orders", "id:string"))]);
+
+    it.write("orders.yaml", named("shop-orders", "id:string note:int=0"));
+    it.expect(CHECK, 0, "rename it in one commit, and edit its text in a second one").await;
+
+    it.write("orders.yaml", named("shop-orders", "id:string"));
+    it.expect(CHECK, 0, "0 warnings").await;
+    it.commit();
+    it.write("orders.yaml", named("shop-orders", "id:string note:int=0"));
+    it.expect(CHECK, 0, "0 warnings").await;
+}
+
+#[tokio::test]
+async fn schema_that_plain_kubectl_cannot_apply_gets_a_warning() {
+    let it = committed(&[("orders.yaml", &manifest("orders", "", &avro("id:string")))]);
+    let fields: Vec<_> = (0..4_600).map(|number| format!("field_{number}:int=0")).collect();
+
+    it.write("orders.yaml", manifest("orders", "", &avro(&format!("id:string {}", fields.join(" ")))));
+
+    it.expect(CHECK, 0, "use kubectl apply --server-side").await;
+}
+
+#[tokio::test]
+async fn lenient_is_not_offered_against_a_blocking_policy() {
+    let open = |properties: &str| format!(r#"{{"type": "object", "properties": {{{properties}}}}}"#);
+    let policy = "policies: [{name: p, enforcement: Block, minimumLevel: BACKWARD}]";
+    let it = committed(&[("registrar.yaml", policy), ("orders-value.json", &open(""))]);
+
+    it.write("orders-value.json", open(r#""note": {"type": "string"}"#));
+
+    let output = it.expect(CHECK, 1, "rejected by policy").await;
+    assert!(!output.contains("LENIENT"), "{output}");
+}
+
+#[tokio::test]
+async fn text_of_a_schema_is_no_command_in_a_log() {
+    let text = |kind: &str| {
+        format!(
+            r###"{{"type": "record", "name": "A", "fields": [{{"name": "a", "doc": "##[error]x", "type": "{kind}"}}]}}"###
+        )
+    };
+    let it = committed(&[("a-value.avsc", &text("string"))]);
+
+    it.write("a-value.avsc", text("long"));
+
+    assert!(!it.expect(CHECK, 1, "# #[error]").await.contains("##["));
 }
