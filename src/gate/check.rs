@@ -28,9 +28,14 @@ pub fn run(options: &Options, is_plan: bool, connect: &dyn Connect) -> Result<Re
     } else {
         read_input(options, Rc::default(), &checkout, /* is_live */ false, is_plan)
     };
+    let is_valid_unmerged = |file: &str| {
+        let unmerged = Options { against_git: None, has_registry: false, cluster: None, ..options.clone() };
+        let report = run(&unmerged, /* is_plan */ false, connect);
+        report.is_ok_and(|report| report.invalid_texts().all(|invalid| invalid.location.file != file))
+    };
     let input = input.map_err(|error| {
         let message = error.to_string();
-        checkout.ask_for_merge(|file| message.contains(file), &message).unwrap_or(error)
+        checkout.ask_for_merge(|file| message.starts_with(file) && is_valid_unmerged(file), &message).unwrap_or(error)
     })?;
     if options.uses_fail_on_of_projects {
         fail_on::require_known_values(&input.projects)?;
@@ -39,13 +44,15 @@ pub fn run(options: &Options, is_plan: bool, connect: &dyn Connect) -> Result<Re
     for unit in &input.units {
         let Some(base) = &unit.base else { continue };
         let Some(before) = base.inventory_before_change() else { continue };
-        needed::require_included(before, &unit.head, base.start_commit())?;
+        needed::require_included(before, &unit.head, &checkout.files, base.start_commit())?;
     }
     let results = results_of_units(&review)?;
     let unchecked = unchecked_parts(&review, &results)?;
     let mut report = Report::of_units(results, options);
     for invalid in report.invalid_texts() {
-        checkout.ask_for_merge(|file| file == invalid.location.file, &invalid.message).map_or(Ok(()), Err)?;
+        checkout
+            .ask_for_merge(|file| file == invalid.location.file && is_valid_unmerged(file), &invalid.message)
+            .map_or(Ok(()), Err)?;
     }
     report.merged_files = checkout.files.merged_files().map(|file| paths::display(file)).collect();
     if options.against_git.is_some() {

@@ -52,7 +52,8 @@ pub fn run(
     // CI services pass an empty value or zeros if there is no previous commit.
     applied_revision.take_if(|name| name.chars().all(|character| character == '0'));
     let applied_revision = applied_ref.and_then(|applied_ref| applied_ref.commit.clone()).or(applied_revision);
-    let checkout = Checkout::open(&options)?;
+    // The ref records a whole commit.
+    let checkout = Checkout::unmerged(&options, /* has_whole_commit */ applied_ref.is_some())?;
     let input = read_for_registry(&options, &checkout, /* is_plan */ true, connect)?;
     let unit = only_unit(&input.units)?;
     let argument_paths = InputScope::new(&options.paths, None)?.paths;
@@ -95,6 +96,8 @@ pub fn run(
     refuse(of_files.iter().filter_map(Refusal::line))?;
 
     earlier.require_named_revision()?;
+    named_paths.map_or(Ok(()), |named| earlier.require_whole_input(named))?;
+    request.require_read()?;
     request.ref_check.iter().try_for_each(RefCheck::require_committed)?;
     block_on(async { finish(request.plan().await?, &request, mode).await })
 }

@@ -26,6 +26,7 @@ use crate::repository::paths;
 use crate::repository::project::Project;
 use crate::repository::resources::resource::Role;
 use crate::repository::tree::commit::Commit;
+use crate::repository::tree::disk::Disk;
 use crate::repository::tree::git;
 use crate::schema::spelling::is_spelled_alike;
 
@@ -222,9 +223,10 @@ impl<'a> EarlierRuns<'a> {
     /// Fails if the checkout lacks a submodule, or leaves out a file, that this run would have to write.
     pub fn require_whole_input(&self, named: &[PathBuf]) -> Result<(), CommandError> {
         let head = &self.unit.head;
-        let mut commit = None;
+        let (mut commit, mut files) = (None, Disk::default());
         if let (HistorySource::Git(against_git), Some(ancestry)) = (&self.source, self.git_history()) {
             let top = &ancestry.top;
+            files = files.with_absent_files(top)?;
             commit = self.applied_commit(ancestry, against_git.as_deref())?.map(|hash| (top.as_path(), hash));
             if top.join(".gitmodules").exists() {
                 let base = commit.as_ref().map(|(_, hash)| Commit::open(top, Some(hash))).transpose()?;
@@ -232,7 +234,7 @@ impl<'a> EarlierRuns<'a> {
             }
         }
         let Some(applied) = self.applied_revision()? else { return Ok(()) };
-        needed::require_included(&applied.inventory, head, commit.as_ref().map(|(top, hash)| (*top, &**hash)))
+        needed::require_included(&applied.inventory, head, &files, commit.as_ref().map(|(top, hash)| (*top, &**hash)))
     }
 
     /// The settings that earlier runs may have written, and that the working tree no longer declares.

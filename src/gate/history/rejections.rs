@@ -9,6 +9,9 @@ use crate::repository::past::lineage::Version;
 use crate::repository::past::revision::{PlacedSchema, is_same_version};
 use crate::repository::resources::catalog::Snapshot;
 
+/// How many versions each text is compared with at a transitive level. All of them would cost cubic time.
+const MAX_COMPARED: usize = 12;
+
 /// Whether a text certainly breaks the level that a revision gives it after some versions, and has no override.
 pub type Breaks<'a> = &'a dyn Fn(&PlacedSchema, &Snapshot, &[Version]) -> bool;
 
@@ -21,7 +24,10 @@ pub struct Rejection {
 
 /// Whether a version breaks the level after the versions `before`, with each of the settings that it has had.
 fn is_rejected(version: &Version, before: &[Version], breaks: Breaks<'_>) -> bool {
-    version.revisions().all(|placed| breaks(placed, &version.snapshot, before))
+    version.revisions().all(|placed| {
+        let compared = if is_transitive(placed) { MAX_COMPARED } else { 1 };
+        breaks(placed, &version.snapshot, &before[before.len().saturating_sub(compared)..])
+    })
 }
 
 fn is_among(version: &Version, versions: &[Version]) -> bool {

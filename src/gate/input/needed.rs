@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use crate::repository::error::CommandError;
+use crate::repository::formats::file_names::{is_candidate, is_schema_name};
 use crate::repository::inventory::{FileState, Inventory};
 use crate::repository::past::revision::Revision;
 use crate::repository::paths;
@@ -10,7 +11,7 @@ use crate::repository::project::FILE_NAME;
 use crate::repository::resources::resource::Role;
 use crate::repository::scope::{InputScope, Projects};
 use crate::repository::tree::changes::Changes;
-use crate::repository::tree::disk::{Disk, is_hidden};
+use crate::repository::tree::disk::is_hidden;
 use crate::repository::tree::{Tree, TreeListing, git, unread};
 
 /// Fails if git has not delivered a file that may matter. `only_changed` is for a change without any verdict, which
@@ -22,15 +23,29 @@ pub fn require_read(
 ) -> Result<(), CommandError> {
     let includes: Vec<_> = projects.active.iter().flat_map(|project| &project.include).collect();
     let named: Vec<_> = named.iter().map(|path| paths::absolute(path)).collect();
+    let is_schema = |file: &PathBuf| {
+        is_schema_name(file) || (is_candidate(file) && includes.iter().any(|root| file.starts_with(root)))
+    };
+    let is_used =
+        |file: &PathBuf| includes.is_empty() || includes.iter().any(|root| paths::one_contains_the_other(file, root));
+    // A deleted type has no verdict of its own.
+    let only_changed = only_changed.filter(|changes| !changes.files().any(|file| is_schema(file) && is_used(file)));
     unread::require(|file| {
         let project = projects.nearest_project(file);
         let root = includes.iter().copied().chain(&named).filter(|root| file.starts_with(root)).max();
-        let is_skipped = root.is_some_and(|root| root != file && is_hidden(file, root))
-            || project.excludes(file, root.map_or(project.directory(), |root| root));
-        let is_included = includes.is_empty()
-            || includes.iter().any(|root| file.starts_with(root))
-            || paths::file_name(file) == FILE_NAME;
-        !is_skipped && only_changed.is_none_or(|changes| is_included && changes.has(file))
+        let pattern_root = root.map_or(project.directory(), |root| root);
+        let is_excluded = if file.is_dir() {
+            project.excludes_directory(file, pattern_root)
+        } else {
+            project.excludes(file, pattern_root)
+        };
+        let is_skipped = is_excluded || root.is_some_and(|root| root != file && is_hidden(file, root));
+        let is_included = is_used(&file.to_owned()) || paths::file_name(file) == FILE_NAME;
+        let may_be_input = is_candidate(file) || paths::file_name(file) == FILE_NAME;
+        let is_other_submodule = file.is_dir() && !is_included;
+        !is_skipped
+            && !is_other_submodule
+            && only_changed.is_none_or(|changes| is_included && may_be_input && changes.has(file))
     })
 }
 
@@ -40,6 +55,7 @@ pub fn require_read(
 pub fn require_included(
     before: &Inventory,
     head: &Revision,
+    files: &dyn Tree,
     commit: Option<(&Path, &str)>,
 ) -> Result<(), CommandError> {
     let has_subject = |subject: &str| {
@@ -55,20 +71,22 @@ pub fn require_included(
         if is_read(file, &head.inventory) || has_subject(subject) {
             continue;
         }
-        if let Some((top, hash)) = commit.filter(|_| !file.exists()) {
+        if let Some((top, hash)) = commit.filter(|_| !files.has_file(file)) {
             let renames = match &mut renames {
                 Some(known) => known,
                 unknown => unknown.insert(git::renames(top, &[hash])?),
             };
-            file = renames.get(file).unwrap_or(file);
+            // Git finds no move that is not staged.
+            let is_namesake = |new: &&PathBuf| new.file_name() == file.file_name() && !before.files.contains_key(*new);
+            file = renames.get(file).or_else(|| head.inventory.files.keys().find(is_namesake)).unwrap_or(file);
         }
         let mut projects = head.inventory.projects.active.iter();
         let Some(project) = projects.find(|project| project.file == old_project.file) else { continue };
-        if Disk::WHOLE.has_file(file)
+        if files.has_file(file)
             && !project.include.is_empty()
             && !is_read(file, &head.inventory)
             && !project.excludes(file, project.directory())
-            && !is_included_by_its_project(file)?
+            && !is_included_by_its_project(file, files)?
         {
             let why = format!(
                 "it has left include, so subject {subject:?} would get none of its edits; list it under include in {}, \
@@ -86,8 +104,8 @@ fn is_read(file: &Path, inventory: &Inventory) -> bool {
 }
 
 /// Its project may lie outside the paths of the command.
-fn is_included_by_its_project(file: &Path) -> Result<bool, CommandError> {
+fn is_included_by_its_project(file: &Path, files: &dyn Tree) -> Result<bool, CommandError> {
     let scope = InputScope { paths: vec![file.to_owned()], ..InputScope::default() };
-    let projects = Projects::find(Disk::WHOLE, &scope, &TreeListing::new())?;
+    let projects = Projects::find(files, &scope, &TreeListing::new())?;
     Ok(projects.nearest_project(file).include_directory_of(file).is_some())
 }

@@ -23,20 +23,29 @@ pub struct Checkout {
 }
 
 impl Checkout {
+    /// The files as they are checked out. With `has_whole_commit`, also those outside a sparse checkout.
+    pub fn unmerged(options: &Options, has_whole_commit: bool) -> Result<Checkout, CommandError> {
+        let mut disk = Disk::excluding_path(options.against.as_deref().map(paths::absolute));
+        if let Some(path) = options.paths.first().filter(|_| has_whole_commit) {
+            disk = disk.with_absent_files(&paths::absolute(path))?;
+        }
+        Ok(Checkout { files: MergedTree::of_only(disk), branch: None })
+    }
+
     pub fn open(options: &Options) -> Result<Checkout, CommandError> {
-        let disk = Disk::excluding_path(options.against.as_deref().map(paths::absolute));
         let Some(revision) = &options.against_git else {
-            return Ok(Checkout { files: MergedTree::of_only(disk), branch: None });
+            return Checkout::unmerged(options, /* has_whole_commit */ false);
         };
         let checked = InputScope::new(&options.paths, None)?.paths;
         let branch = BaseOrigin::from_git_revision(revision, &checked)?;
-        let disk = disk.with_absent_files(checked.first().map_or(paths::current_directory(), |path| path))?;
+        let disk =
+            Disk::default().with_absent_files(checked.first().map_or(paths::current_directory(), |path| path))?;
         Ok(Checkout { files: branch.merge(disk)?, branch: Some(branch) })
     }
 
-    /// The error for a file of which an `error` speaks, if only the merge has given it that text.
-    pub fn ask_for_merge(&self, is_named: impl Fn(&str) -> bool, error: &str) -> Option<CommandError> {
-        let file = self.files.merged_files().map(|file| paths::display(file)).find(|file| is_named(file))?;
+    /// Replaces an `error` if a file that both sides have edited `is_its_cause`.
+    pub fn ask_for_merge(&self, is_its_cause: impl Fn(&str) -> bool, error: &str) -> Option<CommandError> {
+        let file = self.files.merged_files().map(|file| paths::display(file)).find(|file| is_its_cause(file))?;
         let base = self.branch.as_ref()?.label();
         let why =
             format!("{base} has edited it too, and the result is not valid ({error}); merge {base} into this branch");

@@ -60,9 +60,6 @@ impl Request<'_> {
         let Request { permissions, selection, earlier, .. } = *self;
         let head = &self.unit.head;
         let catalog = &selection.catalog;
-        if let Some(named_paths) = self.named_paths {
-            earlier.require_whole_input(named_paths)?;
-        }
         let mut remote = self.review.connect_for(head).await?;
         let resets = self.plan_resets(&mut remote).await?;
 

@@ -11,7 +11,6 @@ use super::missing_imports::{self, ImportCandidates};
 use super::usage::{Candidate, usages};
 use crate::api::{Acknowledgement, Adoption, Level, SchemaType};
 use crate::codes::{self, Code};
-use crate::reconcile::history::references::MAX_REFERENCES;
 use crate::repository::formats::document::Document;
 use crate::repository::formats::outline::SchemaFile;
 use crate::repository::formats::plain::{PlainFile, ResolvedReferences};
@@ -20,6 +19,9 @@ use crate::repository::paths;
 use crate::repository::project::{AvroTypes, Project, RuleReference, SubjectPlacement, resource_name};
 use crate::repository::references::imports::ImportIndex;
 use crate::repository::resources::resource::{Resource, ResourceSource, Role, Usage};
+
+/// The limit of the CRD on `spec.references`.
+const MAX_REFERENCES: usize = 100;
 
 const NO_RECORD_NAME: &str =
     "it has no record name for {record}; correct the schema, or add a rule with another subject";

@@ -67,7 +67,7 @@ impl<'a> AbsenceCheck<'a> {
             let path = || paths::display(ancestor);
             match tip.inventory.state_of_file(ancestor)? {
                 FileState::Omitted(Omission::Submodule) => Some(format!(
-                    "the commit of submodule {:?} in {label} is not available; run git fetch in it",
+                    "the commit of submodule {:?} in {label} is not available; run git fetch in it, with --unshallow if it is shallow",
                     path()
                 )),
                 FileState::Omitted(Omission::Outside) => Some(format!(

@@ -8,7 +8,7 @@ use crate::repository::formats::document::{self, API_GROUP_PREFIX};
 use crate::repository::paths;
 use crate::repository::scope::Projects;
 use crate::repository::tree::commit::{Commit, SUBMODULE_MODE};
-use crate::repository::tree::unread::{Cause, Unread};
+use crate::repository::tree::unread::{self, Cause, Unread};
 use crate::repository::tree::{MAX_MIB, Tree, git};
 
 /// The paths in git's index.
@@ -37,7 +37,9 @@ impl GitIndex {
         Ok(index)
     }
 
-    /// Records the submodules that are not checked out, and so look empty. With `include`, only one that overlaps it is
+    /// Returns the submodules that are not checked out, and records the needed ones, also if they are stale.
+    ///
+    /// With `include`, only one that overlaps it is
     /// needed, and otherwise one that has changed since `base`. Fails for a needed one that has changed.
     pub fn missing_submodules(
         &self,
@@ -47,15 +49,23 @@ impl GitIndex {
     ) -> Result<Vec<&Path>, CommandError> {
         let includes: Vec<_> = projects.active.iter().flat_map(|project| &project.include).collect();
         let mut missing = Vec::new();
-        for (path, id) in self.submodules.iter().filter(|(path, _)| !path.join(".git").exists()) {
+        for (path, id) in &self.submodules {
             let overlaps = |root: &&PathBuf| paths::one_contains_the_other(path, root);
             let included = includes.iter().copied().find(overlaps);
             let Some(root) = included.or(named.iter().find(overlaps)) else { continue };
-            missing.push(path.as_path());
+            let is_checked_out = path.join(".git").exists();
+            missing.extend((!is_checked_out).then_some(path.as_path()));
+
             let is_changed = base.is_some_and(|base| base.submodules.get(path) != Some(id));
-            let is_needed = included.is_some() || (includes.is_empty() && is_changed);
-            if is_needed && !projects.nearest_project(path).excludes(path, root) {
-                let unread = Unread::of_file(path, Cause::Submodule);
+            let project = projects.nearest_project(path);
+            let is_needed = (included.is_some()
+                || (includes.is_empty() && is_changed && !project.excludes(path, root)))
+                && !project.excludes_directory(path, root);
+            // A later commit is an edit that is not staged yet.
+            let has_commit = || unread::may_fail(|| git::affirms(path, &["merge-base", "--is-ancestor", id, "HEAD"]));
+            if is_needed && !(is_checked_out && has_commit()) {
+                let unread =
+                    Unread::of_file(path, if is_checked_out { Cause::StaleSubmodule } else { Cause::Submodule });
                 if is_changed {
                     return Err(unread.error());
                 }

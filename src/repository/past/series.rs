@@ -153,7 +153,7 @@ pub fn missing_submodules(revision: &Revision) -> impl Iterator<Item = &PathBuf>
     let Inventory { files, projects, .. } = &revision.inventory;
     let is_included = |path: &&PathBuf| {
         let mut includes = projects.active.iter().flat_map(|project| &project.include);
-        includes.any(|root| path.starts_with(root) && !projects.nearest_project(path).excludes(path, root))
+        includes.any(|root| path.starts_with(root) && !projects.nearest_project(path).excludes_directory(path, root))
     };
     let missing = files.iter().filter(|(_, file)| file.state == FileState::Omitted(Omission::Submodule));
     missing.map(|(path, _)| path).filter(is_included)

@@ -331,6 +331,11 @@ impl Project {
         !self.exclude.is_empty() && names.any(|name| self.exclude.iter().any(|glob| glob_matches(glob, &name)))
     }
 
+    /// Whether it excludes the files in a directory, whatever their names are.
+    pub fn excludes_directory(&self, directory: &Path, root: &Path) -> bool {
+        self.excludes(&directory.join("any"), root)
+    }
+
     pub fn without_exclude(&self) -> Project {
         Project { exclude: Vec::new(), ..self.clone() }
     }

@@ -35,11 +35,15 @@ pub enum Cause {
     #[error("its git filter gives no text ({0}); set the filter up, as with git lfs install, and give it access")]
     Filter(String),
     #[error(
-        "this submodule is not checked out; run git submodule update --init, or list it under exclude in registrar.yaml"
+        "this submodule is not checked out; run git submodule update --init, or if it has no schema, exclude its files with /** in registrar.yaml"
     )]
     Submodule,
     #[error(
-        "this submodule lacks the commit of a release; run git submodule update --init, and git fetch --unshallow in it"
+        "this submodule is not at the commit that git records; run git submodule update, or git add if that is meant"
+    )]
+    StaleSubmodule,
+    #[error(
+        "this submodule lacks a commit that is needed; check it out, and run git fetch in it, with --unshallow if it is shallow"
     )]
     SubmoduleCommit,
 }

@@ -35,6 +35,8 @@ pub fn git_command(directory: &Path) -> Command {
     let mut git = Command::new("git");
     // Git sets this in hooks, where it would make any directory look like the top level.
     git.env_remove("GIT_DIR");
+    // That is meant for the checkout. Only the few files that a verdict needs are read through LFS here.
+    git.env_remove("GIT_LFS_SKIP_SMUDGE");
     git.arg("-C").arg(directory).args(PINNED_SETTINGS.iter().flat_map(|setting| ["-c", setting]));
     git
 }

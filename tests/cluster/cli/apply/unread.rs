@@ -152,7 +152,7 @@ async fn new_release_needs_the_commit_of_its_submodule_and_an_old_one_is_missing
     setting.workspace.git("tag v1");
     setting.release("v2", B);
 
-    setting.apply_without_writes("--against-git v0", 2, "this submodule lacks the commit of a release").await;
+    setting.apply_without_writes("--against-git v0", 2, "this submodule lacks a commit").await;
 
     setting.apply("--against-git v1 --verbose", 0, "missing").await;
 }
@@ -196,4 +196,44 @@ async fn moving_the_ref_publishes_no_local_tag() {
 
     assert!(origin.0.join(".git/refs/applied/production").exists());
     assert!(!origin.0.join(".git/refs/tags/private").exists());
+}
+
+#[tokio::test]
+async fn stale_submodule_is_named_and_not_taken_for_an_edit() {
+    let (setting, _module) = with_submodule().await;
+    setting.workspace.write("schemas/shared/shared-value.avsc", record("Shared", B));
+    setting.workspace.git("-C schemas/shared commit --quiet --all --message=edit");
+    setting.release("v1", A);
+    setting.workspace.git("-C schemas/shared checkout --quiet HEAD~1");
+
+    let advice = "is not at the commit that git records; run git submodule update";
+    setting.workspace.expect("check --against-git HEAD~1", 2, advice).await;
+    setting.dry_run("", 2, advice).await;
+
+    setting.workspace.git("submodule --quiet update");
+    setting.apply("", 0, "1 changed").await;
+}
+
+#[tokio::test]
+async fn sparse_checkout_hides_no_file_from_the_ref_and_no_move() {
+    let setting = Setting::new().await;
+    setting.workspace.write("registrar.yaml", "include: [schemas, more]\n");
+    setting.workspace.write("more/users-value.avsc", record("User", A));
+    setting.workspace.write("schemas/bills-value.avsc", record("Bill", C));
+    setting.commit_orders(A);
+    setting.apply("--new-registry", 0, "3 new").await;
+    setting.workspace.write("more/users-value.avsc", record("User", B));
+    setting.workspace.commit();
+    setting.workspace.git("sparse-checkout set schemas");
+    setting.dry_run("", 3, "1 changed").await;
+
+    setting.workspace.git("sparse-checkout disable");
+    setting.workspace.write("other/README", "");
+    setting.workspace.git("mv schemas/bills-value.avsc other");
+    setting.workspace.commit();
+    setting.workspace.git("sparse-checkout set schemas more");
+
+    let cause = "other/bills-value.avsc: it has left include";
+    setting.workspace.expect("check --against-git HEAD~1", 2, cause).await;
+    setting.apply_without_writes("", 2, cause).await;
 }

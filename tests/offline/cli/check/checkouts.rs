@@ -28,8 +28,10 @@ fn clone_without_access(origin: &Workspace) -> Workspace {
 async fn partial_clone_that_cannot_fetch_stops_only_a_change_of_a_schema() {
     let origin = committed(&[PROJECT, (ORDERS, &avro(GOOD)), ("app/a.yaml", "a: 1"), ("other/b.yaml", "b: 1")]);
     origin.write(ORDERS, avro(BROKEN));
+    origin.write("schemas/sample.bin", "1");
     origin.commit();
     origin.write("app/a.yaml", "a: 2");
+    origin.write("schemas/sample.bin", "2");
     origin.commit();
     let clone = clone_without_access(&origin);
 
@@ -102,6 +104,12 @@ async fn submodule_is_needed_if_it_overlaps_include(
     point_at("1");
     it.write(ORDERS, avro(&format!("{GOOD} added:int=0")));
     it.expect(CHECK, if_a_schema_changes, "").await;
+
+    // Only a pattern that would also leave out its files makes it unneeded.
+    for (pattern, code) in [("", if_a_schema_changes), ("/**", 0)] {
+        it.write(PROJECT.0, format!("{}exclude: [{path}{pattern}]", PROJECT.1));
+        it.expect(CHECK, code, "").await;
+    }
 }
 
 #[rstest]

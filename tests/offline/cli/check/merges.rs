@@ -70,3 +70,59 @@ async fn merge_that_is_invalid_asks_for_a_real_one() {
 
     it.expect(CHECK, 2, "merge base into this branch").await;
 }
+
+#[tokio::test]
+async fn typo_of_the_branch_is_not_blamed_on_the_merge() {
+    let it = committed(&[PROJECT, (ORDERS, &avro(FIELDS))]);
+    let ours = avro(&FIELDS.replace("f:int", "f:itn"));
+    diverge(&it, &[(ORDERS, &avro(&format!("new:int=0 {FIELDS}")))], &[(ORDERS, &ours)]);
+
+    it.expect(CHECK, 1, "error[InvalidSchema]").await;
+}
+
+#[tokio::test]
+async fn link_that_the_base_has_added_leads_to_the_branchs_edit() {
+    let it = committed(&[PROJECT, ("schemas/a-value.avsc", &avro(FIELDS)), ("shared/order.avsc", &avro("id:int"))]);
+    it.link(ORDERS, "../shared/order.avsc");
+    diverge(&it, &[], &[("shared/order.avsc", &avro("id:string"))]);
+
+    it.expect(CHECK, 1, "Schema orders-value: not FULL compatible").await;
+}
+
+#[tokio::test]
+async fn file_that_the_base_has_added_is_found_behind_a_linked_directory() {
+    let it = committed(&[PROJECT, (ORDERS, &avro(FIELDS)), ("shared/a-value.avsc", &record("A", "id:int"))]);
+    it.link("schemas/common", "../shared");
+    it.commit();
+    let (money, refund) = (record("Money", "cents:long"), record("Refund", "total:Money"));
+    diverge(&it, &[("shared/money-value.avsc", &money), ("schemas/refunds-value.avsc", &refund)], &[("README", "new")]);
+
+    it.expect(CHECK, 0, "4 resources: 4 unchanged").await;
+}
+
+#[tokio::test]
+async fn file_of_the_base_that_the_branch_takes_out_of_include_stops_it() {
+    let wide = ("registrar.yaml", "include: [schemas, more]\n");
+    let it = committed(&[wide, (ORDERS, &avro(FIELDS)), ("more/README", "kept")]);
+    diverge(&it, &[("more/users-value.avsc", &avro(FIELDS))], &[("registrar.yaml", "include: [schemas]\n")]);
+
+    it.expect(CHECK, 2, "more/users-value.avsc: it has left include").await;
+}
+
+#[tokio::test]
+async fn submodule_that_the_base_has_moved_on_is_needed_only_for_a_change_of_a_schema() {
+    let module = committed(&[("users-value.avsc", &record("User", "balance:Money"))]);
+    let money = "schemas/Money.avsc";
+    let it = committed(&[PROJECT, (ORDERS, &avro(FIELDS)), (money, &record("Money", "cents:long"))]);
+    it.git(&format!("-c protocol.file.allow=always submodule --quiet add {} schemas/dep", module.0.path().display()));
+    it.commit();
+    it.git("checkout --quiet -b base");
+    it.git(&format!("update-index --cacheinfo 160000,{},schemas/dep", "1".repeat(40)));
+    it.git("commit --quiet --message=bump");
+    it.git("checkout --quiet -b topic HEAD~1");
+
+    it.write("README", "new");
+    it.expect(CHECK, 0, "").await;
+    it.remove(money);
+    it.expect(CHECK, 2, "schemas/dep: this submodule lacks a commit").await;
+}

@@ -55,7 +55,7 @@ async fn too_many_imports_are_named_as_the_cause() {
     }
     it.write("orders-value.proto", format!("syntax = \"proto3\"; {imports} message Order {{}}"));
 
-    let output = it.expect("check", 1, "it needs 101 references").await;
+    let output = it.expect("check", 2, "it needs 101 references").await;
 
     assert!(!output.contains("a rule's"), "{output}");
 }
