@@ -16,7 +16,7 @@ use crate::reconcile::other_levels::RepositoryLevels;
 use crate::repository::error::CommandError;
 use crate::repository::formats::source::is_standard_input;
 use crate::repository::past::ancestry::Ancestry;
-use crate::repository::past::checkout::GitIndex;
+use crate::repository::past::checkout;
 use crate::repository::past::history::{HistoryDepth, never_enough};
 use crate::repository::past::levels::assumed_global;
 use crate::repository::past::lineage::Version;
@@ -230,7 +230,7 @@ impl<'a> EarlierRuns<'a> {
             commit = self.applied_commit(ancestry, against_git.as_deref())?.map(|hash| (top.as_path(), hash));
             if top.join(".gitmodules").exists() {
                 let base = commit.as_ref().map(|(_, hash)| Commit::open(top, Some(hash))).transpose()?;
-                GitIndex::read(top)?.missing_submodules(base.as_ref(), named, &head.inventory.projects)?;
+                checkout::missing_submodules(&git::Index::read(top)?, base.as_ref(), named, &head.inventory.projects)?;
             }
         }
         let Some(applied) = self.applied_revision()? else { return Ok(()) };

@@ -46,6 +46,7 @@ impl<'a> AbsenceCheck<'a> {
         let why_unknown = self
             .unread_part()
             .or_else(|| self.omitted_path(placed))
+            .or_else(|| self.changed_submodule())
             .or_else(|| self.rendered_file(placed, predecessors))
             .or_else(|| self.missing_text(predecessors));
         why_unknown.map_or(EarlierSubject::Absent, EarlierSubject::Unknown)
@@ -62,21 +63,25 @@ impl<'a> AbsenceCheck<'a> {
 
     /// Explains that the Schema's file is behind a submodule or a link that the base commit cannot follow, if so.
     fn omitted_path(&self, placed: &PlacedSchema) -> Option<String> {
-        let Base { label, tip, origin: BaseOrigin::Git(_), .. } = self.base else { return None };
-        placed.path().ancestors().find_map(|ancestor| {
-            let path = || paths::display(ancestor);
-            match tip.inventory.state_of_file(ancestor)? {
-                FileState::Omitted(Omission::Submodule) => Some(format!(
-                    "the commit of submodule {:?} in {label} is not available; run git fetch in it, with --unshallow if it is shallow",
-                    path()
-                )),
-                FileState::Omitted(Omission::Outside) => Some(format!(
-                    "{:?} leads outside the repository, so {label} does not have it; use --against or --registry",
-                    path()
-                )),
-                _ => None,
+        let Base { label, tip, origin: BaseOrigin::Git(branch), .. } = self.base else { return None };
+        placed.path().ancestors().find_map(|ancestor| match tip.inventory.state_of_file(ancestor)? {
+            FileState::Omitted(Omission::Submodule) => {
+                Some(format!("{label}: {}", branch.tip.unread_submodule(ancestor)?.error()))
             }
+            FileState::Omitted(Omission::Outside) => Some(format!(
+                "{:?} leads outside the repository, so {label} does not have it; use --against or --registry",
+                paths::display(ancestor)
+            )),
+            _ => None,
         })
+    }
+
+    /// Explains that the Schema may have come out of a submodule whose earlier commit is not available, if so.
+    fn changed_submodule(&self) -> Option<String> {
+        let Base { label, tip, origin: BaseOrigin::Git(branch), .. } = self.base else { return None };
+        let start = branch.fork.as_ref().unwrap_or(&branch.tip);
+        let unread = checkout::unread_former_state(&branch.index, start, &tip.inventory.projects)?;
+        (!self.allows_empty).then(|| format!("{label}: {}; or check it with --registry", unread.error()))
     }
 
     /// Explains that the Schema's file is not in git and may be rendered from files that are, if so.

@@ -5,7 +5,7 @@
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use super::checkout::GitIndex;
+use super::checkout;
 use crate::repository::error::CommandError;
 use crate::repository::formats::source::{display_name, is_standard_input};
 use crate::repository::inventory::classify::OTHER_KINDS;
@@ -51,7 +51,7 @@ pub struct Branch {
     pub fork: Option<Commit>,
     /// The commit that the change starts from: the merge base, or else the tip.
     pub start: Option<String>,
-    pub index: Rc<GitIndex>,
+    pub index: Rc<git::Index>,
 }
 
 impl BaseOrigin {
@@ -96,7 +96,7 @@ impl BaseOrigin {
         let start = fork_hash.or(hash.clone());
 
         let tip = Commit::open(&top, hash.as_deref())?;
-        let index = Rc::new(GitIndex::read(&top)?);
+        let index = Rc::new(git::Index::read(&top)?);
         let name =
             if hash.as_deref() == Some(revision) { format!("commit {revision:.8}") } else { revision.to_owned() };
         Ok(BaseOrigin::Git(Branch { name, tip, hash, fork, start, index }))
@@ -132,7 +132,8 @@ impl BaseOrigin {
 
     pub fn report_missing_submodules(&self, checked: &[PathBuf], head: &mut Inventory) -> Result<(), CommandError> {
         let BaseOrigin::Git(Branch { tip, fork, index, .. }) = self else { return Ok(()) };
-        for path in index.missing_submodules(Some(fork.as_ref().unwrap_or(tip)), checked, &head.projects.clone())? {
+        let start = fork.as_ref().unwrap_or(tip);
+        for path in checkout::missing_submodules(index, Some(start), checked, &head.projects)? {
             head.record_omission(path, Omission::Submodule);
         }
         Ok(())

@@ -17,6 +17,7 @@ use crate::repository::project::FILE_NAME;
 use crate::repository::tree::commit::Commit;
 use crate::repository::tree::disk::Disk;
 use crate::repository::tree::git::{ChangedPath, Log};
+use crate::repository::tree::unread::Unread;
 use crate::repository::tree::{Omission, Tree};
 
 /// Visits the given commits in their order.
@@ -72,6 +73,11 @@ impl<'a> CommitSeries<'a> {
         let is_simple = self.loader.reading.environment().is_none() && unreadable_parts(&revision).is_empty();
         self.layout = is_simple.then(|| Layout::of(&revision, &self.commit)).flatten();
         Ok(revision)
+    }
+
+    /// `revision` is the whole current commit.
+    pub fn unread_submodules(&self, revision: &Revision) -> Vec<Unread> {
+        missing_submodules(revision).filter_map(|path| self.commit.unread_submodule(path)).collect()
     }
 
     /// Finds the subjects of `wanted` outside the paths of the command, from where their files have moved since.
@@ -149,7 +155,7 @@ fn manifests_of(revision: &Revision) -> impl Iterator<Item = &PathBuf> {
 }
 
 /// The submodules that overlap `include`, and whose commit is not available.
-pub fn missing_submodules(revision: &Revision) -> impl Iterator<Item = &PathBuf> {
+fn missing_submodules(revision: &Revision) -> impl Iterator<Item = &PathBuf> {
     let Inventory { files, projects, .. } = &revision.inventory;
     let is_included = |path: &&PathBuf| {
         let mut includes = projects.active.iter().flat_map(|project| &project.include);

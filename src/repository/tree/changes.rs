@@ -19,7 +19,7 @@ impl Changes {
     pub fn of_paths(changed: Vec<PathBuf>, trees: [&dyn Tree; 2]) -> Result<Changes, InputError> {
         let mut files = BTreeSet::new();
         for path in changed {
-            if path.is_dir() {
+            if path.is_dir() || trees[1].is_top(&path) {
                 files.extend(differing_files(&path, trees, &mut |_, _| None)?);
             } else {
                 files.insert(path);

@@ -1,13 +1,13 @@
 //! The files of a git commit, with symbolic links and submodules followed.
 
-use std::cell::RefCell;
+use std::cell::{OnceCell, RefCell};
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::io;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use super::git::filters::{self, Filters};
-use super::git::{self, BlobReader, ChangedPath};
+use super::git::{self, BlobReader, ChangedPath, Index};
 use super::unread::{self, Cause, Unread};
 use super::{Omission, Tree, TreeEntry, TreeListing};
 use crate::repository::error::CommandError;
@@ -15,7 +15,6 @@ use crate::repository::formats::source::InputError;
 use crate::repository::paths;
 
 const LINK_MODE: &str = "120000";
-pub const SUBMODULE_MODE: &str = "160000";
 
 /// The limit on symbolic links in one path, as on Linux.
 const MAX_LINKS: usize = 40;
@@ -35,6 +34,10 @@ pub struct Commit {
     nodes: BTreeMap<PathBuf, Node>,
     /// The commit of each submodule.
     pub submodules: BTreeMap<PathBuf, String>,
+    /// The repository that has the commit of each submodule. For one that has moved or gone, that is at another path.
+    repositories: HashMap<PathBuf, PathBuf>,
+    /// Read only for a submodule that is not checked out at its path.
+    index: Rc<OnceCell<Index>>,
     /// The object readers of the repository and its submodules.
     readers: Rc<RefCell<HashMap<PathBuf, BlobReader>>>,
     filters: Rc<RefCell<HashMap<PathBuf, Filters>>>,
@@ -43,10 +46,10 @@ pub struct Commit {
 impl Commit {
     /// Opens a commit. Without a hash, the result has no files.
     pub fn open(top: &Path, hash: Option<&str>) -> Result<Commit, CommandError> {
-        let (nodes, submodules, readers, filters) = Default::default();
-        let mut commit = Commit { top: top.to_owned(), nodes, submodules, readers, filters };
+        let (nodes, submodules, repositories, index, readers, filters) = Default::default();
+        let mut commit = Commit { top: top.to_owned(), nodes, submodules, repositories, index, readers, filters };
         if let Some(hash) = hash {
-            commit.add_repository(top, hash)?;
+            commit.add_repository(top, top, hash)?;
         }
         Ok(commit)
     }
@@ -59,8 +62,15 @@ impl Commit {
     /// Like [`with_only`](Self::with_only), for a few files of a large commit.
     pub fn copy_of<'a>(&self, files: impl Iterator<Item = &'a PathBuf>) -> Commit {
         let nodes = files.filter_map(|path| Some((path.clone(), self.nodes.get(path)?.clone()))).collect();
-        let (readers, filters) = (self.readers.clone(), self.filters.clone());
-        Commit { top: self.top.clone(), nodes, submodules: self.submodules.clone(), readers, filters }
+        Commit {
+            top: self.top.clone(),
+            nodes,
+            submodules: self.submodules.clone(),
+            repositories: self.repositories.clone(),
+            index: self.index.clone(),
+            readers: self.readers.clone(),
+            filters: self.filters.clone(),
+        }
     }
 
     /// Whether it has a file, a link or an unavailable submodule at this very path.
@@ -74,28 +84,57 @@ impl Commit {
         edited.chain(added).map(|(path, _)| path.clone()).collect()
     }
 
-    fn add_repository(&mut self, top: &Path, hash: &str) -> Result<(), CommandError> {
+    /// Says how to get the submodule that holds a path, if its commit is not available.
+    pub fn unread_submodule(&self, path: &Path) -> Option<Unread> {
+        let real = self.follow_links(path).ok()?;
+        let submodule = self.unavailable_above(&real)?;
+        let id = self.submodules.get(submodule)?.clone();
+        let cause = if self.is_gone(submodule) { Cause::FormerSubmodule(id) } else { Cause::SubmoduleCommit(id) };
+        Some(Unread::of_file(submodule, cause))
+    }
+
+    /// The submodules of the working tree. A failure to read them is on record.
+    fn todays_submodules(&self) -> impl Iterator<Item = &PathBuf> {
+        self.index.get_or_init(|| Index::read(&self.top).unwrap_or_default()).submodules.keys()
+    }
+
+    fn is_gone(&self, submodule: &Path) -> bool {
+        !submodule.join(".git").exists() && !self.todays_submodules().any(|today| submodule.starts_with(today))
+    }
+
+    /// Adds the files of a commit of `repository` below `path`.
+    fn add_repository(&mut self, path: &Path, repository: &Path, hash: &str) -> Result<(), CommandError> {
         // Each line is `<mode> <type> <id>\t<name>`.
-        let output = git::run(top, &["ls-tree", "-r", "-z", hash])?;
+        let output = git::run(repository, &["ls-tree", "-r", "-z", hash])?;
         for (entry, name) in output.split('\0').filter_map(|line| line.split_once('\t')) {
-            if let [mode, _, id] = entry.split(' ').collect::<Vec<_>>()[..] {
-                self.add_entry(top.join(name), mode, id);
+            match entry.split(' ').collect::<Vec<_>>()[..] {
+                [git::SUBMODULE_MODE, _, id] => self.add_submodule(path.join(name), &repository.join(name), id),
+                [mode, _, id] => self.add_blob(path.join(name), mode, id),
+                _ => {}
             }
         }
         Ok(())
     }
 
-    fn add_entry(&mut self, path: PathBuf, mode: &str, id: &str) {
-        if mode != SUBMODULE_MODE {
-            self.nodes.insert(path, if mode == LINK_MODE { Node::Link(id.into()) } else { Node::File(id.into()) });
-            return;
+    fn add_blob(&mut self, path: PathBuf, mode: &str, id: &str) {
+        self.nodes.insert(path, if mode == LINK_MODE { Node::Link(id.into()) } else { Node::File(id.into()) });
+    }
+
+    /// `checkout` is where the submodule is, unless it has moved or gone.
+    fn add_submodule(&mut self, path: PathBuf, checkout: &Path, id: &str) {
+        let mut candidates = vec![checkout.to_owned()];
+        if self.is_gone(checkout) {
+            candidates = self.todays_submodules().chain([&self.top]).cloned().collect();
         }
-        // A shallow submodule lacks its earlier commits. Any other failure has to stay on record.
-        let has_commit = || git::affirms(&path, &["rev-parse", "--verify", "--quiet", &format!("{id}^{{commit}}")]);
-        let is_read = path.join(".git").exists()
-            && (unread::may_fail(|| self.add_repository(&path, id)).is_ok()
-                || (has_commit() && self.add_repository(&path, id).is_ok()));
-        if !is_read {
+        // A shallow submodule lacks its earlier commits. Any other failure stays on record.
+        candidates.retain(|repository| repository.join(".git").exists());
+        let found = candidates.into_iter().find(|repository| {
+            (repository == checkout && unread::may_fail(|| self.add_repository(&path, repository, id)).is_ok())
+                || (git::has_commit(repository, id) && self.add_repository(&path, repository, id).is_ok())
+        });
+        if let Some(repository) = found {
+            self.repositories.insert(path.clone(), repository);
+        } else {
             self.nodes.insert(path.clone(), Node::Unavailable);
         }
         self.submodules.insert(path, id.to_owned());
@@ -107,23 +146,31 @@ impl Commit {
             self.nodes.remove(path);
             if self.submodules.remove(path).is_some() {
                 self.nodes.retain(|known, _| !known.starts_with(path));
+                self.submodules.retain(|known, _| !known.starts_with(path));
+                self.repositories.retain(|known, _| !known.starts_with(path));
             }
         }
-        for change in changes {
-            if let Some((mode, id)) = &change.before {
-                self.add_entry(change.path.clone(), mode, id);
+        for ChangedPath { path, before, .. } in changes {
+            match before {
+                Some((mode, id)) if mode == git::SUBMODULE_MODE => self.add_submodule(path.clone(), path, id),
+                Some((mode, id)) => self.add_blob(path.clone(), mode, id),
+                None => {}
             }
         }
     }
 
     fn read_blob(&self, path: &Path, id: &str, limit: u64) -> io::Result<Vec<u8>> {
-        let bytes = self.with_blob_reader(self.repository_of(path), |blobs| blobs.read(id, limit));
+        let bytes = self.with_blob_reader(self.locate(path).0, |blobs| blobs.read(id, limit));
         bytes.flatten().map_err(|_| Unread::of_file(path, Cause::Blob).record())
     }
 
-    /// The top of the submodule that holds a path, or else of this repository.
-    fn repository_of<'a>(&'a self, path: &'a Path) -> &'a Path {
-        path.ancestors().skip(1).find(|directory| self.submodules.contains_key(*directory)).unwrap_or(&self.top)
+    /// The repository that has a file, and the file's path in its working tree.
+    fn locate(&self, path: &Path) -> (&Path, PathBuf) {
+        let in_submodule = |above: &Path| Some((self.repositories.get(above)?, path.strip_prefix(above).ok()?));
+        match path.ancestors().find_map(in_submodule) {
+            Some((repository, name)) if *repository != self.top => (repository, repository.join(name)),
+            _ => (&self.top, path.to_owned()),
+        }
     }
 
     fn with_blob_reader<T>(&self, top: &Path, action: impl FnOnce(&mut BlobReader) -> T) -> io::Result<T> {
@@ -147,6 +194,16 @@ impl Commit {
     }
 
     fn resolve_links(&self, path: &Path) -> Result<PathBuf, Omission> {
+        let real = self.follow_links(path)?;
+        if self.unavailable_above(&real).is_some() { Err(Omission::Submodule) } else { Ok(real) }
+    }
+
+    fn unavailable_above<'a>(&self, real: &'a Path) -> Option<&'a Path> {
+        let mut submodules = real.ancestors().filter(|above| self.submodules.contains_key(*above));
+        submodules.find(|submodule| self.has_path(submodule))
+    }
+
+    fn follow_links(&self, path: &Path) -> Result<PathBuf, Omission> {
         let mut path = path.to_owned();
         for _ in 0..MAX_LINKS {
             path = self.resolve_into_repository(&path).ok_or(Omission::Outside)?;
@@ -156,7 +213,6 @@ impl Commit {
                     let target = paths::parent(link).join(&*String::from_utf8_lossy(&target));
                     path = paths::normalize(&target.join(path.strip_prefix(link).unwrap_or(&path)));
                 }
-                Some((_, Node::Unavailable)) => return Err(Omission::Submodule),
                 _ => return Ok(path),
             }
         }
@@ -230,13 +286,13 @@ impl Tree for Commit {
     }
 
     fn is_filtered(&self, entry: &TreeEntry, stored: &[u8]) -> bool {
-        let top = self.repository_of(&entry.real);
-        filters::is_pointer(stored)
-            || self.filters.borrow_mut().entry(top.to_owned()).or_default().apply_to(top, &entry.real)
+        let (top, file) = self.locate(&entry.real);
+        filters::is_pointer(stored) || self.filters.borrow_mut().entry(top.to_owned()).or_default().apply_to(top, &file)
     }
 
     fn read_filtered(&self, entry: &TreeEntry) -> io::Result<Vec<u8>> {
-        filters::filtered_text(self.repository_of(&entry.real), &entry.real, entry.id.as_deref())
+        let (top, file) = self.locate(&entry.real);
+        filters::filtered_text(top, &file, entry.id.as_deref())
     }
 
     fn walk_files(&self, directory: &Path) -> Vec<PathBuf> {
@@ -245,7 +301,7 @@ impl Tree for Commit {
     }
 
     fn read_ahead(&self, entries: &[&TreeEntry]) {
-        let own = entries.iter().filter(|entry| self.repository_of(&entry.real) == self.top);
+        let own = entries.iter().filter(|entry| self.locate(&entry.real).0 == self.top);
         let ids = own.filter_map(|entry| entry.id.clone()).collect();
         // The reads themselves report a failure.
         let _ = self.with_blob_reader(&self.top, |blobs| blobs.set_upcoming_objects(ids));

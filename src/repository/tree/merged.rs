@@ -8,7 +8,6 @@ use std::path::{Path, PathBuf};
 
 use super::commit::Commit;
 use super::disk::Disk;
-use super::unread::{Cause, Unread};
 use super::{MAX_MIB, Tree, TreeEntry, TreeListing, git};
 use crate::repository::error::CommandError;
 use crate::repository::formats::file_names::{PROJECT_FILE, is_candidate};
@@ -42,10 +41,9 @@ impl MergedTree {
         let edited: HashSet<_> = git::changed_paths(top, Some(fork_hash))?.into_iter().collect();
         let is_edited = |path: &Path| path.ancestors().any(|above| edited.contains(above));
         let their_edits = fork.paths_that_differ_in(theirs);
-        for submodule in
-            their_edits.iter().filter(|path| theirs.submodules.contains_key(*path) && theirs.has_path(path))
-        {
-            Unread::of_file(submodule, Cause::SubmoduleCommit).record();
+        let submodules = their_edits.iter().filter(|path| theirs.submodules.contains_key(*path));
+        for unread in submodules.filter_map(|path| theirs.unread_submodule(path)) {
+            unread.record();
         }
 
         // Finding a moved file costs reads, and matters only if both sides have touched it.

@@ -43,9 +43,13 @@ pub enum Cause {
     )]
     StaleSubmodule,
     #[error(
-        "this submodule lacks a commit that is needed; check it out, and run git fetch in it, with --unshallow if it is shallow"
+        "this submodule lacks a commit that is needed; check it out with its whole history, or in it run git fetch origin {0}"
     )]
-    SubmoduleCommit,
+    SubmoduleCommit(String),
+    #[error("a commit of this former submodule is needed; run git fetch URL {0}, with the submodule's URL")]
+    FormerSubmodule(String),
+    #[error("for release {0}, {1}")]
+    OfRelease(String, Box<Cause>),
 }
 
 impl Unread {

@@ -39,6 +39,7 @@ use crate::reconcile::key_of;
 use crate::repository::error::CommandError;
 use crate::repository::past::revision::{PlacedSchema, Revision};
 use crate::repository::tree::git;
+use crate::repository::tree::unread::{Cause, Unread};
 
 #[derive(Default)]
 pub struct Releases {
@@ -126,7 +127,8 @@ impl ReleasePlanner<'_> {
         // An earlier release that cannot be read is only missing.
         for (tag, _) in ledger.tags.iter().zip(&ledger.is_new).filter(|(_, is_new)| **is_new) {
             for unread in ledger.texts.by_commit.get(&tag.hash).into_iter().flat_map(|commit| &commit.unread) {
-                unread.clone().record();
+                let cause = Cause::OfRelease(tag.name.clone(), Box::new(unread.cause.clone()));
+                Unread { cause, ..unread.clone() }.record();
             }
         }
 

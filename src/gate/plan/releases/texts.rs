@@ -19,9 +19,9 @@ use crate::repository::error::CommandError;
 use crate::repository::past::ancestry::Ancestry;
 use crate::repository::past::lineage::Version;
 use crate::repository::past::revision::{PlacedSchema, Revision};
-use crate::repository::past::series::{CommitSeries, Difference, missing_submodules, unreadable_parts};
+use crate::repository::past::series::{CommitSeries, Difference, unreadable_parts};
 use crate::repository::resources::catalog::Snapshot;
-use crate::repository::tree::unread::{self, Cause, Unread};
+use crate::repository::tree::unread::{self, Unread};
 use crate::schema::Subject;
 
 /// The number of texts that are looked up at once.
@@ -132,8 +132,7 @@ impl TextReader<'_> {
                 absent.retain(|today| revision.schemas_of_subject(&today.subject).next().is_none());
                 let (moved, further_failures) = unread::apart(|| series.load_moved(&absent, self.working_tree));
                 let moved = moved?;
-                let submodules =
-                    missing_submodules(&revision).map(|path| Unread::of_file(path, Cause::SubmoduleCommit));
+                let submodules = series.unread_submodules(&revision);
                 not_delivered.extend(failures.into_iter().chain(further_failures).chain(submodules));
                 let mut schemas = self.applied_schemas(&revision, &written);
                 schemas.extend(moved.iter().filter(|placed| is_applied(placed)));

@@ -5,7 +5,7 @@ pub mod filters;
 mod log;
 mod process;
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap, HashSet};
 use std::path::{Path, PathBuf};
 use std::process::Output;
 
@@ -14,6 +14,36 @@ pub use self::log::{ChangedPath, Log, LogEntry};
 use self::process::{execute, recorded, too_old};
 use crate::repository::error::CommandError;
 use crate::repository::paths;
+
+pub const SUBMODULE_MODE: &str = "160000";
+
+/// The paths in git's index.
+#[derive(Default)]
+pub struct Index {
+    files: HashSet<PathBuf>,
+    /// The commit of each submodule.
+    pub submodules: BTreeMap<PathBuf, String>,
+}
+
+impl Index {
+    pub fn read(top: &Path) -> Result<Index, CommandError> {
+        let mut index = Index::default();
+        // Each line is `<mode> <id> <stage>\t<name>`.
+        let output = run(top, &["ls-files", "--stage", "-z"])?;
+        for (entry, name) in output.split('\0').filter_map(|line| line.split_once('\t')) {
+            index.files.insert(top.join(name));
+            if let [SUBMODULE_MODE, id, _] = entry.split(' ').collect::<Vec<_>>()[..] {
+                index.submodules.insert(top.join(name), id.to_owned());
+            }
+        }
+        Ok(index)
+    }
+
+    /// Whether git tracks a path, or a link or submodule above it.
+    pub fn tracks(&self, path: &Path) -> bool {
+        path.ancestors().any(|ancestor| self.files.contains(ancestor))
+    }
+}
 
 fn text_of(output: &Output) -> String {
     String::from_utf8_lossy(&output.stdout).trim_end_matches('\n').to_owned()
@@ -57,6 +87,12 @@ pub fn resolve_revision(top: &Path, revision: &str) -> Result<Option<String>, Co
         ))),
         None => Err(CommandError::Git(format!("unknown revision {revision:?}; check its name, or fetch it"))),
     }
+}
+
+/// Whether a repository has a commit. A partial clone does not try to fetch it.
+pub fn has_commit(top: &Path, hash: &str) -> bool {
+    let arguments = ["rev-list", "--missing=allow-any", "--ignore-missing", "--max-count=1", hash, "--"];
+    run(top, &arguments).is_ok_and(|found| !found.is_empty())
 }
 
 /// Merges two edits of the text `common`. Where they conflict, the lines are ours.

@@ -77,15 +77,17 @@ pub fn execute(directory: &Path, arguments: &[&str], is_answer: fn(i32) -> bool)
     Err(if is_in_repository { recorded(message) } else { CommandError::Git(message) })
 }
 
-/// The first line of git's message or the first lines of a server's, and git's remedy for a repository of another user.
+/// The first line of git's message or the first lines of a server's, and the remedy if it is known.
 fn summary_of(message: &str) -> String {
-    // A failed push starts with the address, and a hook may frame its text.
+    // A failed push starts with the address, LFS with its progress, and a hook may frame its text.
+    let is_preamble = |line: &&str| line.starts_with("To ") || line.starts_with("Downloading ");
     let has_text = |line: &&str| line.trim_start_matches("remote:").contains(char::is_alphanumeric);
-    let mut lines = message.lines().map(str::trim).filter(|line| !line.starts_with("To ")).filter(has_text);
+    let mut lines = message.lines().map(str::trim).filter(|line| !is_preamble(line)).filter(has_text);
     let mut first = lines.next().unwrap_or("failed").to_owned();
     first.extend(lines.map_while(|line| line.strip_prefix("remote:")).take(2));
     match message.lines().skip(1).find(|line| line.contains("safe.directory")) {
         Some(command) => format!("{first}; if you trust it, run: {}", command.trim()),
+        None if message.contains("promisor") => format!("{first}; give this partial clone access to its remote"),
         None => first,
     }
 }

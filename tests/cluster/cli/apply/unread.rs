@@ -152,9 +152,27 @@ async fn new_release_needs_the_commit_of_its_submodule_and_an_old_one_is_missing
     setting.workspace.git("tag v1");
     setting.release("v2", B);
 
-    setting.apply_without_writes("--against-git v0", 2, "this submodule lacks a commit").await;
+    setting.apply_without_writes("--against-git v0", 2, "for release v1, this submodule lacks a commit").await;
 
     setting.apply("--against-git v1 --verbose", 0, "missing").await;
+}
+
+#[tokio::test]
+async fn moved_submodule_stays_ours_with_its_earlier_release() {
+    let (setting, _module) = with_submodule().await;
+    let edit = |directory: &str, fields: &str| {
+        setting.workspace.write(&format!("{directory}/shared-value.avsc"), record("Shared", fields));
+        setting.workspace.git(&format!("-C {directory} commit --quiet --all --message=edit"));
+    };
+    edit("schemas/shared", B);
+    setting.release("v1", A);
+    setting.workspace.git("mv schemas/shared schemas/moved");
+    edit("schemas/moved", C);
+    setting.release("v2", A);
+
+    setting.apply("--against-git v0", 0, "release v1: version 2").await;
+
+    assert_eq!(setting.sizes("shared-value").len(), 3);
 }
 
 #[rstest]

@@ -13,11 +13,11 @@ const ORDERS: &str = "schemas/orders-value.avsc";
 const POINTER: &str = "version https://git-lfs.github.com/spec/v1\noid sha256:00\nsize 1\n";
 
 /// A sparse, partial clone of `origin` that has lost access to it.
-fn clone_without_access(origin: &Workspace) -> Workspace {
+fn clone_without_access(origin: &Workspace, filter: &str) -> Workspace {
     let clone = Workspace::new();
     origin.git("config uploadpack.allowFilter true");
     clone.git(&format!("remote add origin file://{}", origin.0.path().display()));
-    clone.git("fetch --quiet --filter=blob:none origin HEAD");
+    clone.git(&format!("fetch --quiet --filter={filter} origin HEAD"));
     clone.git("sparse-checkout set schemas app");
     clone.git("checkout --quiet FETCH_HEAD");
     clone.git("remote set-url origin file:///no/such/repository");
@@ -33,13 +33,24 @@ async fn partial_clone_that_cannot_fetch_stops_only_a_change_of_a_schema() {
     origin.write("app/a.yaml", "a: 2");
     origin.write("schemas/sample.bin", "2");
     origin.commit();
-    let clone = clone_without_access(&origin);
+    let clone = clone_without_access(&origin, "blob:none");
 
     clone.expect("check --against-git HEAD~1", 0, "1 unchanged").await;
     clone.expect("check --against-git HEAD~2", 2, &format!("{ORDERS}: git lacks its text")).await;
 
     clone.git(&format!("remote set-url origin file://{}", origin.0.path().display()));
     clone.expect("check --against-git HEAD~2", 1, "not BACKWARD compatible").await;
+}
+
+#[tokio::test]
+async fn clone_without_trees_names_the_cure() {
+    let origin = committed(&[PROJECT, (ORDERS, &avro(GOOD))]);
+    origin.write(ORDERS, avro(BROKEN));
+    origin.commit();
+
+    let clone = clone_without_access(&origin, "tree:0");
+
+    clone.expect("check --against-git HEAD~1", 2, "give this partial clone access to its remote").await;
 }
 
 /// Git stores each JSON file in an encoding that only the filter can read.
@@ -110,6 +121,56 @@ async fn submodule_is_needed_if_it_overlaps_include(
         it.write(PROJECT.0, format!("{}exclude: [{path}{pattern}]", PROJECT.1));
         it.expect(CHECK, code, "").await;
     }
+}
+
+/// The submodule `schemas/shared` has the only schema. The second workspace is its origin.
+fn with_submodule(project: &str) -> (Workspace, Workspace) {
+    let module = committed(&[("orders-value.avsc", &avro(GOOD))]);
+    let it = committed(&[(PROJECT.0, project)]);
+    it.git(&format!(
+        "-c protocol.file.allow=always submodule --quiet add {} schemas/shared",
+        module.0.path().display()
+    ));
+    it.commit();
+    (it, module)
+}
+
+#[rstest]
+#[tokio::test]
+async fn moved_submodule_keeps_the_past_of_its_schemas(#[values(PROJECT.1, "compatibility: BACKWARD")] project: &str) {
+    let (it, _module) = with_submodule(project);
+    it.git("mv schemas/shared schemas/moved");
+    it.expect(CHECK, 0, "1 unchanged").await;
+
+    it.write("schemas/moved/orders-value.avsc", avro(BROKEN));
+    it.git("-C schemas/moved commit --quiet --all --message=break");
+    it.commit();
+
+    it.expect("check --against-git HEAD~1", 1, "not BACKWARD compatible").await;
+}
+
+#[rstest]
+#[tokio::test]
+async fn files_that_replace_a_submodule_are_not_new(#[values("shared", "own")] directory: &str) {
+    let (it, module) = with_submodule(PROJECT.1);
+    it.git("rm --quiet schemas/shared");
+    it.write(&format!("schemas/{directory}/orders-value.avsc"), avro(BROKEN));
+    it.commit();
+
+    let output = it.expect("check --against-git HEAD~1", 2, "a commit of this former submodule is needed").await;
+
+    let commit = &output.split_once("run git fetch URL ").unwrap().1[..40];
+    it.git(&format!("fetch --quiet {} {commit}", module.0.path().display()));
+    it.expect("check --against-git HEAD~1", 1, "not BACKWARD compatible").await;
+}
+
+#[tokio::test]
+async fn removed_submodule_outside_include_stops_no_new_schema() {
+    let (it, _module) = with_submodule("include: [schemas/own]");
+    it.git("rm --quiet schemas/shared");
+    it.write("schemas/own/users-value.avsc", avro(GOOD));
+
+    it.expect(CHECK, 0, "1 new").await;
 }
 
 #[rstest]
