@@ -139,10 +139,10 @@ fn check_parses_an_old_text_only_if_a_question_needs_it(
     assert_eq!(unrelated, unrelated_if_short);
     match format {
         Format::Avro => assert_eq!((of_old_texts, shared), (vec![expected; LONG - 5], shared_if_short)),
-        // The change adds a number, so each old text is loaded with its import, at a fixed cost.
+        // The change adds a number, so each old text is searched for it, without its import.
         Format::Protobuf => {
-            assert!(of_old_texts.iter().all(|count| *count <= 6), "{of_old_texts:?}");
-            assert!(shared <= shared_if_short + LONG - SHORT, "{shared} and {shared_if_short}");
+            assert!(of_old_texts.iter().all(|count| *count <= 2), "{of_old_texts:?}");
+            assert_eq!(shared, shared_if_short);
         }
     }
 }

@@ -43,7 +43,7 @@ pub(crate) use losses::{add_losses_since, losses_of};
 pub(crate) use messages::ACKNOWLEDGE;
 pub(crate) use model::{ANY_PATH, Misread};
 pub use model::{Advice, Advised, Change};
-pub(crate) use protobuf::{adds_numbers, duplicate_member, review_added_numbers};
+pub(crate) use protobuf::{AddedNumbers, duplicate_member, review_added_numbers};
 pub(crate) use references::{UNION_REMEDY, shared_type_changed};
 pub use references::{pinned_reference, reference_bump};
 

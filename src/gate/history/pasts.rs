@@ -6,6 +6,7 @@ use super::drafts::has_todays_project;
 use super::rejections::is_transitive;
 use super::reverts::MAX_VERSIONS;
 use super::suspects::LIMIT;
+use crate::compat::advice::AddedNumbers;
 use crate::repository::error::CommandError;
 use crate::repository::past::base::Base;
 use crate::repository::past::history::{GitHistory, HistoryDepth, HistorySearch, never_enough};
@@ -97,18 +98,26 @@ pub fn extend(
     Ok(is_shallow.then(|| SHALLOW_CLONE_NOTE.to_owned()))
 }
 
-/// Adds the older versions to the pasts with these indexes that have only the base's text.
-pub fn add_all_versions(
+/// Adds the older versions to each past that has only the base's text, if they may have a number that the change adds.
+pub fn add_versions_with_numbers(
     base: &Base,
     schemas: &[PlacedSchema],
     pasts: &mut [SchemaPast],
-    mut indexes: Vec<usize>,
+    mut added: Vec<(usize, AddedNumbers)>,
+    working_tree: &dyn Tree,
 ) -> Result<(), CommandError> {
-    indexes.retain(|index| match (pasts[*index].versions(), pasts[*index].predecessors.first()) {
+    added.retain(|(index, _)| match (pasts[*index].versions(), pasts[*index].predecessors.first()) {
         ([only], Some(in_base)) => only.placed.resource.id == in_base.resource.id,
         _ => false,
     });
-    let Some(history) = base.history().filter(|_| !indexes.is_empty()) else { return Ok(()) };
+    let Some(history) = base.history().filter(|_| !added.is_empty()) else { return Ok(()) };
+    let quick_search_of = |(index, numbers): (usize, AddedNumbers)| {
+        (index, ReturnSearch::of_numbers(&[&schemas[index], &pasts[index].predecessors[0]], numbers))
+    };
+    let (indexes, searches): (Vec<_>, _) = added.into_iter().map(quick_search_of).unzip();
+    let answers = history.may_have_returned(ReturnSearches::new(searches, working_tree))?;
+    let indexes: Vec<_> = indexes.into_iter().zip(answers).filter_map(|(index, may)| may.then_some(index)).collect();
+
     let search_of =
         |&index: &usize| HistorySearch::new(&schemas[index], pasts[index].predecessors.first(), HistoryDepth::Subject);
     let mut searches: Vec<_> = indexes.iter().map(search_of).collect();

@@ -10,7 +10,7 @@ use super::rules::{self, EarlierVersions, Facts, NoVerdictReason, OverrideEffect
 use super::{consumer_impact, offer, preflight};
 use crate::api::{Level, ReadyWhen, Reason, Schema, SchemaType};
 use crate::codes;
-use crate::compat::advice::{Loss, adds_numbers};
+use crate::compat::advice::{AddedNumbers, Loss};
 use crate::compat::model::profile::Profile;
 use crate::compat::verdicts::Answer;
 use crate::gate::counterexample::SearchBudget;
@@ -191,13 +191,13 @@ impl<'a> SchemaReview<'a> {
         self.earlier_versions().iter().any(|old| is_same_version(&old.snapshot, &self.snapshot))
     }
 
-    /// Whether the change adds a Protobuf number, which an earlier version may have used for something else.
-    pub fn adds_numbers(&self) -> bool {
-        let (own, latest) = (&self.snapshot.stored, self.earlier_versions().last());
-        own.schema_type == SchemaType::Protobuf
-            && latest
-                .is_some_and(|latest| !self.is_unchanged() && adds_numbers(&own.text, &latest.snapshot.stored.text))
-            && self.levels_to_pass() != [Level::None]
+    /// The Protobuf numbers that the change adds, which an earlier version may have used for something else.
+    pub fn added_numbers(&self) -> Option<AddedNumbers> {
+        let (own, latest) = (&self.snapshot.stored, self.earlier_versions().last()?);
+        if own.schema_type != SchemaType::Protobuf || self.is_unchanged() {
+            return None;
+        }
+        AddedNumbers::of(&own.text, &latest.snapshot.stored.text).filter(|_| self.levels_to_pass() != [Level::None])
     }
 
     /// The losses that are not acknowledged. There are none if the text returns to one of the `live` versions.

@@ -53,9 +53,9 @@ impl Review<'_> {
                 let mut need = self.need_of(review.as_ref(), (placed, past), scope, || *has_full_history);
                 let is_losing = losing.contains(&placed.resource.id);
                 if need != Need::All && base.history().is_some() {
-                    let adds_numbers = review.is_some_and(|review| review.adds_numbers());
-                    is_too_shallow |= (adds_numbers || is_losing) && !*has_full_history;
-                    with_new_numbers.extend((adds_numbers && *has_full_history).then_some(needs.len()));
+                    let added = review.and_then(|review| review.added_numbers());
+                    is_too_shallow |= (added.is_some() || is_losing) && !*has_full_history;
+                    with_new_numbers.extend(added.filter(|_| *has_full_history).map(|added| (needs.len(), added)));
                     if is_losing && *has_full_history {
                         need = Need::Reverts;
                     }
@@ -66,7 +66,7 @@ impl Review<'_> {
             notes.extend(history::pasts::extend(base, &head.schemas, &mut pasts, needs, self.disk)?);
             notes.extend(corrections::prepare(base, head, &mut pasts, losing, self.assumptions()));
             // Last, because the search for suspects compares each version with those before it.
-            history::pasts::add_all_versions(base, &head.schemas, &mut pasts, with_new_numbers)?;
+            history::pasts::add_versions_with_numbers(base, &head.schemas, &mut pasts, with_new_numbers, self.disk)?;
             history::pasts::restore_former_subjects(base, &head.schemas, &mut pasts);
         }
         if let Some(deployed) = &unit.deployed {

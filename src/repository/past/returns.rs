@@ -1,4 +1,4 @@
-//! Finds out cheaply whether a plain file's Schema may have had one of its recent texts before.
+//! Finds out cheaply whether a plain file's Schema may have had one of its recent texts before, or a new number.
 //!
 //! Most changes are no revert and follow none, but only the whole history proves that. So this compares the Schema's
 //! files alone. A change of layout that it recognises counts as a possible return, and is left to a full search.
@@ -9,6 +9,7 @@ use std::rc::Rc;
 
 use super::revision::PlacedSchema;
 use crate::api::SchemaType;
+use crate::compat::advice::AddedNumbers;
 use crate::repository::formats::document::{API_GROUP_PREFIX, parse_values};
 use crate::repository::formats::file_names::{PROJECT_FILE, is_candidate};
 use crate::repository::paths::file_name;
@@ -20,6 +21,9 @@ use crate::schema::CanonicalForm;
 
 /// The keys of registrar.yaml that decide which files a subject's text is made of.
 const LAYOUT_KEYS: [&str; 5] = ["include", "exclude", "subject", "rules", "avroTypes"];
+
+/// Stands for the name of any Protobuf file.
+const ANY_PROTOBUF_FILE: &str = "*.proto";
 
 /// None if the file is absent, or does not parse.
 type Text = Option<Rc<CanonicalForm>>;
@@ -33,6 +37,8 @@ pub struct ReturnSearch {
     files: Vec<FollowedFile>,
     /// The commit that has introduced the oldest recent text, until the search has reached it.
     recent_since: Option<String>,
+    /// With these, it asks whether one of them returns, and not a whole text.
+    numbers: Option<AddedNumbers>,
     /// None while it is undecided.
     may_have_returned: Option<bool>,
 }
@@ -64,7 +70,15 @@ impl ReturnSearch {
             may_have_returned: paths.is_none().then_some(true),
             files: paths.into_iter().flatten().map(followed).collect(),
             recent_since: recent_since.map(str::to_owned),
+            numbers: None,
         }
+    }
+
+    /// `recent` has the Schema in the working tree and in the commit at which the search starts.
+    pub fn of_numbers(recent: &[&PlacedSchema], numbers: AddedNumbers) -> ReturnSearch {
+        let mut search = ReturnSearch::new(recent, None, usize::MAX);
+        search.files.truncate(1);
+        ReturnSearch { numbers: Some(numbers), ..search }
     }
 
     /// Whether any of its files differs between two trees.
@@ -73,10 +87,15 @@ impl ReturnSearch {
         self.files.iter().any(|file| text_in(one, &file.path) != text_in(other, &file.path))
     }
 
-    /// Whether the commit that changes the own file may have taken its text from a manifest, or moved a type into or out of it.
+    /// Whether the commit that changes the own file may have taken its text from a manifest or a submodule, or moved a
+    /// type into or out of it.
     fn may_have_had_other_source(&self, own: &ChangedPath, trees: &Trees<'_>) -> bool {
         if own.before.is_none() {
-            return trees.changes.iter().any(|change| former_manifest(change, trees.parent).is_some());
+            let is_submodule = |change: &ChangedPath| trees.parent.submodules.contains_key(&change.path);
+            return trees
+                .changes
+                .iter()
+                .any(|change| is_submodule(change) || former_manifest(change, trees.parent).is_some());
         }
         // An inlined type gives the same version as one that the own file defines.
         let is_added = |file: &FollowedFile| trees.commit.has_file(&file.path) && !trees.parent.has_file(&file.path);
@@ -127,6 +146,11 @@ impl ReturnSearch {
             return;
         }
         file.path.clone_from(&source.path);
+        if let Some(numbers) = &self.numbers {
+            let text = trees.parent.text(&source.path, MAX_MIB).and_then(Result::ok);
+            self.may_have_returned = text.is_none_or(|text| numbers.may_be_in(&text)).then_some(true);
+            return;
+        }
         if older == file.text {
             return;
         }
@@ -201,7 +225,9 @@ impl<'a> ReturnSearches<'a> {
         }
         // One commit may have deleted a file, and a later one added it again, even in another directory.
         for change in entry.changes.iter().filter(|change| change.is_deleted) {
-            for search_id in self.by_added_name.remove(file_name(&change.path)).unwrap_or_default() {
+            let name = file_name(&change.path);
+            let names = [name].into_iter().chain(name.ends_with(".proto").then_some(ANY_PROTOBUF_FILE));
+            for search_id in names.filter_map(|name| self.by_added_name.remove(name)).flatten() {
                 self.searches[search_id].may_have_returned = Some(true);
                 self.undecided.remove(&search_id);
             }
@@ -244,7 +270,9 @@ impl<'a> ReturnSearches<'a> {
             } else if file.path != change.path {
                 self.by_path.entry(file.path.clone()).or_default().push(search_id);
             } else if position == 0 && !file.is_followed {
-                self.by_added_name.entry(file_name(&file.path).to_owned()).or_default().push(search_id);
+                // To miss a number would pass a loss, so the file may even have had another name.
+                let name = if search.numbers.is_some() { ANY_PROTOBUF_FILE } else { file_name(&file.path) };
+                self.by_added_name.entry(name.to_owned()).or_default().push(search_id);
                 search.files.iter_mut().for_each(|shared| shared.is_followed = false);
             }
         }

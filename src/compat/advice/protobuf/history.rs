@@ -24,9 +24,27 @@ struct Member<'a> {
     field_type: Option<&'a FieldType>,
 }
 
-/// Whether a text has a number that the previous one lacks, so that its history matters.
-pub(crate) fn adds_numbers(new: &str, previous: &str) -> bool {
-    matches!((outline(new), outline(previous)), (Ok(new), Ok(previous)) if !added(&new, &previous).is_empty())
+/// The numbers that a text has and the previous one lacks. Only they make its history matter.
+pub(crate) struct AddedNumbers(Vec<(String, i32)>);
+
+impl AddedNumbers {
+    /// None if there are none.
+    pub(crate) fn of(new: &str, previous: &str) -> Option<AddedNumbers> {
+        let (new, previous) = (outline(new).ok()?, outline(previous).ok()?);
+        let numbers = added(&new, &previous).into_keys().map(|(parent, number)| (parent.to_owned(), number));
+        Some(AddedNumbers(numbers.collect())).filter(|added| !added.0.is_empty())
+    }
+
+    pub(crate) fn may_be_in(&self, text: &str) -> bool {
+        may_have_any(text, self.0.iter().map(|(parent, number)| (parent.as_str(), *number)))
+    }
+}
+
+/// Whether a text may use or reserve one of the numbers. That needs none of its imports, which may be large.
+fn may_have_any<'a>(text: &str, mut numbers: impl Iterator<Item = Number<'a>>) -> bool {
+    let Ok(own) = outline(text) else { return true };
+    let (used, reserved) = (members(&own), reservations(&own));
+    numbers.any(|number| used.contains_key(&number) || reserves(&reserved, number))
 }
 
 /// Adds advice for each added number that meant something else before. A reserved number that gets its old meaning back
@@ -49,12 +67,7 @@ pub(crate) fn review_added_numbers<'a>(
     while !added.is_empty()
         && let Some((version, text)) = earlier.next()
     {
-        // The imports may be large, and only a version that has one of the numbers needs them.
-        let has_a_number = |own: &Schema| {
-            let (used, reserved) = (members(own), reservations(own));
-            added.keys().any(|number| used.contains_key(number) || reserves(&reserved, *number))
-        };
-        if outline(text).is_ok_and(|own| !has_a_number(&own)) {
+        if !may_have_any(text, added.keys().copied()) {
             continue;
         }
         let Some((version, Parsed::Protobuf(old))) = read(version) else { continue };

@@ -34,7 +34,7 @@ use crate::schema::protobuf::{Body, Definition, Field, FieldType, Group, Message
 use moved_types::{DeclaredType, TargetPair};
 
 pub(crate) use duplicates::duplicate_member;
-pub(crate) use history::{adds_numbers, review_added_numbers};
+pub(crate) use history::{AddedNumbers, review_added_numbers};
 pub(super) use lint::of_schema;
 
 /// Limit on the total bytes of paths and message names, which are built for every field, changed or not.

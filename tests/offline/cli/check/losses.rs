@@ -127,6 +127,26 @@ async fn protobuf_number_with_another_meaning_is_rejected(#[case] bodies: &[&str
     it.expect(CHECK, 1, part).await;
 }
 
+#[rstest]
+#[tokio::test]
+async fn number_is_known_from_before_a_file_was_renamed(#[values(false, true)] was_absent: bool) {
+    let it = Workspace::new();
+    it.write("registrar.yaml", "include: [.]\nsubject: M-value\n");
+    it.write("old.proto", proto("string a = 1;"));
+    it.commit();
+    it.remove("old.proto");
+    if was_absent {
+        it.commit();
+    }
+    for body in ["int32 b = 2;", "int32 b = 2; int32 d = 3;"] {
+        it.write("new.proto", proto(body));
+        it.commit();
+    }
+    it.write("new.proto", proto("int32 b = 2; int32 d = 3; string c = 1;"));
+
+    it.expect(CHECK, 1, "error[NumberReused]").await;
+}
+
 #[tokio::test]
 async fn key_needs_a_line_for_each_text() {
     let it = history("orders-key.avsc", &[at("millis", ""), at("millis", "The key.")]);
