@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use super::paths;
 use crate::api::Reason;
 use crate::reconcile::failure::RegistryFailure;
 use crate::repository::formats::source::InputError;
@@ -12,7 +13,7 @@ pub enum CommandError {
     Input(#[from] InputError),
     #[error("{file}: {why}")]
     File { file: String, why: String },
-    #[error("{}: no such file or directory; correct that path in the command, or under include in registrar.yaml{}", crate::repository::paths::display(.0), submodule_advice(.0))]
+    #[error("{}: no such file or directory; {}", paths::display(.0), advice_for_missing(.0))]
     Missing(std::path::PathBuf),
     #[error("{}", describe_registry_error(.0))]
     Registry(RegistryFailure),
@@ -60,11 +61,17 @@ impl From<RegistryFailure> for CommandError {
     }
 }
 
-/// Git leaves an empty directory for a submodule that is not checked out.
-fn submodule_advice(missing: &Path) -> &'static str {
-    let nearest = missing.ancestors().find_map(|directory| directory.read_dir().ok());
-    let is_empty = nearest.is_some_and(|mut entries| entries.next().is_none());
-    if is_empty { "; if it is in a submodule, run git submodule update --init instead" } else { "" }
+fn advice_for_missing(missing: &Path) -> &'static str {
+    let lacks_submodule = |top: &Path| {
+        let modules = std::fs::read_to_string(top.join(".gitmodules")).unwrap_or_default();
+        let mut listed = modules.lines().filter_map(|line| Some(top.join(line.trim().strip_prefix("path = ")?)));
+        listed.any(|path| paths::one_contains_the_other(missing, &path) && !path.join(".git").exists())
+    };
+    if missing.ancestors().any(lacks_submodule) {
+        "its submodule is not checked out, so run git submodule update --init"
+    } else {
+        "correct that path in the command, or under include in registrar.yaml"
+    }
 }
 
 /// The message for a registry error. It names command-line flags where the operator's names Secrets and spec fields.

@@ -28,6 +28,7 @@ use crate::repository::resources::resource::Role;
 use crate::repository::tree::commit::Commit;
 use crate::repository::tree::disk::Disk;
 use crate::repository::tree::git;
+use crate::repository::tree::unread::Unread;
 use crate::schema::spelling::is_spelled_alike;
 
 /// The versions of each Schema that was asked for, in the same order. Each list starts with the newest version.
@@ -111,6 +112,9 @@ impl<'a> EarlierRuns<'a> {
             && let Ok(Some(commit)) = self.applied_side_commit()
         {
             return format!("commit {commit:.8} was applied from another branch; merge or cherry-pick its changes");
+        }
+        if let Some(unread) = self.unread_former_submodule() {
+            return unread.error().to_string();
         }
         let cause = match (&self.source, self.ancestry()) {
             (HistorySource::Directory, _) => "--against does not have that version; name what was last applied".into(),
@@ -218,6 +222,17 @@ impl<'a> EarlierRuns<'a> {
         let commit = self.applied_commit(ancestry, against_git.as_deref())?;
         let revision = commit.map(|commit| ancestry.revision(&commit)).transpose()?;
         Ok(self.applied.get_or_init(|| revision).as_ref())
+    }
+
+    /// A submodule of the last applied commit that cannot be read any more. It may have had the registered texts.
+    fn unread_former_submodule(&self) -> Option<Unread> {
+        let (ancestry, applied) = (self.git_history()?, &self.applied_revision().ok()??.inventory);
+        if !applied.lacks_a_submodule() {
+            return None;
+        }
+        let hash = self.applied_commit(ancestry, self.named_revision()).ok()??;
+        let (index, commit) = (git::Index::read(&ancestry.top).ok()?, Commit::open(&ancestry.top, Some(&hash)).ok()?);
+        checkout::unread_former_state(&index, &commit, &applied.projects)
     }
 
     /// Fails if the checkout lacks a submodule, or leaves out a file, that this run would have to write.

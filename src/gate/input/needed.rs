@@ -5,12 +5,14 @@ use std::path::{Path, PathBuf};
 use crate::repository::error::CommandError;
 use crate::repository::formats::file_names::{is_candidate, is_schema_name};
 use crate::repository::inventory::{FileState, Inventory};
+use crate::repository::past::checkout;
 use crate::repository::past::revision::Revision;
 use crate::repository::paths;
 use crate::repository::project::FILE_NAME;
 use crate::repository::resources::resource::Role;
 use crate::repository::scope::{InputScope, Projects};
 use crate::repository::tree::changes::Changes;
+use crate::repository::tree::commit::Commit;
 use crate::repository::tree::disk::is_hidden;
 use crate::repository::tree::{Tree, TreeListing, git, unread};
 
@@ -58,6 +60,12 @@ pub fn require_included(
     files: &dyn Tree,
     commit: Option<(&Path, &str)>,
 ) -> Result<(), CommandError> {
+    if let Some((top, hash)) = commit.filter(|_| before.lacks_a_submodule()) {
+        let (index, base) = (git::Index::read(top)?, Commit::open(top, Some(hash))?);
+        if let Some(unread) = checkout::unread_successor(&index, &base, [&before.projects, &head.inventory.projects]) {
+            return Err(unread.error());
+        }
+    }
     let has_subject = |subject: &str| {
         let mut resources = head.inventory.resources.iter().filter(|resource| resource.source.role != Role::Incidental);
         head.schemas_of_subject(subject).any(|placed| placed.resource.source.role != Role::Incidental)

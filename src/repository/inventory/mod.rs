@@ -102,6 +102,10 @@ impl Inventory {
         matches!(self.state_of_file(path), Some(FileState::Failed(_) | FileState::AlreadyFailed(_)))
     }
 
+    pub fn lacks_a_submodule(&self) -> bool {
+        self.files.values().any(|file| file.state == FileState::Omitted(Omission::Submodule))
+    }
+
     /// Stops counting the unreadable files that `is_excused` selects as errors.
     pub fn excuse_failures(&mut self, is_excused: impl Fn(&Path, &File) -> bool) {
         for (path, file) in &mut self.files {

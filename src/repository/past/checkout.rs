@@ -42,12 +42,31 @@ pub fn missing_submodules<'a>(
 
 /// A submodule of `base` that has changed or gone since, and whose files of that time cannot be read.
 pub fn unread_former_state(index: &git::Index, base: &Commit, projects: &Projects) -> Option<Unread> {
+    changed_submodules(index, base, projects).find_map(|path| base.unread_submodule(path))
+}
+
+/// A new submodule that is not checked out, if one that `before` has needed is gone. It may be that one, moved.
+pub fn unread_successor(index: &git::Index, base: &Commit, [before, now]: [&Projects; 2]) -> Option<Unread> {
+    changed_submodules(index, base, before).find(|path| !index.submodules.contains_key(*path))?;
+    let mut added = index.submodules.keys().filter(|path| !base.submodules.contains_key(*path));
+    let is_unread = |path: &&PathBuf| {
+        let project = now.nearest_project(path);
+        !path.join(".git").exists() && !project.excludes_directory(path, project.directory())
+    };
+    added.find(is_unread).map(|path| Unread::of_file(path, Cause::Submodule))
+}
+
+/// The submodules that the `projects` of `base` need, and that have changed or gone since.
+fn changed_submodules<'a>(
+    index: &'a git::Index,
+    base: &'a Commit,
+    projects: &'a Projects,
+) -> impl Iterator<Item = &'a PathBuf> {
     let top = std::slice::from_ref(&base.top);
     let changed = base.submodules.iter().filter(|(path, id)| index.submodules.get(*path) != Some(id));
-    let mut needed = changed.filter(|(path, _)| {
+    changed.map(|(path, _)| path).filter(move |path| {
         root_of_submodule(path, top, projects).is_some_and(|root| is_needed(path, root, true, projects))
-    });
-    needed.find_map(|(path, _)| base.unread_submodule(path))
+    })
 }
 
 fn includes(projects: &Projects) -> impl Iterator<Item = &PathBuf> {

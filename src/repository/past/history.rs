@@ -224,6 +224,14 @@ impl SearchIndex {
         if may_be_referenced || (may_have_had_schema && change.is_deleted) {
             affected.extend(self.absent_searches_mentioned(change, parent));
         }
+        // The log does not list the files of a submodule.
+        if parent.submodules.contains_key(path) && !self.absent_by_word.is_empty() {
+            let files = parent.walk_files(path).into_iter().filter(|file| is_candidate(file));
+            let names: HashSet<_> = files.map(|file| paths::file_name(&file).to_owned()).collect();
+            let may_have_lost = |word: &str| names.contains(word) || (change.is_deleted && !names.is_empty());
+            affected
+                .extend(self.absent_by_word.iter().filter(|(word, _)| may_have_lost(word)).flat_map(|(_, ids)| ids));
+        }
         affected
     }
 

@@ -124,10 +124,12 @@ impl Commit {
     fn add_submodule(&mut self, path: PathBuf, checkout: &Path, id: &str) {
         let mut candidates = vec![checkout.to_owned()];
         if self.is_gone(checkout) {
-            candidates = self.todays_submodules().chain([&self.top]).cloned().collect();
+            // `git rm` keeps its repository there.
+            let removed = self.top.join(git::MODULES).join(path.strip_prefix(&self.top).unwrap_or(&path));
+            candidates = self.todays_submodules().chain([&self.top, &removed]).cloned().collect();
         }
+        candidates.retain(|repository| repository.join(".git").exists() || git::is_kept_submodule(repository));
         // A shallow submodule lacks its earlier commits. Any other failure stays on record.
-        candidates.retain(|repository| repository.join(".git").exists());
         let found = candidates.into_iter().find(|repository| {
             (repository == checkout && unread::may_fail(|| self.add_repository(&path, repository, id)).is_ok())
                 || (git::has_commit(repository, id) && self.add_repository(&path, repository, id).is_ok())

@@ -32,7 +32,9 @@ pub enum Cause {
     Command(String),
     #[error("git lacks its text in a commit; give the job access to the remote, or clone again without --filter")]
     Blob,
-    #[error("its git filter gives no text ({0}); set the filter up, as with git lfs install, and give it access")]
+    #[error(
+        "its git filter gives no text ({0}); set the filter up, as with git lfs install, give it access, and check that the text was pushed"
+    )]
     Filter(String),
     #[error(
         "this submodule is not checked out; run git submodule update --init, or if it has no schema, exclude its files with /** in registrar.yaml"
@@ -43,7 +45,7 @@ pub enum Cause {
     )]
     StaleSubmodule,
     #[error(
-        "this submodule lacks a commit that is needed; check it out with its whole history, or in it run git fetch origin {0}"
+        "this submodule lacks a commit that is needed; check it out with its whole history, or in it run git fetch origin {0}, or from its earlier URL if that has changed"
     )]
     SubmoduleCommit(String),
     #[error("a commit of this former submodule is needed; run git fetch URL {0}, with the submodule's URL")]

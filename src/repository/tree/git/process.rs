@@ -31,6 +31,13 @@ const PINNED_SETTINGS: [&str; 17] = [
     "submodule.recurse=false",
 ];
 
+/// Where a repository keeps those of its submodules.
+pub const MODULES: &str = ".git/modules";
+
+pub fn is_kept_submodule(directory: &Path) -> bool {
+    directory.ancestors().any(|above| above.ends_with(MODULES)) && directory.join("HEAD").is_file()
+}
+
 pub fn git_command(directory: &Path) -> Command {
     let mut git = Command::new("git");
     // Git sets this in hooks, where it would make any directory look like the top level.
@@ -38,6 +45,10 @@ pub fn git_command(directory: &Path) -> Command {
     // That is meant for the checkout. Only the few files that a verdict needs are read through LFS here.
     git.env_remove("GIT_LFS_SKIP_SMUDGE");
     git.arg("-C").arg(directory).args(PINNED_SETTINGS.iter().flat_map(|setting| ["-c", setting]));
+    if is_kept_submodule(directory) {
+        // Its configuration names a working tree that is gone.
+        git.args(["--git-dir=.", "--work-tree=."]);
+    }
     git
 }
 

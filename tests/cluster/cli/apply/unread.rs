@@ -175,6 +175,21 @@ async fn moved_submodule_stays_ours_with_its_earlier_release() {
     assert_eq!(setting.sizes("shared-value").len(), 3);
 }
 
+#[tokio::test]
+async fn edit_of_files_that_replace_a_submodule_names_the_commit_to_fetch() {
+    let (setting, module) = with_submodule().await;
+    setting.workspace.git("rm --quiet schemas/shared");
+    std::fs::remove_dir_all(setting.path(".git/modules")).unwrap();
+    setting.workspace.write("schemas/shared-value.avsc", record("Shared", B));
+    setting.release("v1", A);
+
+    let output = setting.apply_without_writes("--against-git v0", 1, "a commit of this former submodule").await;
+
+    let commit = &output.split_once("run git fetch URL ").unwrap().1[..40];
+    setting.workspace.git(&format!("fetch --quiet {} {commit}", module.0.path().display()));
+    setting.apply("--against-git v0", 0, "1 changed").await;
+}
+
 #[rstest]
 #[case::listed_again("include: [schemas, moved]\n", "2 changed")]
 #[case::excluded("include: [schemas]\nexclude: [moved/**]\n", "1 changed")]

@@ -157,6 +157,10 @@ async fn files_that_replace_a_submodule_are_not_new(#[values("shared", "own")] d
     it.write(&format!("schemas/{directory}/orders-value.avsc"), avro(BROKEN));
     it.commit();
 
+    it.expect("check --against-git HEAD~1", 1, "not BACKWARD compatible").await;
+
+    // As in a new clone.
+    std::fs::remove_dir_all(it.0.join(".git/modules")).unwrap();
     let output = it.expect("check --against-git HEAD~1", 2, "a commit of this former submodule is needed").await;
 
     let commit = &output.split_once("run git fetch URL ").unwrap().1[..40];
@@ -164,10 +168,52 @@ async fn files_that_replace_a_submodule_are_not_new(#[values("shared", "own")] d
     it.expect("check --against-git HEAD~1", 1, "not BACKWARD compatible").await;
 }
 
+#[rstest]
+#[case::out_of_include("include: [schemas]", 2, "moved: this submodule is not checked out")]
+#[case::never_included("include: [schemas/own]", 0, "1 unchanged")]
+#[tokio::test]
+async fn moved_submodule_is_needed_if_it_was_included(#[case] project: &str, #[case] code: i32, #[case] part: &str) {
+    let (it, _module) = with_submodule(project);
+    it.write("schemas/own/users-value.avsc", avro(GOOD));
+    it.commit();
+    it.git("mv schemas/shared moved");
+    it.commit();
+    it.git("submodule --quiet deinit --force moved");
+    std::fs::remove_dir_all(it.0.join(".git/modules")).unwrap();
+
+    it.expect("check --against-git HEAD~1", code, part).await;
+}
+
+#[tokio::test]
+async fn submodule_that_comes_back_has_its_past() {
+    let (it, module) = with_submodule(PROJECT.1);
+    it.git("rm --quiet schemas/shared");
+    it.commit();
+    std::fs::remove_dir_all(it.0.join(".git/modules")).unwrap();
+    module.write("orders-value.avsc", avro(BROKEN));
+    module.commit();
+
+    it.git(&format!("-c protocol.file.allow=always submodule --quiet add {} schemas/back", module.0.path().display()));
+
+    it.expect(CHECK, 1, "not BACKWARD compatible").await;
+}
+
+#[tokio::test]
+async fn include_in_a_missing_submodule_is_not_blamed() {
+    let (it, _module) = with_submodule("include: [schemas/shared]");
+    it.git("submodule --quiet deinit --force schemas/shared");
+    std::fs::remove_dir(it.0.join("schemas/shared")).unwrap();
+
+    let output = it.expect("apply --registry http://127.0.0.1:1", 2, "run git submodule update --init").await;
+
+    assert!(!output.contains("under include"), "{output}");
+}
+
 #[tokio::test]
 async fn removed_submodule_outside_include_stops_no_new_schema() {
     let (it, _module) = with_submodule("include: [schemas/own]");
     it.git("rm --quiet schemas/shared");
+    std::fs::remove_dir_all(it.0.join(".git/modules")).unwrap();
     it.write("schemas/own/users-value.avsc", avro(GOOD));
 
     it.expect(CHECK, 0, "1 new").await;
