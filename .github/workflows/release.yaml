@@ -9,7 +9,7 @@ permissions:
 
 env:
   # The version of the Dockerfile.
-  RUSTUP_TOOLCHAIN: "1.95"
+  RUSTUP_TOOLCHAIN: "1.100"
 
 defaults:
   run:

@@ -44,7 +44,7 @@ fn global_id(wanted: &Contents, target: &Target, margin: u32, id: i64) -> Option
     let highest = |versions: &[Arc<ArchivedVersion>]| versions.iter().filter_map(|version| version.global_id).max();
     let reserved =
         highest(&wanted.versions).unwrap_or_default().saturating_add(margin.into()).max(id).saturating_add(1);
-    Some(reserved).filter(|_| target.method == Method::Native && highest(&target.versions) < Some(reserved))
+    (target.method == Method::Native && highest(&target.versions) < Some(reserved)).then_some(reserved)
 }
 
 /// The highest ids by the target's contexts.

@@ -76,7 +76,7 @@ fn of_difference(change: &Change<'_>, direction: Direction, difference: Finding)
     // The only remedy that is known to work is to revert the change.
     let keep = match difference.rule.of_protobuf().is_some_and(Rule::is_about_oneofs) {
         true => format!("keep the fields in or out of oneofs as they are in {}", change.old_name),
-        false => format!("keep {} as it is in {}", &difference.facts.subject, change.old_name),
+        false => format!("keep {} as it is in {}", difference.facts.subject, change.old_name),
     };
     // Any field may be removed, also from a oneof.
     let is_certain =

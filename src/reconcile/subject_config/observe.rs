@@ -55,7 +55,7 @@ pub fn goal(config: &SubjectConfig, recorded: Option<Vec<String>>, is_new: bool,
     let level = level.or_else(|| level_of_entry(config, env));
     let copying = CopyRecord { recorded, is_new, reserved: level.map(only_level).unwrap_or_default() };
     // Do not maintain copies during an override: its level NONE would look like another client's edit of a copy.
-    SettingsGoal::Declared(declared(&config.spec), Some(copying).filter(|_| !is_overriding))
+    SettingsGoal::Declared(declared(&config.spec), (!is_overriding).then_some(copying))
 }
 
 /// What a SubjectConfig has applied according to `status`.

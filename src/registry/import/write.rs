@@ -131,7 +131,7 @@ impl Client {
             let referenced = self.spelling(subject, &reference.subject);
             json!({"name": reference.name, "subject": referenced, "version": reference.version})
         });
-        let references = Some(references.collect::<Value>()).filter(|_| !version.references.is_empty());
+        let references = (!version.references.is_empty()).then(|| references.collect::<Value>());
         let optional = [("references", &references), ("metadata", &version.metadata), ("ruleSet", &version.rule_set)];
         for (key, value) in optional {
             if let Some(value) = value {

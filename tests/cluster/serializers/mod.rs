@@ -24,7 +24,7 @@ async fn start(namespace: &str) -> Option<Stage<'static>> {
 pub async fn script(name: &str) -> String {
     let script = format!("{ROOT}/tests/cluster/serializers/{name}");
     let mut lint = harness::python::with(REQUIREMENTS);
-    lint.args(["-m", "ruff", "check", "--no-cache", "--line-length=120", "--target-version=py310", &script]);
+    lint.args(["-m", "ruff", "check", "--no-cache", "--line-length=120", "--target-version=py315", &script]);
     tools::run("ruff", lint, "").await.ok();
     script
 }

@@ -88,7 +88,7 @@ impl BreakReporter<'_> {
 
     fn difference(&self, found: Finding) -> Advice {
         let what = formats::render_against(&found, self.direction, self.old);
-        let keep = || format!("revert {} to its definition in {}", &found.facts.subject, self.old);
+        let keep = || format!("revert {} to its definition in {}", found.facts.subject, self.old);
         let remedy = crate::compat::hint::avro::messages::remedy(&found, self.direction).unwrap_or_else(keep);
         advised(found.path, &what, remedy)
     }

@@ -114,7 +114,7 @@ pub fn renames(top: &Path, hashes: &[&str]) -> Result<HashMap<PathBuf, PathBuf>,
     let output =
         run(top, &[&["diff", "--name-status", "--find-renames", "--diff-filter=R", "-z"], hashes, &["--"]].concat())?;
     let fields: Vec<_> = output.split('\0').collect();
-    Ok(fields.chunks_exact(3).map(|entry| (top.join(entry[1]), top.join(entry[2]))).collect())
+    Ok(fields.as_chunks().0.iter().map(|[_status, old, new]| (top.join(old), top.join(new))).collect())
 }
 
 /// The paths that differ between the working tree and a commit. `hash` is None before the first commit.

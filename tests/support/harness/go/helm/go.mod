@@ -1,6 +1,6 @@
 module schemaregistrar.dev/harness/helm
 
-go 1.26.0
+go 1.27
 
 tool helm.sh/helm/v4/cmd/helm
 

@@ -1,6 +1,6 @@
 module schemaregistrar.dev/harness/kubernetes
 
-go 1.26
+go 1.27
 
 require (
 	cel.dev/expr v0.24.0 // indirect

@@ -1,5 +1,5 @@
 module schemaregistrar.dev/harness/lua
 
-go 1.26.0
+go 1.27
 
 require github.com/yuin/gopher-lua v1.1.2

@@ -1,6 +1,6 @@
 module schemaregistrar.dev/harness/maven
 
-go 1.26.3
+go 1.27
 
 require github.com/google/osv-scalibr v0.5.3
 
