@@ -13,7 +13,7 @@ case ${1:-$(architecture)} in
 esac
 cd "$(dirname "$0")/.."
 
-zigbuild=0.24.1 zig=0.17.1
+zigbuild=0.25.1 zig=0.17.1
 tools=${XDG_CACHE_HOME:-$HOME/.cache}/schema-registrar/cargo-zigbuild-$zigbuild-$zig
 if [ ! -x "$tools/bin/cargo-zigbuild" ]; then
     python3 -m venv "$tools" || fail "this needs Python 3 with venv; install python3-venv"

@@ -8,11 +8,11 @@ use serde_json::Value;
 use serde_saphyr::DuplicateKeyPolicy;
 use serde_saphyr::budget::BudgetBreach;
 
-use super::manifest;
 use super::outline::OriginalText;
 use super::outline::{Outline, SchemaFile};
 use super::pinpoint::Location;
 use super::position::{LineIndex, Position};
+use super::{manifest, yaml};
 use crate::repository::error::CommandError;
 
 const GROUP: &str = "schemaregistrar.dev";
@@ -130,8 +130,9 @@ fn parse_values_with(text: &str, duplicate_keys: DuplicateKeyPolicy) -> Result<V
     if text.trim_start().starts_with(['{', '[']) {
         within_limits(measure_json(text))?;
     }
-    let as_yaml =
-        |_| serde_saphyr::from_multiple_with_options(text, serde_saphyr::options! { duplicate_keys: duplicate_keys });
+    let mut options = yaml::options();
+    options.duplicate_keys = duplicate_keys;
+    let as_yaml = |_| serde_saphyr::from_multiple_with_options(text, options);
     serde_json::from_str(text).map(|value| vec![value]).or_else(as_yaml).map_err(|error| invalid_yaml(&error))
 }
 
@@ -146,7 +147,7 @@ pub fn invalid_yaml(error: &serde_saphyr::Error) -> String {
 fn describe_limit(breach: &BudgetBreach) -> String {
     let limits = serde_saphyr::Budget::default();
     let limit = match breach {
-        BudgetBreach::Nodes { .. } | BudgetBreach::Events { .. } => format!("{} keys and values", limits.max_nodes),
+        BudgetBreach::Nodes { .. } | BudgetBreach::Events { .. } => format!("{} keys and values", yaml::MAX_NODES),
         BudgetBreach::Depth { .. } => format!("{} levels of nesting", limits.max_depth),
         BudgetBreach::Aliases { .. } => format!("{} aliases", limits.max_aliases),
         BudgetBreach::Anchors { .. } => format!("{} anchors", limits.max_anchors),

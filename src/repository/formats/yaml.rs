@@ -1,16 +1,28 @@
-//! Reads a file of settings, such as registrar.yaml, into a type.
+//! The options of the YAML parser, and the reader of a file of settings, such as registrar.yaml.
 
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Deserializer};
-use serde_saphyr::{Error, UserMessageFormatter};
+use serde_saphyr::{Error, Options, UserMessageFormatter};
 
 use super::document::invalid_yaml;
 use super::validate::not_one_of;
 
+/// The limit on keys and values in one YAML document, which bounds its memory.
+pub const MAX_NODES: usize = 250_000;
+
+/// The options for YAML as Kubernetes reads it.
+pub fn options() -> Options {
+    serde_saphyr::options! { budget: serde_saphyr::budget! { max_nodes: MAX_NODES } }
+}
+
 /// The error names the key and its position.
 pub fn read<T: DeserializeOwned>(text: &str) -> Result<T, String> {
+    let mut options = options();
     // Otherwise a subject such as `no` or `on` would become a boolean in a policy.
-    let options = serde_saphyr::options! { strict_booleans: true, with_snippet: false };
+    options.strict_booleans = true;
+    // Templates often quote a number or a boolean.
+    options.coerce_quoted_scalars = true;
+    options.with_snippet = false;
     let mut track = serde_path_to_error::Track::new();
     let result = serde_saphyr::with_deserializer_from_str_with_options(text, options, |yaml| {
         T::deserialize(serde_path_to_error::Deserializer::new(yaml, &mut track))

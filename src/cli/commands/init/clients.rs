@@ -104,7 +104,7 @@ macro_rules! go {
 
 const GO: Client = Client {
     language: "Go",
-    library: "confluent-kafka-go 2.14.1 and hamba/avro 2.31.0",
+    library: "confluent-kafka-go 2.16.1 and hamba/avro 2.31.0",
     build_files: &["go.mod"],
     explanation: "`schemaID` is the id that `schema-registrar lookup` prints for the build's files.",
     comment: "//",
