@@ -32,6 +32,7 @@ use tokio::net::TcpListener;
 use tokio::sync::Notify;
 use tokio::task::JoinHandle;
 
+use crate::harness::transcript::Transcript;
 use crate::harness::{TIMEOUT, until};
 pub use http::{Answer, Request};
 pub use judge::{Comparison, Difference, Judge, simple};
@@ -104,6 +105,7 @@ struct Shared {
     flavour: Flavour,
     state: Mutex<Inner>,
     released: Notify,
+    transcript: Option<Transcript>,
 }
 
 struct Inner {
@@ -141,7 +143,8 @@ impl Fake {
             log: Vec::new(),
             connections: Vec::new(),
         };
-        let shared = Arc::new(Shared { flavour, state: Mutex::new(inner), released: Notify::new() });
+        let transcript = Transcript::of_this_test();
+        let shared = Arc::new(Shared { flavour, state: Mutex::new(inner), released: Notify::new(), transcript });
         let server = Mutex::new(Some(serve(listener, shared.clone())));
         Fake { flavour, address, shared, server }
     }
@@ -440,6 +443,10 @@ async fn answer(
         .iter()
         .map(|(name, value)| (name.to_string(), String::from_utf8_lossy(value.as_bytes()).into_owned()));
     let headers = headers.collect();
+    if let Some(transcript) = shared.transcript.as_ref().filter(|_| request.is_write()) {
+        let Request { method, path, query, body } = &request;
+        transcript.add(&format!("> {method} /{} {query:?} {}", path.join("/"), body.escape_ascii()));
+    }
     let state = || shared.state.lock().expect("no panic while locked");
     // Created before the request is logged, so that a release cannot be missed.
     let released = shared.released.notified();

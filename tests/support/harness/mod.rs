@@ -32,6 +32,7 @@ pub mod security;
 mod target;
 mod token_volume;
 pub mod tools;
+pub mod transcript;
 pub mod wait;
 pub mod workspace;
 

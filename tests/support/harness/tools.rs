@@ -7,6 +7,7 @@ use std::time::Duration;
 use futures::future::join;
 use tokio::io::AsyncWriteExt;
 
+use super::transcript::Transcript;
 use super::{Scratch, TIMEOUT, go, programs};
 
 /// Longer than the waits that tests pass to a tool, so that the tool's own message comes first.
@@ -94,18 +95,11 @@ pub async fn run(name: &str, command: Command, stdin: &str) -> Output {
         stderr: String::from_utf8_lossy(&output.stderr).into_owned(),
         code: output.status.code().unwrap_or(-1),
     };
-    if ["schema-registrar", "bash"].contains(&name) {
-        add_to_transcript(&output);
+    if let Some(transcript) = Transcript::of_this_test().filter(|_| ["schema-registrar", "bash"].contains(&name)) {
+        let Output { command, stdout, stderr, code } = &output;
+        transcript.add(&format!("$ {command}\n{stdout}{stderr}exit code {code}"));
     }
     output
-}
-
-/// Appends an output to the current test's file in the folder `REGISTRAR_TRANSCRIPTS`, for scripts/compare-binaries.sh.
-fn add_to_transcript(Output { command, stdout, stderr, code }: &Output) {
-    let Some(folder) = std::env::var_os("REGISTRAR_TRANSCRIPTS") else { return };
-    let path = Path::new(&folder).join(std::thread::current().name().expect("a test's thread has its name"));
-    let earlier = std::fs::read_to_string(&path).unwrap_or_default();
-    std::fs::write(path, format!("{earlier}$ {command}\n{stdout}{stderr}exit code {code}\n")).expect("a transcript");
 }
 
 /// The folder of the kubeconfig serves as home, so that discovery caches of another server on the same port are never used.
