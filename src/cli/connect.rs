@@ -173,12 +173,17 @@ impl RegistryFlags {
         Ok(self.connect_as(Management::Observe).await?.0)
     }
 
-    /// Like [`connect`](Self::connect), but tries again for up to `wait` while the registry is unavailable.
-    pub async fn connect_within(&self, wait: Duration) -> Result<RegistryConnection, CommandError> {
+    /// Connects for dry runs, which send no request that `answers` has. Tries again for up to `wait` while the registry
+    /// is unavailable.
+    pub async fn connect_within(
+        &self,
+        wait: Duration,
+        answers: &Arc<Answers>,
+    ) -> Result<RegistryConnection, CommandError> {
         let deadline = Instant::now() + wait;
         loop {
-            let error = match self.connect().await {
-                Ok(connection) => return Ok(connection),
+            let error = match self.open(Management::Observe, Some(answers.clone())).await {
+                Ok((connection, _)) => return Ok(connection),
                 Err(error) => error,
             };
             let may_pass = match &error {
@@ -190,6 +195,8 @@ impl RegistryFlags {
             if !may_pass || Instant::now() >= deadline {
                 return Err(error);
             }
+            // A server that is starting may answer for routes that it does not have yet.
+            answers.clear();
             tokio::time::sleep(CONNECT_PAUSE).await;
         }
     }
@@ -197,14 +204,6 @@ impl RegistryFlags {
     /// The writer refuses every write, except those of a restore under `Management::Full`.
     pub async fn connect_as(&self, management: Management) -> Result<(RegistryConnection, Writer), CommandError> {
         self.open(management, None).await
-    }
-
-    /// Connects for a command that only reads. A request that `answers` has is not sent again.
-    pub async fn connect_with_answers(
-        &self,
-        answers: Option<Arc<Answers>>,
-    ) -> Result<RegistryConnection, CommandError> {
-        Ok(self.open(Management::Observe, answers).await?.0)
     }
 
     async fn open(

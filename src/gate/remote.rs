@@ -27,7 +27,7 @@ pub struct RegistryConnection {
     pub secrets: Secrets,
     /// What the rest of the repository says about levels. Every plan and write takes it into account.
     pub levels: Arc<RepositoryLevels>,
-    /// Set for `plan`, whose dry runs all use the same answers.
+    /// The answers that all dry runs of the command share.
     pub answers: Option<Arc<Answers>>,
 }
 

@@ -94,7 +94,7 @@ pub(super) struct Inner {
     /// Whether the listing of a registry that has no pages has exceeded the size limit.
     pub is_listing_too_large: AtomicBool,
     pub gate: std::sync::OnceLock<WriteGate>,
-    /// Set only for a command that never writes.
+    /// Set only for the dry runs of a command.
     pub answers: std::sync::OnceLock<Arc<Answers>>,
     latency: Histogram,
     pub counts: CallCounts,
@@ -201,7 +201,7 @@ impl Client {
         let _ = self.inner.gate.set(gate);
     }
 
-    /// Sends a read only if `answers` lacks it. No write may follow, because it would not change them.
+    /// Sends a read only if `answers` lacks it. They must be closed before a write, which would not change them.
     pub(crate) fn share_answers(&self, answers: Arc<Answers>) {
         let _ = self.inner.answers.set(answers);
     }

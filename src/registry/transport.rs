@@ -146,10 +146,7 @@ impl Client {
             return self.send_with_retries(&call).await;
         };
         let question = call.as_question(&*self.channel()?);
-        let reply = match answers.get(&question) {
-            Some(known) => known,
-            None => answers.keep(question, Box::pin(self.send_with_retries(&call)).await?),
-        };
+        let reply = answers.get_or_ask(question, Box::pin(self.send_with_retries(&call))).await?;
         Ok(Reply { route: call.route, ..reply })
     }
 

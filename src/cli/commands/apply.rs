@@ -1,6 +1,7 @@
 //! The flags and the output of `apply`, and of its dry run.
 
 use std::path::Path;
+use std::sync::Arc;
 use std::time::Duration;
 
 use super::check::CheckArguments;
@@ -117,7 +118,8 @@ pub fn plan(PlanArguments { pipeline, input }: &PlanArguments) -> Result<u8, Com
         return super::check::run(input, /* is_plan */ true);
     };
     let applied_ref = AppliedRef::fetch(name, &input.paths.first().cloned().unwrap_or_default())?;
-    let connect = async || input.connection.connect_within(pipeline.wait()).await;
+    let answers = Arc::default();
+    let connect = async || input.connection.connect_within(pipeline.wait(), &answers).await;
     let report = apply::run(input.options(), pipeline.permissions(), Some(&applied_ref), &connect, Mode::DryRun)?;
     print(&report, input.output)?;
     let code = exit_code(&report, /* is_plan */ true);
@@ -126,7 +128,8 @@ pub fn plan(PlanArguments { pipeline, input }: &PlanArguments) -> Result<u8, Com
 
 pub fn run(ApplyArguments { pipeline: arguments, input }: &ApplyArguments) -> Result<u8, CommandError> {
     let PipelineFlags { catch_up, disposable, .. } = *arguments;
-    let connect = async || input.connection.connect_within(arguments.wait()).await;
+    let answers = Arc::default();
+    let connect = async || input.connection.connect_within(arguments.wait(), &answers).await;
     let mut options = input.options();
     let first_path = options.paths.first().cloned().unwrap_or_default();
     let applied_ref = arguments.applied_ref.as_ref().map(|name| AppliedRef::fetch(name, &first_path)).transpose()?;

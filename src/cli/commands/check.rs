@@ -2,6 +2,7 @@
 
 use std::path::PathBuf;
 use std::sync::Arc;
+use std::time::Duration;
 
 use crate::api::Level;
 use crate::cli::connect::{ClusterFlags, RegistryFlags};
@@ -97,9 +98,8 @@ impl CheckArguments {
 }
 
 pub fn run(arguments: &CheckArguments, is_plan: bool) -> Result<u8, CommandError> {
-    // A plan writes nothing, so each answer of the registry stays true.
-    let answers = is_plan.then(Arc::default);
-    let connect = async || arguments.connection.connect_with_answers(answers.clone()).await;
+    let answers = Arc::default();
+    let connect = async || arguments.connection.connect_within(Duration::ZERO, &answers).await;
     let options = Options { uses_fail_on_of_projects: !is_plan, ..arguments.options() };
     let report =
         if is_plan { check::run(&options, is_plan, &connect)? } else { default_base::check(&options, &connect)? };

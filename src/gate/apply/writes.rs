@@ -167,7 +167,8 @@ impl Writes {
     }
 }
 
-async fn prepare(manifests: Manifests, planned: Planned, remote: &RegistryConnection) -> Result<Run, CommandError> {
+async fn prepare(mut manifests: Manifests, planned: Planned, remote: &RegistryConnection) -> Result<Run, CommandError> {
+    manifests.answers = remote.answers.clone();
     Run::prepare(manifests, planned, remote.secrets.clone())
         .await
         .map_err(|error| CommandError::Usage(error.to_string()))

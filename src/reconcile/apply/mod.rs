@@ -18,6 +18,7 @@ use crate::api::{ManagedKind, Reason, Schema, SubjectConfig};
 use crate::reconcile::dry_run::loaded::{Duplicate, LoadedResources, load};
 use crate::reconcile::dry_run::manifests::{Manifests, MemoryStore, store};
 use crate::reconcile::dry_run::one_shot::{CONCURRENCY, Planned};
+use crate::reconcile::dry_run::order::in_layers;
 use crate::reconcile::dry_run::prediction::ExpectedAction;
 use crate::reconcile::schema::{SchemaState, overrides};
 use crate::reconcile::settings::{LevelChange, Tracker, global};
@@ -187,13 +188,15 @@ impl Run {
         };
         configs.for_each_concurrent(CONCURRENCY, &reconcile).await;
 
-        let schemas = stream::iter(self.schemas.iter_mut().filter(|job| job.stage.is_due(has_failed.get())));
         let reconcile = async |job: &mut Job<Schema, SchemaState>| {
             job.reconcile(env, objects).await;
             let is_first_result = true;
             record(job.stage, is_first_result);
         };
-        schemas.for_each_concurrent(CONCURRENCY, &reconcile).await;
+        for layer in in_layers(self.schemas.iter_mut().collect(), |job| &job.object, env) {
+            let due = stream::iter(layer.into_iter().filter(|job| job.stage.is_due(has_failed.get())));
+            due.for_each_concurrent(CONCURRENCY, &reconcile).await;
+        }
         settled.get()
     }
 

@@ -72,6 +72,10 @@ pub async fn load(
         ..environment(objects.clone(), secrets, manifests.answers.clone())
     };
     let env = Arc::new(adjust(env, &manifests));
+    // A write rests on a new read, and outdates the earlier ones.
+    if let Some(answers) = manifests.answers.as_ref().filter(|_| env.run.carries_out_plans) {
+        answers.close();
+    }
 
     let Manifests { registries, mut configs, mut schemas, mut consumers, unedited, is_for_apply, .. } = manifests;
     for mut registry in registries {

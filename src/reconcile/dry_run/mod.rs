@@ -3,5 +3,6 @@
 pub mod loaded;
 pub mod manifests;
 pub mod one_shot;
+pub mod order;
 pub mod prediction;
 pub mod preview;

@@ -8,6 +8,7 @@ use kube::Resource;
 
 use super::loaded::{LoadedResources, load};
 use super::manifests::{MemoryStore, store};
+use super::order::in_layers;
 use super::prediction::Prediction;
 use crate::api::{LastApplied, ManagedKind, Schema, SchemaConsumer, SubjectConfig, condition};
 use crate::reconcile::connection::version_cache::PLANNED_ID;
@@ -122,19 +123,26 @@ fn assumed_owners(manifests: &Manifests, includes_schemas: bool) -> HashSet<(Man
     schemas.map(|schema| (ManagedKind::Schema, key_of(schema))).chain(configs).collect()
 }
 
-/// Plans the Schemas in passes, retrying those that wait for another Schema until the passes make no progress.
+/// Plans each Schema after those that it references. One that still waits is retried until the passes make no progress.
 async fn plan_schemas(
-    mut waiting: Vec<&mut Schema>,
+    schemas: Vec<&mut Schema>,
     objects: &MemoryStore,
     env: &Arc<Env>,
     progress: &(dyn Fn() + Sync),
 ) -> Predictions {
     // Find the edited Schemas now, because the first pass overwrites the statuses that `may_be_edited` reads.
     let edited: &HashSet<_> =
-        &waiting.iter().filter(|schema| may_be_edited(schema, env)).map(|schema| key_of(&**schema)).collect();
+        &schemas.iter().filter(|schema| may_be_edited(schema, env)).map(|schema| key_of(&**schema)).collect();
     let mut predictions = Predictions::new();
+    let mut layers = in_layers(schemas, |schema| schema, env).into_iter();
+    let mut waiting = Vec::new();
     let mut idle_passes = 0;
-    while idle_passes < MAX_IDLE_PASSES {
+    loop {
+        if waiting.is_empty() || idle_passes == MAX_IDLE_PASSES {
+            let Some(layer) = layers.next() else { return predictions };
+            waiting.extend(layer);
+            idle_passes = 0;
+        }
         idle_passes += 1;
         let drive = |schema| async move {
             let schema: &mut Schema = schema;
@@ -160,7 +168,6 @@ async fn plan_schemas(
             }
         }
     }
-    predictions
 }
 
 /// Whether the plan of a Schema may change once other Schemas have been planned.

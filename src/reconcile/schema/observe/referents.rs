@@ -112,7 +112,7 @@ fn state_by_subject(from: &Schema, reference: &SchemaReference, env: &Env) -> Av
 }
 
 /// Lists the Schemas that this one references, by name or by subject.
-fn dependencies(schema: &Schema, env: &Env) -> Vec<String> {
+pub fn dependencies(schema: &Schema, env: &Env) -> Vec<String> {
     schema.spec.references.iter().filter_map(|reference| owner(schema, reference, env)).collect()
 }
 
