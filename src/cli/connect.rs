@@ -14,7 +14,7 @@ use super::secret_path::existing;
 use super::{token_file, values};
 use crate::api::{DataKind, ImplementationChoice, Management, Reason, SchemaRegistry, SchemaRegistrySpec};
 use crate::cli::output::print_diagnostic;
-use crate::gate::remote::RegistryConnection;
+use crate::gate::remote::{Connect, RegistryConnection};
 use crate::reconcile::connection::session::Session;
 use crate::reconcile::connection::{CHECK_ACCESS, CLOUD_RATE};
 use crate::reconcile::dry_run::loaded;
@@ -173,13 +173,13 @@ impl RegistryFlags {
         Ok(self.connect_as(Management::Observe).await?.0)
     }
 
-    /// Connects for dry runs, which send no request that `answers` has. Tries again for up to `wait` while the registry
-    /// is unavailable.
-    pub async fn connect_within(
-        &self,
-        wait: Duration,
-        answers: &Arc<Answers>,
-    ) -> Result<RegistryConnection, CommandError> {
+    /// Opens connections that share the registry's answers. Each tries again for up to `wait` while it is unavailable.
+    pub fn for_dry_runs(&self, wait: Duration) -> impl Connect {
+        let answers = Arc::default();
+        async move || self.connect_within(wait, &answers).await
+    }
+
+    async fn connect_within(&self, wait: Duration, answers: &Arc<Answers>) -> Result<RegistryConnection, CommandError> {
         let deadline = Instant::now() + wait;
         loop {
             let error = match self.open(Management::Observe, Some(answers.clone())).await {

@@ -164,7 +164,7 @@ pub fn main(arguments: Arguments) -> ExitCode {
         Command::Compare(arguments) => return compare::run(&arguments),
         Command::Crd => return print_crds(),
         Command::Init(arguments) => init::run(&arguments),
-        Command::Check(arguments) => check::run(&arguments, false),
+        Command::Check(arguments) => check::run(&arguments),
         Command::Plan(arguments) => apply::plan(&arguments),
         Command::Apply(arguments) => apply::run(&arguments),
         Command::Generate(arguments) => generate::run(&arguments),

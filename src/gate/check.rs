@@ -4,7 +4,7 @@ use std::collections::HashSet;
 use std::rc::Rc;
 
 use crate::compat::diff::listed;
-use crate::gate::input::options::Options;
+use crate::gate::input::options::{Command, Options};
 use crate::gate::input::read::read_input;
 use crate::gate::input::registered_forms::read_for_registry;
 use crate::gate::input::revisions::Checkout;
@@ -21,16 +21,16 @@ use crate::repository::error::CommandError;
 use crate::repository::paths;
 
 /// Runs `check` or `plan`, and returns its report.
-pub fn run(options: &Options, is_plan: bool, connect: &dyn Connect) -> Result<Report, CommandError> {
+pub fn run(options: &Options, connect: &dyn Connect) -> Result<Report, CommandError> {
     let checkout = Checkout::open(options)?;
-    let input = if options.asks_a_registry(is_plan) {
-        read_for_registry(options, &checkout, is_plan, connect)
+    let input = if options.asks_a_registry() {
+        read_for_registry(options, &checkout, connect)
     } else {
-        read_input(options, Rc::default(), &checkout, /* is_live */ false, is_plan)
+        read_input(options, Rc::default(), &checkout)
     };
     let is_valid_unmerged = |file: &str| {
-        let unmerged = Options { against_git: None, has_registry: false, cluster: None, ..options.clone() };
-        let report = run(&unmerged, /* is_plan */ false, connect);
+        let unmerged = Options { command: Command::Check, against_git: None, has_registry: false, cluster: None, ..options.clone() };
+        let report = run(&unmerged, connect);
         report.is_ok_and(|report| report.invalid_texts().all(|invalid| invalid.location.file != file))
     };
     let input = input.map_err(|error| {
@@ -40,7 +40,7 @@ pub fn run(options: &Options, is_plan: bool, connect: &dyn Connect) -> Result<Re
     if options.uses_fail_on_of_projects {
         fail_on::require_known_values(&input.projects)?;
     }
-    let review = Review { options, is_plan, connect, disk: &checkout.files, input: &input };
+    let review = Review { options, connect, disk: &checkout.files, input: &input };
     for unit in &input.units {
         let Some(base) = &unit.base else { continue };
         let Some(before) = base.inventory_before_change() else { continue };
@@ -86,7 +86,7 @@ pub fn run(options: &Options, is_plan: bool, connect: &dyn Connect) -> Result<Re
     if options.uses_fail_on_of_projects {
         report.mark_failing_warnings(options, &input.projects);
     }
-    report.finish(/* is_apply */ false);
+    report.finish(options.command);
     // The process is about to end, and freeing a large repository piece by piece takes a tenth of the command's time.
     std::mem::forget(input);
     Ok(report)

@@ -15,18 +15,17 @@ use crate::repository::tree::git;
 
 /// Runs `check`. Without a base, that compares a pull request with its target branch, and other edits with HEAD.
 pub fn check(options: &Options, connect: &dyn Connect) -> Result<Report, CommandError> {
-    let is_plan = false;
     let against = |revision: String| {
         let options = Options { against_git: Some(revision), allow_empty_base: true, ..options.clone() };
-        check::run(&options, is_plan, connect)
+        check::run(&options, connect)
     };
     let has_base = options.against.is_some() || options.against_git.is_some() || options.has_one_target();
     if has_base || options.paths.iter().any(|path| is_standard_input(path)) {
-        return check::run(options, is_plan, connect);
+        return check::run(options, connect);
     }
     let checked: Vec<_> = options.paths.iter().map(|path| real_path(path)).collect();
     let Some(tracked) = checked.iter().find(|path| is_in_git(path)) else {
-        return check::run(options, is_plan, connect);
+        return check::run(options, connect);
     };
     // Whatever keeps git from answering must not let a pull request pass.
     let top = git::repository_root(tracked);
@@ -35,9 +34,9 @@ pub fn check(options: &Options, connect: &dyn Connect) -> Result<Report, Command
     }
 
     // A comparison passes what was wrong in HEAD already, so every file is validated first.
-    let validated = check::run(options, is_plan, connect)?;
+    let validated = check::run(options, connect)?;
     let top =
-        top.ok().filter(|top| validated.exit_code(is_plan) == 0 && checked.iter().all(|path| path.starts_with(top)));
+        top.ok().filter(|top| validated.exit_code() == 0 && checked.iter().all(|path| path.starts_with(top)));
     let edited = top.as_deref().map(edited_files).transpose()?.unwrap_or_default();
     if edited.is_empty() {
         return Ok(validated);
@@ -45,7 +44,7 @@ pub fn check(options: &Options, connect: &dyn Connect) -> Result<Report, Command
     // An edit elsewhere, such as of a shared type or of registrar.yaml, may reach these paths too.
     let compared = against("HEAD".to_owned())?;
     let is_checked = |file: &PathBuf| checked.iter().any(|path| paths::one_contains_the_other(file, path));
-    Ok(if compared.exit_code(is_plan) != 0 || edited.iter().any(is_checked) { compared } else { validated })
+    Ok(if compared.exit_code() != 0 || edited.iter().any(is_checked) { compared } else { validated })
 }
 
 /// The path as git names it. One that a change deletes has no links to follow.

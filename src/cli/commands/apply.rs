@@ -1,7 +1,6 @@
 //! The flags and the output of `apply`, and of its dry run.
 
 use std::path::Path;
-use std::sync::Arc;
 use std::time::Duration;
 
 use super::check::CheckArguments;
@@ -12,6 +11,7 @@ use crate::gate::history::applied_ref::{AppliedRef, WriteRight};
 use crate::gate::history::trigger::Trigger;
 use crate::gate::history::{pull_request, tags};
 use crate::gate::plan::permissions::Permissions;
+use crate::gate::input::options::{Command, Options};
 use crate::gate::report::Report;
 use crate::gate::verdict::change::Action;
 use crate::gate::{apply, check};
@@ -112,25 +112,35 @@ impl PipelineFlags {
     }
 }
 
+/// The exit code of a `plan` that passes, and would write.
+const HAS_CHANGES: u8 = 3;
+
 /// With `--applied-ref`, it is the dry run of `apply`. Otherwise it is the operator's.
 pub fn plan(PlanArguments { pipeline, input }: &PlanArguments) -> Result<u8, CommandError> {
-    let Some(name) = &pipeline.applied_ref else {
-        return super::check::run(input, /* is_plan */ true);
+    let (report, code) = match &pipeline.applied_ref {
+        Some(name) => {
+            let applied_ref = AppliedRef::fetch(name, &input.paths.first().cloned().unwrap_or_default())?;
+            let connect = input.connection.for_dry_runs(pipeline.wait());
+            let options = input.options(Command::Apply);
+            let report = apply::run(options, pipeline.permissions(), Some(&applied_ref), &connect, Mode::DryRun)?;
+            let code = exit_code(&report);
+            (report, code)
+        }
+        None => {
+            let report = check::run(&input.options(Command::Plan), &input.connection.for_dry_runs(Duration::ZERO))?;
+            let code = report.exit_code();
+            (report, code)
+        }
     };
-    let applied_ref = AppliedRef::fetch(name, &input.paths.first().cloned().unwrap_or_default())?;
-    let answers = Arc::default();
-    let connect = async || input.connection.connect_within(pipeline.wait(), &answers).await;
-    let report = apply::run(input.options(), pipeline.permissions(), Some(&applied_ref), &connect, Mode::DryRun)?;
     print(&report, input.output)?;
-    let code = exit_code(&report, /* is_plan */ true);
+    let code = if code == 0 && report.has_changes() { HAS_CHANGES } else { code };
     report.error.map_or(Ok(code), Err)
 }
 
 pub fn run(ApplyArguments { pipeline: arguments, input }: &ApplyArguments) -> Result<u8, CommandError> {
     let PipelineFlags { catch_up, disposable, .. } = *arguments;
-    let answers = Arc::default();
-    let connect = async || input.connection.connect_within(arguments.wait(), &answers).await;
-    let mut options = input.options();
+    let connect = input.connection.for_dry_runs(arguments.wait());
+    let mut options = input.options(Command::Apply);
     let first_path = options.paths.first().cloned().unwrap_or_default();
     let applied_ref = arguments.applied_ref.as_ref().map(|name| AppliedRef::fetch(name, &first_path)).transpose()?;
 
@@ -147,18 +157,17 @@ pub fn run(ApplyArguments { pipeline: arguments, input }: &ApplyArguments) -> Re
         if let Some(applied_ref) = applied_ref {
             options.against_git = applied_ref.default_revision();
         }
-        let is_plan = false;
-        let mut report = check::run(&options, is_plan, &connect)?;
+        let mut report = check::run(&Options { command: Command::Check, ..options }, &connect)?;
         report.warnings.insert(0, warning.clone());
         output::print(&render_report(&report, input.output)?)?;
-        return Ok(report.exit_code(is_plan));
+        return Ok(report.exit_code());
     }
 
     let mut report = apply::run(options, arguments.permissions(), applied_ref.as_ref(), &connect, Mode::Write)?;
     if let WriteRight::Doubtful(warning) = right {
         report.warnings.push(warning);
     }
-    let code = exit_code(&report, /* is_plan */ false);
+    let code = exit_code(&report);
     let advanced = match &applied_ref {
         Some(applied_ref) if code == 0 => applied_ref.advance(&trigger),
         _ => Ok(None),
@@ -198,7 +207,7 @@ fn require_merge(trigger: &Trigger, branches: &[String], path: &Path) -> Result<
 }
 
 /// A resource that was left unwritten is an error only if no rejection explains that.
-fn exit_code(report: &Report, is_plan: bool) -> u8 {
+fn exit_code(report: &Report) -> u8 {
     let has_error = report.entries.iter().any(|entry| entry.action == Action::Unknown && entry.has_error());
-    if !has_error && report.count_with_action(Action::Rejected) > 0 { 1 } else { report.exit_code(is_plan) }
+    if !has_error && report.count_with_action(Action::Rejected) > 0 { 1 } else { report.exit_code() }
 }

@@ -1,7 +1,6 @@
-//! The flags and the output of `check` and `plan`.
+//! The flags of `check`, `plan` and `apply`, and the output of `check`.
 
 use std::path::PathBuf;
-use std::sync::Arc;
 use std::time::Duration;
 
 use crate::api::Level;
@@ -9,8 +8,8 @@ use crate::cli::connect::{ClusterFlags, RegistryFlags};
 use crate::cli::output::render::{Format, render_report};
 use crate::cli::{output, values};
 use crate::compat::model::profile::Profile;
-use crate::gate::input::options::Options;
-use crate::gate::{check, default_base};
+use crate::gate::default_base;
+use crate::gate::input::options::{Command, Options};
 use crate::repository::error::CommandError;
 
 #[derive(clap::Args, Debug)]
@@ -75,8 +74,9 @@ pub struct CheckArguments {
 }
 
 impl CheckArguments {
-    pub fn options(&self) -> Options {
+    pub fn options(&self, command: Command) -> Options {
         Options {
+            command,
             paths: self.paths.clone(),
             config: self.config.clone(),
             against: self.against.clone(),
@@ -89,7 +89,7 @@ impl CheckArguments {
             level: self.level,
             profile: self.profile,
             fail_on: self.fail_on.clone(),
-            uses_fail_on_of_projects: false,
+            uses_fail_on_of_projects: command == Command::Check,
             verbose: self.verbose,
             has_registry: self.connection.is_given(),
             cluster: self.cluster.cluster.then(|| self.cluster.reader()),
@@ -97,12 +97,8 @@ impl CheckArguments {
     }
 }
 
-pub fn run(arguments: &CheckArguments, is_plan: bool) -> Result<u8, CommandError> {
-    let answers = Arc::default();
-    let connect = async || arguments.connection.connect_within(Duration::ZERO, &answers).await;
-    let options = Options { uses_fail_on_of_projects: !is_plan, ..arguments.options() };
-    let report =
-        if is_plan { check::run(&options, is_plan, &connect)? } else { default_base::check(&options, &connect)? };
+pub fn run(arguments: &CheckArguments) -> Result<u8, CommandError> {
+    let report = default_base::check(&arguments.options(Command::Check), &arguments.connection.for_dry_runs(Duration::ZERO))?;
     output::print(&render_report(&report, arguments.output)?)?;
-    Ok(report.exit_code(is_plan))
+    Ok(report.exit_code())
 }

@@ -1,14 +1,13 @@
 //! The commands parse a text of git history as often as they would if only one commit had it, and stop at the text that
 //! answers their question.
 
-use std::process::Command;
-
 use clap::Parser;
 use rstest::rstest;
 use tempfile::TempDir;
 use test_support::fake::{Fake, Flavour};
 
 use super::check::CheckArguments;
+use crate::gate::input::options::Command;
 use crate::gate::plan::permissions::Permissions;
 use crate::gate::{apply, check};
 use crate::schema::parses::{self, Counts};
@@ -81,7 +80,7 @@ impl Repository {
     }
 
     fn git(&self, line: &str) {
-        let mut git = Command::new("git");
+        let mut git = std::process::Command::new("git");
         git.current_dir(self.folder.path()).env("GIT_CONFIG_GLOBAL", "/dev/null");
         git.args(["-c", "user.name=test", "-c", "user.email=test@example.com"]).args(line.split(' '));
         assert!(git.status().unwrap().success(), "git {line}");
@@ -100,13 +99,13 @@ impl Repository {
         let line = [command, path.to_str().unwrap()].into_iter().chain(flags.split(' '));
         let arguments = Flags::parse_from(line).arguments;
         let run = || {
-            let connect = async || arguments.connection.connect().await;
+            let connect = arguments.connection.for_dry_runs(Default::default());
             let permissions = Permissions { new_registry: true, ..Permissions::default() };
             let report = match command {
-                "apply" => apply::run(arguments.options(), permissions, None, &connect, apply::Mode::Write),
-                _ => check::run(&arguments.options(), /* is_plan */ false, &connect),
+                "apply" => apply::run(arguments.options(Command::Apply), permissions, None, &connect, apply::Mode::Write),
+                _ => check::run(&arguments.options(Command::Check), &connect),
             };
-            assert_eq!(report.unwrap().exit_code(/* is_plan */ false), 0);
+            assert_eq!(report.unwrap().exit_code(), 0);
         };
         std::thread::scope(|threads| threads.spawn(|| parses::of(run).1).join().unwrap())
     }

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 
+use crate::repository::resources::kind::Kind;
 use crate::api::Reason;
 use crate::codes::{self, Audience};
 use crate::compat::advice::Code;
@@ -102,7 +103,7 @@ fn grouped<'a>(separate: Vec<Cause<'a>>, report: &Report) -> Vec<Cause<'a>> {
         .iter()
         .filter(|entry| is_edited(entry) && matches!(entry.action, Action::Update | Action::Rejected));
     let edited_subjects: HashSet<_> =
-        edited.filter(|entry| entry.kind == "Schema").flat_map(|entry| &entry.subject).collect();
+        edited.filter(|entry| entry.kind == Kind::Schema).flat_map(|entry| &entry.subject).collect();
 
     // Edited Schemas come first, and a referenced one before those that reference it.
     let mut separate: Vec<_> = separate.into_iter().enumerate().collect();
@@ -212,7 +213,7 @@ impl Cause<'_> {
             || self.others.iter().map(|(entry, _)| *entry).chain([self.entry]).flatten().map(|entry| &entry.kind);
         let noun = match kinds().next() {
             None => "files",
-            Some(_) if kinds().all(|kind| kind == "Schema") => "Schemas",
+            Some(_) if kinds().all(|kind| *kind == Kind::Schema) => "Schemas",
             Some(_) => "resources",
         };
         // Each edited file may need a fix of its own, so all of those are named.

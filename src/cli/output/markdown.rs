@@ -1,5 +1,6 @@
 //! The report as a comment on a pull request.
 
+use crate::repository::resources::kind::Kind;
 use super::causes::{Cause, Causes};
 use super::message_line;
 use super::sections::{Block, Sections};
@@ -39,7 +40,7 @@ pub fn lines(report: &Report) -> Vec<String> {
         paragraphs.extend(follows_findings.then(|| "#### Other changes and notes".to_owned()));
         paragraphs.push(rest.join("\n"));
     }
-    let schemas = report.entries.iter().filter(|entry| entry.kind == "Schema" && !entry.has_same_text);
+    let schemas = report.entries.iter().filter(|entry| entry.kind == Kind::Schema && !entry.has_same_text);
     paragraphs.extend(folded("What changed", schemas.flat_map(changes_of).collect()));
     vec![paragraphs.join("\n\n")]
 }

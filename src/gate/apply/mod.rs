@@ -10,7 +10,7 @@ use self::rejected::Tightenings;
 use self::writes::Writes;
 use crate::gate::history::applied::EarlierRuns;
 use crate::gate::history::applied_ref::AppliedRef;
-use crate::gate::input::options::Options;
+use crate::gate::input::options::{Command, Options};
 use crate::gate::input::registered_forms::read_for_registry;
 use crate::gate::input::revisions::Checkout;
 use crate::gate::plan::errors::{refusal, refuse};
@@ -54,14 +54,14 @@ pub fn run(
     let applied_revision = applied_ref.and_then(|applied_ref| applied_ref.commit.clone()).or(applied_revision);
     // The ref records a whole commit.
     let checkout = Checkout::unmerged(&options, /* has_whole_commit */ applied_ref.is_some())?;
-    let input = read_for_registry(&options, &checkout, /* is_plan */ true, connect)?;
+    let input = read_for_registry(&options, &checkout, connect)?;
     let unit = only_unit(&input.units)?;
     let argument_paths = InputScope::new(&options.paths, None)?.paths;
     let named_paths = unit.environment.is_none().then_some(&argument_paths[..]);
     let selection = Selection::of(&unit.head, named_paths);
     let earlier = EarlierRuns::new(unit, &options, applied_revision);
     let tags = earlier.fetch_tags();
-    let review = Review { options: &options, is_plan: true, connect, disk: &checkout.files, input: &input };
+    let review = Review { options: &options, connect, disk: &checkout.files, input: &input };
 
     let is_waived = permissions.new_registry;
     let ref_check = applied_ref.map(|applied_ref| RefCheck {
@@ -197,6 +197,6 @@ async fn carry_out(plan: Plan, request: &Request<'_>) -> Result<Report, CommandE
 
 fn report_of(result: UnitResult, request: &Request<'_>) -> Report {
     let mut report = Report::of_units(vec![result], request.review.options);
-    report.finish(/* is_apply */ true);
+    report.finish(Command::Apply);
     report
 }

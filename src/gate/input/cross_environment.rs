@@ -6,6 +6,7 @@
 
 use std::rc::Rc;
 
+use crate::repository::resources::kind::Kind;
 use super::conditional_warning::{AffectedSchemas, ConditionalWarning};
 use super::environments::{RenderPurpose, RenderedEnvironment};
 use super::{possible, unrendered};
@@ -51,7 +52,7 @@ fn is_schema_with_dependencies(resource: &Resource) -> bool {
 /// Warns if a Schema takes its text from a ConfigMap that `catalog` lacks. Any plain file could be that text.
 fn missing_config_map(resource: &Resource, catalog: &Catalog) -> Option<ConditionalWarning> {
     let name = &resource.schema()?.spec.schema_from.as_ref()?.config_map_key_ref.name;
-    if catalog.resources_named("ConfigMap", resource.key.sibling(name)).next().is_some() {
+    if catalog.resources_named(Kind::ConfigMap, resource.key.sibling(name)).next().is_some() {
         return None;
     }
     let message = format!(
@@ -75,7 +76,7 @@ fn references_to_outside_files(
     for reference in schema.spec.references.iter().filter(|reference| reference.follow == Follow::Always) {
         let Some(schema_ref) = &reference.schema_ref else { continue };
         let target_key = resource.key.sibling(&schema_ref.name);
-        let Some(target) = catalog.resources_named("Schema", target_key).next() else { continue };
+        let Some(target) = catalog.resources_named(Kind::Schema, target_key).next() else { continue };
         let is_outside = files.iter().any(|file| file.source.path == target.source.path);
         if !is_outside || target.is_reported() {
             continue;

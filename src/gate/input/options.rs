@@ -7,8 +7,19 @@ use crate::compat::model::profile::Profile;
 use crate::repository::cluster::ClusterReader;
 use crate::repository::scope::Projects;
 
+/// Whose rules give the verdicts.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Command {
+    Check,
+    /// The operator's dry run.
+    Plan,
+    /// Also its dry run, `plan --applied-ref`.
+    Apply,
+}
+
 #[derive(Clone)]
 pub struct Options {
+    pub command: Command,
     pub paths: Vec<PathBuf>,
     /// The project file, instead of the nearest one of each file.
     pub config: Option<PathBuf>,
@@ -39,8 +50,12 @@ pub struct Options {
 
 impl Options {
     /// Whether the verdicts come from a registry. `plan` needs one unless it reads a cluster.
-    pub fn asks_a_registry(&self, is_plan: bool) -> bool {
-        self.has_registry || (is_plan && self.cluster.is_none())
+    pub fn asks_a_registry(&self) -> bool {
+        match self.command {
+            Command::Check => self.has_registry,
+            Command::Plan => self.has_registry || self.cluster.is_none(),
+            Command::Apply => true,
+        }
     }
 
     /// What fails the command in a file. One outside every project, such as a manifest, gets the lists of all projects.

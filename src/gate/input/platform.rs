@@ -5,6 +5,7 @@
 use std::path::Path;
 use std::rc::Rc;
 
+use crate::repository::resources::kind::Kind;
 use crate::repository::past::origin::BaseOrigin;
 use crate::repository::resources::resource::{Resource, ResourceSource, Role};
 use crate::repository::tree::Tree;
@@ -55,5 +56,5 @@ impl PlatformManifests<'_> {
 }
 
 fn is_shared_registry(resource: &Resource) -> bool {
-    resource.kind == "ClusterSchemaRegistry" && resource.source.role != Role::Cluster
+    resource.kind == Kind::ClusterSchemaRegistry && resource.source.role != Role::Cluster
 }

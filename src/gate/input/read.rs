@@ -8,10 +8,11 @@ use std::path::PathBuf;
 use std::rc::Rc;
 use std::time::Duration;
 
+use crate::repository::resources::kind::Kind;
 use super::conditional_warning::ConditionalWarning;
 use super::environments::{EnvironmentSearch, Environments, RenderPurpose};
 use super::gaps::{CoveragePass, Gaps};
-use super::options::Options;
+use super::options::{Command, Options};
 use super::platform::PlatformManifests;
 use super::revisions::{Checkout, Revisions, open_revisions};
 use super::units::{AllUnitResources, ReviewUnit, UnitBuilder};
@@ -70,15 +71,9 @@ pub struct CheckInput {
     pub notes: Vec<String>,
 }
 
-/// Reads the files, renders the environments and builds the units. `is_live` says whether a registry is compared too,
-/// and `is_plan` whether the command is `plan` or `apply`.
-pub fn read_input(
-    options: &Options,
-    avro_forms: Rc<AvroForms>,
-    checkout: &Checkout,
-    is_live: bool,
-    is_plan: bool,
-) -> Result<CheckInput, CommandError> {
+/// Reads the files, renders the environments and builds the units.
+pub fn read_input(options: &Options, avro_forms: Rc<AvroForms>, checkout: &Checkout) -> Result<CheckInput, CommandError> {
+    let is_live = options.asks_a_registry();
     let mut scope = InputScope { avro_forms, ..InputScope::new(&options.paths, options.config.as_deref())? };
     let classifier = Rc::new(RefCell::new(FileClassifier::default()));
     let Revisions { mut files, only_ours, origin, changes } =
@@ -160,7 +155,7 @@ pub fn read_input(
     let top = loader.scope.paths.first().and_then(|path| disk.top_of(path));
     // `apply` writes what a registry resource declares, so it has to know every field.
     let platform =
-        (!is_plan).then_some(PlatformManifests { disk, top, origin: origin.as_ref(), changes: changes.as_ref() });
+        (options.command == Command::Check).then_some(PlatformManifests { disk, top, origin: origin.as_ref(), changes: changes.as_ref() });
     let builder = UnitBuilder { options, origin: origin.as_ref(), neighbours: &neighbours, platform };
     let mut input = CheckInput::of_environments(options, &mut environments, &loader, flux_kustomizations, gaps);
     let rendered: Vec<_> = environments.rendered.iter().map(|rendered| &rendered.head).collect();
@@ -399,7 +394,7 @@ impl CheckInput {
             old.is_outside_project() && self.former_files.contains(&old.source.path);
         let mut removed = self.removed_environments.iter().flat_map(|(_, revision)| &revision.schemas);
         was_schema_file_of_former_environment
-            || (old.kind == "Schema" && removed.any(|placed| placed.path() == old.source.path))
+            || (old.kind == Kind::Schema && removed.any(|placed| placed.path() == old.source.path))
             || self.environment_units().any(|unit| unit_reports_on(unit, old, subject))
     }
 }

@@ -28,10 +28,9 @@ const CONCURRENCY: usize = 16;
 pub fn read_for_registry(
     options: &Options,
     checkout: &Checkout,
-    is_plan: bool,
     connect: &dyn Connect,
 ) -> Result<CheckInput, CommandError> {
-    let read = |forms| read_input(options, Rc::new(forms), checkout, /* is_live */ true, is_plan);
+    let read = |forms| read_input(options, Rc::new(forms), checkout);
     let input = read(AvroForms::default())?;
     let subjects: HashMap<_, _> = input.units.iter().flat_map(|unit| subjects_with_shared_types(&unit.head)).collect();
     if subjects.is_empty() || options.paths.iter().any(|path| is_standard_input(path)) {

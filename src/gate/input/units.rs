@@ -5,6 +5,7 @@
 
 use std::rc::Rc;
 
+use crate::repository::resources::kind::Kind;
 use super::environments::{RenderPurpose, RenderedEnvironment};
 use super::options::Options;
 use super::platform::PlatformManifests;
@@ -128,7 +129,7 @@ impl AllUnitResources {
 /// A SubjectConfig that the change removes is kept too, because the registry keeps its level.
 fn with_former_texts(current: &[Rc<Resource>], mut former: Vec<Rc<Resource>>) -> Vec<Rc<Resource>> {
     let is_same = |left: &Resource, right: &Resource| left.kind == right.kind && left.key == right.key;
-    let has_text = |resource: &Resource| matches!(&*resource.kind, "Schema" | "ConfigMap");
+    let has_text = |resource: &Resource| matches!(resource.kind, Kind::Schema | Kind::ConfigMap);
 
     // A namesake that may not be deployed with this unit does not count as the same resource.
     let is_removed = |old: &Resource| !current.iter().any(|new| is_same(new, old) && !new.source.may_not_apply);

@@ -23,6 +23,7 @@ use crate::repository::formats::pinpoint::Location;
 use crate::repository::past::levels::read_only_mode;
 use crate::repository::past::revision::Revision;
 use crate::repository::paths;
+use crate::repository::resources::kind::Kind;
 use crate::repository::resources::resource::{Resource, Role};
 
 /// The fields of a registry resource that `apply` uses. The flags replace the others.
@@ -100,7 +101,7 @@ pub enum InputProblem {
     #[error("{file}: {field} has a variable without a value; fill it in, or add --render if Flux does")]
     UnfilledVariable { file: String, field: String },
     #[error("{file}: {kind} {name:?} {why}, so its registry is not written to; use plan instead")]
-    RegistryNotWritten { file: String, kind: String, name: String, why: &'static str },
+    RegistryNotWritten { file: String, kind: Kind, name: String, why: &'static str },
     #[error("{0}; add --render, or pipe the rendered manifests into apply -")]
     Unrendered(UnrenderedFile),
 }
@@ -185,7 +186,7 @@ fn input_problems(selection: &Selection, unrendered_files: &[UnrenderedFile]) ->
     problems.extend(several_registries(selection));
     problems.extend(several_global_levels(selection));
     // A consumer causes no write, so it does not excuse skipping every schema.
-    let is_idle = |resource: &Rc<Resource>| resource.kind == "SchemaConsumer" && !selection.skipped.is_empty();
+    let is_idle = |resource: &Rc<Resource>| resource.kind == Kind::SchemaConsumer && !selection.skipped.is_empty();
     if selection.written().all(is_idle) {
         problems.push(match selection.skipped.iter().min() {
             Some((path, why)) => InputProblem::AllSkipped { file: paths::display(path), why: why.clone() },
@@ -328,7 +329,7 @@ fn problem_of_unwritten(selection: &Selection, resource: &Resource, entry: &Chan
 
     // An invalid Schema makes its users fail anyway. Any other invalid resource may declare a level or a consumer.
     // An unready consumer is valid, and so was taken into account.
-    if resource.kind == "Schema" || entry.is_unready || entry.action != Action::Rejected {
+    if resource.kind == Kind::Schema || entry.is_unready || entry.action != Action::Rejected {
         return None;
     }
     let error = entry.findings.first().map(|finding| finding.message.clone()).unwrap_or_default();

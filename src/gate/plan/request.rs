@@ -3,6 +3,7 @@
 use std::collections::HashMap;
 use std::path::PathBuf;
 
+use crate::gate::input::options::Command;
 use super::new_registry::{self, DataLoss, Subjects};
 use super::ownership::Ownership;
 use super::permissions::Permissions;
@@ -160,7 +161,7 @@ impl Request<'_> {
         if !self.permissions.global {
             removed.iter_mut().for_each(RemovedSetting::withhold_global);
         }
-        Ok(Resets::plan(removed, head, remote, /* is_apply */ true).await?)
+        Ok(Resets::plan(removed, head, remote, Command::Apply).await?)
     }
 
     /// Applies the rules that the operator does not have.

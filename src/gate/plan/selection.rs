@@ -6,6 +6,7 @@ use std::rc::Rc;
 
 use serde_json::json;
 
+use crate::repository::resources::kind::Kind;
 use crate::api::SchemaRegistry;
 use crate::gate::input::units::ReviewUnit;
 use crate::reconcile::{ObjectKey, is_paused};
@@ -157,8 +158,8 @@ fn needed_for(head: &Revision, written: &HashSet<ResourceId>) -> HashSet<Resourc
     for set in &head.sets {
         for resource in set.own.iter().filter(|resource| written.contains(&resource.id)) {
             let subject = schema_subject(&set.catalog, resource).unwrap_or_default();
-            let configs = set.catalog.of_subject("SubjectConfig", &subject);
-            let consumers = set.catalog.of_subject("SchemaConsumer", &subject);
+            let configs = set.catalog.of_subject(Kind::SubjectConfig, &subject);
+            let consumers = set.catalog.of_subject(Kind::SchemaConsumer, &subject);
             for related in configs.chain(consumers).chain([resource]) {
                 needed.extend(set.catalog.dependency_closure(related).iter().map(|dependency| dependency.id));
             }

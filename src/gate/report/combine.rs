@@ -3,6 +3,7 @@
 use std::collections::hash_map::Entry as Slot;
 use std::collections::{BTreeMap, HashMap, HashSet};
 
+use crate::repository::resources::kind::Kind;
 use super::Report;
 use crate::gate::diagnostic::Diagnostic;
 use crate::gate::input::options::Options;
@@ -98,7 +99,7 @@ fn merge_entries(separate: Vec<Change>) -> Vec<Change> {
 /// Whether two entries of one file are the same resource in other environments, with the same result.
 fn is_same_entry_apart_from_environment(known: &Change, new: &Change) -> bool {
     // An overlay may add a name prefix. A subject has one Schema and one SubjectConfig, so those match by subject.
-    let is_same_resource = known.name == new.name || matches!(&*new.kind, "Schema" | "SubjectConfig");
+    let is_same_resource = known.name == new.name || matches!(new.kind, Kind::Schema | Kind::SubjectConfig);
     // Entries arrive one environment after another, so only the last one of `known` can be the same.
     let is_other_environment = !new.environments.is_empty() && !known.environments.ends_with(&new.environments);
     is_same_resource

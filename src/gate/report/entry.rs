@@ -32,7 +32,7 @@ pub struct ReportEntry<'a> {
 impl<'a> ReportEntry<'a> {
     pub fn of(change: &'a Change) -> ReportEntry<'a> {
         ReportEntry {
-            kind: &change.kind,
+            kind: change.kind.as_str(),
             namespace: &change.namespace,
             name: &change.name,
             file: &change.file,

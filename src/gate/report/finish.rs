@@ -2,6 +2,7 @@
 
 use std::collections::HashMap;
 
+use crate::gate::input::options::Command;
 use super::Report;
 use crate::gate::verdict::change::Change;
 use crate::gate::verdict::details::is_about_a_type;
@@ -35,7 +36,7 @@ const DEFAULT_REGISTRY: &str = r#"registry "default""#;
 
 impl Report {
     /// Rewords the operator's messages for the command line.
-    pub fn finish(&mut self, is_apply: bool) {
+    pub fn finish(&mut self, command: Command) {
         offer_one_line_for_shared_losses(&mut self.entries);
         for entry in &mut self.entries {
             self.warnings.extend(warning_of_transitive_override(entry).filter(|new| !self.warnings.contains(new)));
@@ -46,7 +47,7 @@ impl Report {
                 if is_plain {
                     replace_outside_quotes(message, &KEYS_OF_FIELDS);
                 }
-                if is_plain || is_apply {
+                if is_plain || command == Command::Apply {
                     replace_outside_quotes(message, &WITHOUT_OPERATOR);
                     *message = message.replace(DEFAULT_REGISTRY, "the registry");
                 }

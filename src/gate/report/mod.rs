@@ -9,6 +9,7 @@ mod finish;
 use std::collections::HashSet;
 
 use self::coverage::Coverage;
+use crate::repository::resources::kind::Kind;
 use crate::api::Reason;
 use crate::gate::diagnostic::{Diagnostic, Severity};
 use crate::gate::release_table::ReleaseTable;
@@ -77,7 +78,7 @@ impl Report {
 
     /// Counts the changes that have one of these actions. The same change in several environments counts once.
     fn count_schema_changes(&self, actions: &[Action]) -> usize {
-        let schemas = self.entries.iter().filter(|entry| entry.kind == "Schema" && actions.contains(&entry.action));
+        let schemas = self.entries.iter().filter(|entry| entry.kind == Kind::Schema && actions.contains(&entry.action));
         let distinct: HashSet<_> = schemas.map(|entry| (&entry.file, &entry.subject, &entry.changes)).collect();
         distinct.len()
     }
@@ -110,19 +111,21 @@ impl Report {
         self.findings().map(|(_, finding)| finding).filter(is_invalid)
     }
 
-    /// Returns 2 if a verdict is unknown, else 1 if something fails, else 3 if `plan` has changes, and else 0.
-    pub fn exit_code(&self, is_plan: bool) -> u8 {
+    /// Returns 2 if a verdict is unknown, else 1 if something fails, and else 0.
+    pub fn exit_code(&self) -> u8 {
         let has_action = |action| self.count_with_action(action) > 0;
         if has_action(Action::Unknown) || self.error.is_some() {
             return 2;
         }
-        if has_action(Action::Rejected) || self.findings().any(|(_, finding)| self.has_failing_findings(finding)) {
-            return 1;
-        }
+        let fails = has_action(Action::Rejected) || self.findings().any(|(_, finding)| self.has_failing_findings(finding));
+        fails.into()
+    }
+
+    /// Whether a subject would be created, changed or deleted.
+    pub fn has_changes(&self) -> bool {
         // A removed resource has a finding if its subject will be deleted.
         let deletes_subject = self.removed.iter().any(|entry| !entry.findings.is_empty());
-        let has_changes = deletes_subject || has_action(Action::Create) || has_action(Action::Update);
-        if is_plan && has_changes { 3 } else { 0 }
+        deletes_subject || self.count_with_action(Action::Create) > 0 || self.count_with_action(Action::Update) > 0
     }
 }
 

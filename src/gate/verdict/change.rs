@@ -2,6 +2,7 @@
 
 use serde::Serialize;
 
+use crate::repository::resources::kind::Kind;
 use crate::api::{BrokenConsumer, Level};
 use crate::gate::diagnostic::{Diagnostic, Severity, environments_suffix};
 use crate::reconcile::producer::obstacle::LookupProblem;
@@ -52,7 +53,7 @@ pub struct AppliedState {
 /// What a command would do about one resource, and why. It is that resource's entry in the results.
 #[derive(Clone, Default)]
 pub struct Change {
-    pub kind: String,
+    pub kind: Kind,
     pub namespace: String,
     pub name: String,
     pub file: String,
@@ -151,7 +152,7 @@ impl Change {
 
     /// Whether it is a Schema whose change passes.
     pub fn writes_a_version(&self) -> bool {
-        self.kind == "Schema" && matches!(self.action, Action::Create | Action::Update)
+        self.kind == Kind::Schema && matches!(self.action, Action::Create | Action::Update)
     }
 
     pub fn loses_data(&self) -> bool {
@@ -180,7 +181,7 @@ impl Change {
 
     /// The writes that the summary does not name. A Schema's other changes only retell the diff.
     pub fn further_writes(&self) -> &[String] {
-        if self.kind == "Schema" { &self.writes } else { &self.changes }
+        if self.kind == Kind::Schema { &self.writes } else { &self.changes }
     }
 
     /// Lists a write that the summary does not name.

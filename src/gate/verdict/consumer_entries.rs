@@ -105,7 +105,7 @@ pub fn check_enforcement(catalog: &Catalog, resource: &Resource, subject_schema:
 /// Whether a consumer reads the same versions with the same schema as in the `earlier` catalog.
 pub fn is_unchanged(catalog: &Catalog, earlier: Option<&Catalog>, consumer: &Resource) -> bool {
     let Some(earlier) = earlier else { return false };
-    let Some(old) = earlier.resources_named(&consumer.kind, consumer.key.clone()).next() else { return false };
+    let Some(old) = earlier.resources_named(consumer.kind.clone(), consumer.key.clone()).next() else { return false };
     reads_same_versions(old, consumer) && catalog.has_same_reader(consumer, (earlier, old))
 }
 

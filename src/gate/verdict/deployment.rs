@@ -4,6 +4,7 @@
 
 use std::path::Path;
 
+use crate::repository::resources::kind::Kind;
 use super::change::{Action, Change};
 use super::offline::{Assumptions, Compatibility, SchemaReview};
 use super::preflight::CheckedResources;
@@ -25,7 +26,7 @@ pub fn warn_of_moved_subjects(
     had_subject: impl Fn(&Resource) -> bool,
 ) {
     for (new, entry) in checked {
-        if new.kind != "Schema" || entry.action != Action::Create {
+        if new.kind != Kind::Schema || entry.action != Action::Create {
             continue;
         }
         let Some((_, old_entry)) = removed.iter().find(|(old, _)| looks_like_same_schema(old, new)) else { continue };
@@ -41,7 +42,7 @@ pub fn warn_of_moved_subjects(
 
 /// Whether `old` is a Schema from the same file, with the same text or the same name apart from a prefix or suffix.
 fn looks_like_same_schema(old: &Resource, new: &Resource) -> bool {
-    if old.kind != "Schema" || old.source.path != new.source.path {
+    if old.kind != Kind::Schema || old.source.path != new.source.path {
         return false;
     }
     let has_similar_name = old.key.name.contains(&new.key.name) || new.key.name.contains(&old.key.name);
@@ -124,7 +125,7 @@ pub fn break_at_overlay(
 ) -> Option<Diagnostic> {
     let (level, subject) = (overlay.level, &placed.subject);
     let mut declarers = levels::config_resources(placed).chain([&placed.resource]);
-    declarers.find(|resource| overlay.targets(&resource.kind, &resource.key.name))?;
+    declarers.find(|resource| overlay.targets(resource.kind.as_str(), &resource.key.name))?;
     let result = SchemaReview::new(placed, past, assumptions)?.compatibility_with(past.versions(), Some(level));
     let Compatibility::Incompatible { first_violation } = result else { return None };
     let message = format!(

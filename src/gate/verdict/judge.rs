@@ -11,6 +11,8 @@ use std::rc::Rc;
 use std::sync::mpsc;
 use std::thread;
 
+use crate::gate::input::options::Command;
+use crate::repository::resources::kind::Kind;
 use super::change::{Action, Change};
 use super::consumer_entries::{self, LatestVersion};
 use super::details::EntryDetails;
@@ -180,7 +182,7 @@ impl<'a> Judge<'a> {
             .schemas_of_subject(subject)
             .filter(|placed| placed.resource.source.role != Role::Incidental)
             .map(|placed| (&*placed.catalog, &placed.resource));
-        let in_main_catalog = main.of_subject("Schema", subject).map(|schema| (main, schema));
+        let in_main_catalog = main.of_subject(Kind::Schema, subject).map(|schema| (main, schema));
         reported.chain(in_main_catalog).find(|(catalog, schema)| catalog.is_consumer_of(consumer, schema, subject))
     }
 
@@ -241,7 +243,7 @@ impl<'a> Judge<'a> {
     pub async fn check_against_registry(
         &mut self,
         remote: &RegistryConnection,
-        is_plan: bool,
+        command: Command,
     ) -> Result<(CheckedResources, Vec<String>), CommandError> {
         let mut all = CheckedResources::new();
         let mut notes = Vec::new();
@@ -252,7 +254,7 @@ impl<'a> Judge<'a> {
             if self.base.is_some() && set.own.iter().all(|resource| resource.source.role == Role::Incidental) {
                 all.extend(self.check_incidental_files(set, remote).await?);
             } else {
-                all.extend(self.check_set_against_registry(set, remote, is_plan, &mut notes).await?);
+                all.extend(self.check_set_against_registry(set, remote, command, &mut notes).await?);
             }
         }
         notes.dedup();
@@ -286,7 +288,7 @@ impl<'a> Judge<'a> {
         &mut self,
         set: &DeploymentSet,
         remote: &RegistryConnection,
-        is_plan: bool,
+        command: Command,
         notes: &mut Vec<String>,
     ) -> Result<CheckedResources, CommandError> {
         let mut checked = self.preflight(set, &set.catalog.resources);
@@ -310,7 +312,7 @@ impl<'a> Judge<'a> {
             self.compare_unregistered_with_base(
                 resource,
                 entry,
-                is_plan,
+                command,
                 remote.session.connection.absence_may_be_a_denial(),
             )?;
         }
@@ -327,7 +329,7 @@ impl<'a> Judge<'a> {
             let review = SchemaReview::new(placed, past, self.assumptions).filter(|_| !past.versions().is_empty())?;
             review.accepts_earlier_versions().then(|| (resource.key.clone(), (placed, past)))
         };
-        catalog.of_kind("Schema").filter_map(of_schema).collect()
+        catalog.of_kind(Kind::Schema).filter_map(of_schema).collect()
     }
 
     /// Whether only git history can show that a change of the base's text is a revert, or follows one.
@@ -340,7 +342,7 @@ impl<'a> Judge<'a> {
     fn given_policies(&self, catalog: &Catalog) -> HashMap<ObjectKey, GivenPolicies> {
         let mut by_schema = HashMap::new();
         // Skip incidental files: one that copies a Schema resource may have its name, and would replace its policies.
-        for resource in catalog.of_kind("Schema").filter(|resource| resource.source.role != Role::Incidental) {
+        for resource in catalog.of_kind(Kind::Schema).filter(|resource| resource.source.role != Role::Incidental) {
             let Some(placed) = self.placed_schema(resource) else { continue };
             let Some(scope) = self.policy_scope(resource) else { continue };
             let latest = self.past_of(resource).and_then(|past| past.versions().last());
@@ -362,7 +364,7 @@ impl<'a> Judge<'a> {
         &mut self,
         resource: &Rc<Resource>,
         entry: &mut Change,
-        is_plan: bool,
+        command: Command,
         may_be_hidden: bool,
     ) -> Result<(), CommandError> {
         let (Some(placed), Some(past), Some((base, _))) =
@@ -404,7 +406,7 @@ impl<'a> Judge<'a> {
         if may_be_hidden {
             message += &format!("; {CHECK_ACCESS}");
         }
-        if compared.is_incompatible && !is_plan {
+        if compared.is_incompatible && command == Command::Check {
             *entry = compared;
         }
         entry.warn(codes::SUBJECT_NOT_REGISTERED, message, resource.document.locate_field("/spec/subject"));
@@ -424,7 +426,7 @@ impl<'a> Judge<'a> {
         }
         for resource in &main.own {
             let is_context = matches!(resource.source.role, Role::Shadowed | Role::Cluster | Role::Context);
-            if resource.kind != "Schema" || is_context {
+            if resource.kind != Kind::Schema || is_context {
                 resources.push(resource.clone());
             }
         }

@@ -6,6 +6,7 @@ use std::rc::Rc;
 use k8s_openapi::api::core::v1::ConfigMap;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 
+use crate::repository::resources::kind::Kind;
 use super::change::Action;
 use super::preflight::CheckedResources;
 use crate::api::{
@@ -79,7 +80,7 @@ pub fn add_registry(
 /// Whether a plain file lies beside a Schema of the same subject, with which it would only conflict.
 fn is_plain_copy(catalog: &Catalog, resource: &Resource) -> bool {
     resource.source.role == Role::Incidental
-        && catalog.of_subject("Schema", resource.document.text("/spec/subject")).count() > 1
+        && catalog.of_subject(Kind::Schema, resource.document.text("/spec/subject")).count() > 1
 }
 
 /// A consumer with the enforcement that the access rules allow it. None if it has nothing to do with the input.
@@ -130,7 +131,7 @@ fn connected_by_flags(key: &ObjectKey, declared: &SchemaRegistrySpec, flags: &Sc
 /// The Schema of a consumer's subject.
 pub fn producer_schema<'a>(catalog: &'a Catalog, consumer: &Rc<Resource>) -> Option<&'a Rc<Resource>> {
     let subject = catalog.subject_of(consumer)?.ok()?;
-    catalog.of_subject("Schema", &subject).find(|schema| catalog.is_consumer_of(consumer, schema, &subject))
+    catalog.of_subject(Kind::Schema, &subject).find(|schema| catalog.is_consumer_of(consumer, schema, &subject))
 }
 
 fn object_metadata(key: &ObjectKey) -> ObjectMeta {

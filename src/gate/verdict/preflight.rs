@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use crate::repository::resources::kind::Kind;
 use super::change::{Action, Change};
 use crate::api::{Level, Reason};
 use crate::codes;
@@ -78,7 +79,7 @@ fn why_registry_is_missing(catalog: &Catalog, resource: &Resource) -> Option<Str
     if resource.is_outside_project() || catalog.registries_of(resource).next().is_some() {
         return None;
     }
-    let shared = catalog.of_kind("ClusterSchemaRegistry").filter(|registry| registry.source.role == Role::Cluster);
+    let shared = catalog.of_kind(Kind::ClusterSchemaRegistry).filter(|registry| registry.source.role == Role::Cluster);
     let values: Vec<_> =
         shared.map(|registry| format!("{{kind: ClusterSchemaRegistry, name: {}}}", registry.key.name)).collect();
     let missing = if key.is_cluster_scoped() {
@@ -144,7 +145,7 @@ fn first_problem(catalog: &Catalog, resource: &Resource) -> Option<Problem> {
         });
     }
     if let Some(shared) = catalog.bindings(resource).and_then(|bindings| bindings.shared_with_production())
-        && catalog.of_kind(&resource.kind).any(|other| other.key == shared.0 && are_deployed_together(resource, other))
+        && catalog.of_kind(resource.kind.clone()).any(|other| other.key == shared.0 && are_deployed_together(resource, other))
     {
         let message = format!("this resource {shared}");
         return Some(Problem { reason: Reason::InvalidResource, message, field: "/spec/urls" });
@@ -165,7 +166,7 @@ const TWO_CONFIGS: &str = "compatibilityPolicy in registrar.yaml gives this subj
     your own SubjectConfig instead, and move the key into a rule for the other files";
 
 fn duplicate_name(catalog: &Catalog, resource: &Resource) -> Option<Problem> {
-    let mut namesakes = catalog.resources_named(&resource.kind, resource.key.clone());
+    let mut namesakes = catalog.resources_named(resource.kind.clone(), resource.key.clone());
     let other = namesakes.find(|other| other.id != resource.id && are_deployed_together(resource, other))?;
     let remedy = match resource.source.plain {
         _ if resource.is_derived_config() || other.is_derived_config() => TWO_CONFIGS,
@@ -180,7 +181,7 @@ fn subject_conflict(catalog: &Catalog, resource: &Resource, subject: &Subject) -
     if resource.consumer().is_some() {
         return None;
     }
-    let rival = catalog.of_subject(&resource.kind, subject.as_str()).find(|other| {
+    let rival = catalog.of_subject(resource.kind.clone(), subject.as_str()).find(|other| {
         other.id != resource.id
             && are_deployed_together(resource, other)
             && catalog.reach_same_registry(resource, other) == Some(true)
@@ -242,7 +243,7 @@ pub fn overrides_foreign_level(catalog: &Catalog, schema: &Resource, subject: &s
     let Some(registry) = schema.registry_key() else { return false };
     let id = catalog.registry_id(schema);
     catalog
-        .of_subject("SubjectConfig", subject)
+        .of_subject(Kind::SubjectConfig, subject)
         .filter(|config| catalog.reach_same_registry(schema, config) == Some(true))
         .any(|config| !may_override(&schema.key, &config.key, &registry, id.as_ref()))
 }

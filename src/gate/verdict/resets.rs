@@ -3,6 +3,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
+use crate::gate::input::options::Command;
 use super::change::{Action, AppliedState};
 use super::manifests::add_registry;
 use super::preflight::{CheckedResources, empty_entry};
@@ -53,19 +54,19 @@ impl Resets {
         removed: Vec<RemovedSetting>,
         head: &Revision,
         remote: &mut RegistryConnection,
-        is_apply: bool,
+        command: Command,
     ) -> Result<Resets, RegistryFailure> {
         let mut resets = Resets::predict(removed);
         for (effect, setting) in &mut resets.0 {
             let mut planned = Effect::default();
-            match carry_out(setting, head, remote, RunSettings::DRY_RUN, is_apply, &mut planned).await {
+            match carry_out(setting, head, remote, RunSettings::DRY_RUN, command, &mut planned).await {
                 Ok(()) => *effect = planned,
-                Err(failure) if setting.record.resets == settings::Resets::All && is_apply => return Err(failure),
+                Err(failure) if setting.record.resets == settings::Resets::All && command == Command::Apply => return Err(failure),
                 Err(failure) if setting.record.resets != settings::Resets::Nothing && !failure.is_denial() => {
                     return Err(failure);
                 }
                 // An account that may not read settings has not written them.
-                Err(_) if is_apply => effect.changes.clear(),
+                Err(_) if command == Command::Apply => effect.changes.clear(),
                 // A pull request's account may not read settings. The prediction stands.
                 Err(_) => {}
             }
@@ -85,7 +86,7 @@ impl Resets {
             let mut written = Effect::default();
             if !planned.writes.is_empty()
                 && let Err(failure) =
-                    carry_out(&setting, head, remote, RunSettings::APPLY, /* is_apply */ true, &mut written).await
+                    carry_out(&setting, head, remote, RunSettings::APPLY, Command::Apply, &mut written).await
             {
                 done.0.push((written, setting));
                 return Err(failure);
@@ -174,7 +175,7 @@ async fn carry_out(
     head: &Revision,
     remote: &RegistryConnection,
     run: RunSettings,
-    is_apply: bool,
+    command: Command,
     effect: &mut Effect,
 ) -> Result<(), RegistryFailure> {
     let resets_all = setting.record.resets == settings::Resets::All;
@@ -210,7 +211,7 @@ async fn carry_out(
         .extend((!result.settings.is_empty()).then(|| (subject.map(|subject| subject.to_string()), result.settings)));
     // With its own record, the operator also resets a stricter level.
     let is_left_to_operator =
-        setting.registry_resets == Some(true) && !is_apply && setting.record.removal == Removal::Edit;
+        setting.registry_resets == Some(true) && command != Command::Apply && setting.record.removal == Removal::Edit;
     let shown = result.retained.into_iter().filter(|retained| retained.is_warning || !is_left_to_operator);
     effect.warnings = shown.map(|retained| retained.advice).collect();
     Ok(())

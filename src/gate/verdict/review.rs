@@ -5,6 +5,7 @@ use std::collections::{HashMap, HashSet};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
+use crate::repository::resources::kind::Kind;
 use super::change::Action;
 use super::judge::Judge;
 use super::offline::Assumptions;
@@ -15,7 +16,7 @@ use super::unread::withhold_verdicts;
 use super::{already_invalid, deployment, file_outcomes, generated_files, old_warnings, undeclared, warnings};
 use crate::gate::diagnostic::Diagnostic;
 use crate::gate::history::applied::EarlierRuns;
-use crate::gate::input::options::Options;
+use crate::gate::input::options::{Command, Options};
 use crate::gate::input::read::CheckInput;
 use crate::gate::input::units::ReviewUnit;
 use crate::gate::remote::{Connect, RegistryConnection, block_on};
@@ -42,8 +43,6 @@ const POLICIES_ONLY_WARN: &str =
 
 pub struct Review<'a> {
     pub options: &'a Options,
-    /// Whether the command is `plan` or `apply`, as opposed to `check`.
-    pub is_plan: bool,
     pub connect: &'a dyn Connect,
     pub disk: &'a dyn Tree,
     pub input: &'a CheckInput,
@@ -76,7 +75,7 @@ impl Review<'_> {
         let empty_revision = Revision::new(Inventory::default(), None);
         let (mut removed, _) = warnings::removed_resources(former, &empty_revision, &[]);
         removed.retain(|(old, _)| {
-            old.kind == "Schema" && !continued.contains(&old.id) && !self.is_standalone_schema_file(&old.source.path)
+            old.kind == Kind::Schema && !continued.contains(&old.id) && !self.is_standalone_schema_file(&old.source.path)
         });
         let removed = without_acknowledged(former, removed);
         UnitResult { environment: Some(name.to_owned()), removed, ..UnitResult::default() }
@@ -113,14 +112,14 @@ impl Review<'_> {
         let mut notes = unit.notes.clone();
         let (pasts, policy_scopes) = self.pasts_and_policies(unit, losing, &mut notes)?;
 
+        let command = self.options.command;
         let base_with_pasts = base.map(|base| (base, pasts.as_slice()));
         let mut judge = Judge::new(head, base_with_pasts, self.assumptions()).with_policies(&policy_scopes);
         let (resets, (mut checked, verdict_notes)) = if self.asks_a_registry() {
             block_on(async {
                 let mut remote = self.connect_for(head).await?;
-                let is_apply = false;
-                let resets = Resets::plan(self.removed_settings(unit)?, head, &mut remote, is_apply).await?;
-                Ok((resets, judge.check_against_registry(&remote, self.is_plan).await?))
+                let resets = Resets::plan(self.removed_settings(unit)?, head, &mut remote, command).await?;
+                Ok((resets, judge.check_against_registry(&remote, command).await?))
             })?
         } else {
             (Resets::predict(self.removed_settings(unit)?), judge.check_offline())
@@ -129,7 +128,7 @@ impl Review<'_> {
 
         // Files that are not deployed, or that were invalid before, should not fail this change.
         let before = base.and_then(Base::inventory_before_change);
-        let skipped = undeclared::drop_invalid_undeclared_files(head, before, &judge, &mut checked, self.is_plan);
+        let skipped = undeclared::drop_invalid_undeclared_files(head, before, &judge, &mut checked, command);
         // `before` is None if the base is a cluster, which has no files.
         if before.is_some()
             && let Some(base) = base
@@ -199,7 +198,7 @@ impl Review<'_> {
         if self.options.cluster.is_some() {
             return Ok(Vec::new());
         }
-        if self.is_plan {
+        if self.options.command != Command::Check {
             return EarlierRuns::new(unit, self.options, self.options.against_git.clone()).removed_settings(&others);
         }
         let base = Vec::from_iter(unit.base.as_ref().map(|base| &base.tip));
@@ -271,7 +270,7 @@ impl Review<'_> {
         let Some(gaps) = &self.input.gaps else { return };
         let before = unit.base.as_ref().and_then(Base::inventory_before_change);
         let deployed_folders: HashSet<_> = gaps.deployed_files.iter().map(|file| paths::parent(file)).collect();
-        for (resource, entry) in checked.iter_mut().filter(|(resource, _)| resource.kind == "Schema") {
+        for (resource, entry) in checked.iter_mut().filter(|(resource, _)| resource.kind == Kind::Schema) {
             let ResourceSource { role, overlay, path, .. } = &resource.source;
             if *role == Role::Manifest {
                 let is_unlisted = overlay.is_none() && !gaps.deployed_files.contains(path);
@@ -330,7 +329,7 @@ impl Review<'_> {
     }
 
     pub fn asks_a_registry(&self) -> bool {
-        self.options.asks_a_registry(self.is_plan)
+        self.options.asks_a_registry()
     }
 
     /// Says which level applies where `--level` and registrar.yaml differ.

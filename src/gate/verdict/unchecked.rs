@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use crate::repository::resources::kind::Kind;
 use super::change::{Action, Change};
 use super::result::UnitResult;
 use super::review::Review;
@@ -66,7 +67,7 @@ fn topic_of(subject: &str) -> &str {
 
 /// Returns the warnings that concern an updated Schema in `judged`.
 fn relevant_findings(warnings: &[ConditionalWarning], judged: &[UnitResult]) -> Vec<Diagnostic> {
-    let is_updated_schema = |entry: &Change| entry.kind == "Schema" && entry.action == Action::Update;
+    let is_updated_schema = |entry: &Change| entry.kind == Kind::Schema && entry.action == Action::Update;
     let mut findings = Vec::new();
     for warning in warnings {
         let is_concerned = |result: &UnitResult| {

@@ -7,6 +7,7 @@ use std::collections::HashMap;
 use std::path::PathBuf;
 use std::rc::Rc;
 
+use crate::gate::input::options::Command;
 use super::change::{Action, Change};
 use super::judge::Judge;
 use super::preflight::CheckedResources;
@@ -25,7 +26,7 @@ pub fn drop_invalid_undeclared_files(
     before: Option<&Inventory>,
     judge: &Judge<'_>,
     checked: &mut CheckedResources,
-    is_plan: bool,
+    command: Command,
 ) -> HashMap<PathBuf, String> {
     let declared = DeclaredTexts::new(head, judge);
     let mut skipped = HashMap::new();
@@ -48,7 +49,7 @@ pub fn drop_invalid_undeclared_files(
         }
 
         // `plan` shows what the operator would do, and the operator never sees this file.
-        if is_incidental && is_plan && matches!(entry.action, Action::Create | Action::Update) {
+        if is_incidental && command != Command::Check && matches!(entry.action, Action::Create | Action::Update) {
             entry.action = Action::Valid;
             entry.summary = "no resource declares it".to_owned();
         }

@@ -5,6 +5,7 @@
 
 use std::collections::HashSet;
 
+use crate::repository::resources::kind::Kind;
 use super::change::Action;
 use super::preflight::{CheckedResources, newer_fields};
 use crate::codes;
@@ -24,13 +25,13 @@ fn may_have_registry_of(file: &UnreadableFile, PlacedSchema { catalog, resource,
     let Some(text) = file.text.as_ref().filter(|text| text.contains("url")) else { return false };
     let Some(registry) = catalog.registry_of(resource) else {
         let Some(key) = resource.registry_key().filter(|_| !resource.is_outside_project()) else { return false };
-        let kind = if key.is_cluster_scoped() { "ClusterSchemaRegistry" } else { "SchemaRegistry" };
+        let kind = Kind::of_registry(&key);
         let namespace = resource.document.text("/metadata/namespace");
         let is_elsewhere = !key.is_cluster_scoped()
             && text.contains("namespace")
             && !namespace.is_empty()
             && !has_word(text, namespace);
-        return has_word(text, kind) && has_word(text, &key.name) && !is_elsewhere;
+        return has_word(text, kind.as_str()) && has_word(text, &key.name) && !is_elsewhere;
     };
     let urls = registry.spec.urls.iter().map(|url| url.trim_end_matches('/'));
     text.contains("ClusterSchemaRegistry")

@@ -30,6 +30,12 @@ impl Rejection {
         messages.find(|message| message.starts_with(confluent::LOGICAL_VALIDITY))
     }
 
+    /// Whether Confluent misses a field that the subject's metadata reserves, which it does at any level.
+    pub(crate) fn is_about_reserved_fields(&self) -> bool {
+        let mut messages = self.violations.iter().map(|violation| &violation.message).chain([&self.message]);
+        messages.any(|message| message.contains("reserved field"))
+    }
+
     /// Parses the error of a register call.
     pub(crate) fn of_register(message: &str) -> Rejection {
         let message = bounded(message);

@@ -10,6 +10,7 @@ use std::rc::Rc;
 use serde_json::Value;
 
 use self::api::{ApiServer, Forbidden, ResourceKind};
+use crate::repository::resources::kind::Kind;
 use super::formats::document::Document;
 use super::formats::validate::is_object_name;
 use super::resources::catalog::Catalog;
@@ -39,7 +40,7 @@ pub struct Cluster {
     pub notes: Vec<String>,
 }
 
-type Identity = (String, ObjectKey);
+type Identity = (Kind, ObjectKey);
 
 fn identity_of(resource: &Resource) -> Identity {
     (resource.kind.clone(), resource.key.clone())
@@ -74,7 +75,7 @@ impl ClusterReader {
             }
         }
         if let Some(unknown) =
-            all.iter().find(|resource| resource.kind == "SchemaConsumer" && resource.consumer().is_none())
+            all.iter().find(|resource| resource.kind == Kind::SchemaConsumer && resource.consumer().is_none())
         {
             return Err(CommandError::Cluster(format!(
                 "cannot decode {}; use the release of schema-registrar that the cluster runs",
@@ -152,7 +153,7 @@ impl Cluster {
     /// it does not fail another team's check.
     async fn add_config_maps(&mut self, input: &[Rc<Resource>], server: &ApiServer) -> Result<(), CommandError> {
         let given: HashSet<_> =
-            input.iter().filter(|resource| resource.kind == "ConfigMap").map(|config_map| &config_map.key).collect();
+            input.iter().filter(|resource| resource.kind == Kind::ConfigMap).map(|config_map| &config_map.key).collect();
         let replaced: HashSet<_> = input.iter().map(|resource| identity_of(resource)).collect();
         let mut needed = BTreeMap::<_, bool>::new();
         for user in input.iter().chain(&self.resources) {
@@ -199,7 +200,7 @@ impl Cluster {
             }
             // An apply keeps the labels that others have set.
             if let Some(labels) =
-                live.filter(|_| resource.kind == "Namespace").and_then(|value| value["metadata"]["labels"].as_object())
+                live.filter(|_| resource.kind == Kind::Namespace).and_then(|value| value["metadata"]["labels"].as_object())
             {
                 let own = value["metadata"]["labels"].as_object().cloned().unwrap_or_default();
                 value["metadata"]["labels"] = labels.clone().into_iter().chain(own).collect();
@@ -215,11 +216,13 @@ impl Cluster {
     fn related_resources(&self, input: &[Rc<Resource>], also: Option<&str>) -> Vec<Rc<Resource>> {
         let catalog = Catalog::new(input.iter().chain(&self.resources).cloned().collect());
         let of_subject = |subject: &str| {
-            KINDS_WITH_SUBJECT.map(|(kind, _)| catalog.of_subject(kind, subject).cloned().collect::<Vec<_>>()).concat()
+            KINDS_WITH_SUBJECT
+                .map(|(kind, _)| catalog.of_subject(Kind::named(kind), subject).cloned().collect::<Vec<_>>())
+                .concat()
         };
         let mut wanted: Vec<_> = also.map(of_subject).unwrap_or_default();
         for own in input {
-            wanted.extend(catalog.resources_named(&own.kind, own.key.clone()).cloned());
+            wanted.extend(catalog.resources_named(own.kind.clone(), own.key.clone()).cloned());
             let mut all =
                 catalog.subject_of(own).and_then(Result::ok).map(|subject| of_subject(&subject)).unwrap_or_default();
             all.retain(|other| own.is_outside_project() || catalog.reach_same_registry(own, other) != Some(false));
@@ -230,9 +233,9 @@ impl Cluster {
         let wanted: Vec<_> = wanted.iter().flat_map(|resource| catalog.dependency_closure(resource)).collect();
         let names: HashSet<_> = wanted.iter().map(|resource| identity_of(resource)).collect();
         let registries: HashSet<_> = wanted.iter().filter_map(|resource| resource.registry_key()).collect();
-        let is_related = |resource: &&Rc<Resource>| match &*resource.kind {
-            "Namespace" | "ClusterSchemaRegistry" => true,
-            "SchemaRegistry" => registries.contains(&resource.key) || names.contains(&identity_of(resource)),
+        let is_related = |resource: &&Rc<Resource>| match resource.kind {
+            Kind::Namespace | Kind::ClusterSchemaRegistry => true,
+            Kind::SchemaRegistry => registries.contains(&resource.key) || names.contains(&identity_of(resource)),
             _ => names.contains(&identity_of(resource)),
         };
         self.resources.iter().filter(is_related).cloned().collect()
@@ -256,7 +259,7 @@ impl Cluster {
         };
         others.retain(|old| {
             let subject = catalog.subject_of(old).and_then(Result::ok).filter(|_| old.consumer().is_none());
-            subject.is_none_or(|subject| !catalog.of_subject(&old.kind, &subject).any(|new| takes_over(new, old)))
+            subject.is_none_or(|subject| !catalog.of_subject(old.kind.clone(), &subject).any(|new| takes_over(new, old)))
         });
         resources.extend(others);
     }
@@ -270,14 +273,14 @@ impl Cluster {
             .map(|resource| identity_of(resource))
             .collect();
         let is_continued = |old: &Resource| {
-            let subject = catalog.subject_of(old).and_then(Result::ok).filter(|_| old.kind == "Schema");
+            let subject = catalog.subject_of(old).and_then(Result::ok).filter(|_| old.kind == Kind::Schema);
             let is_new = |new: &Rc<Resource>| {
                 new.is_reported()
                     && !catalog.is_consumers_schema_file(new)
                     && (new.is_outside_project() || catalog.reach_same_registry(new, old) != Some(false))
             };
             names.contains(&identity_of(old))
-                || subject.is_some_and(|subject| catalog.of_subject("Schema", &subject).any(is_new))
+                || subject.is_some_and(|subject| catalog.of_subject(Kind::Schema, &subject).any(is_new))
         };
         let convert = |old: &Rc<Resource>| match is_continued(old) {
             true => Resource::new(old.document.clone(), ResourceSource::new(Path::new(CLUSTER_PATH), Role::Manifest)),

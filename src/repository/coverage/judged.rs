@@ -6,6 +6,7 @@ use std::rc::Rc;
 
 use serde_json::Value;
 
+use crate::repository::resources::kind::Kind;
 use crate::repository::formats::outline::without_whitespace;
 use crate::repository::resources::resource::Resource;
 use crate::repository::tree::changes::Changes;
@@ -24,7 +25,7 @@ impl JudgedTexts {
     /// Adds the resources of one environment (a rendered kustomization, chart or directory), or those outside all of
     /// them.
     pub fn add_unit(&mut self, resources: &[Rc<Resource>], changes: &Changes) {
-        let config_maps = resources.iter().filter(|resource| resource.kind == "ConfigMap");
+        let config_maps = resources.iter().filter(|resource| resource.kind == Kind::ConfigMap);
         let config_maps: HashMap<_, _> = config_maps.map(|config_map| (&config_map.key, config_map)).collect();
         let mut counts: HashMap<&Path, usize> = HashMap::new();
         // Resources that were only loaded as context for others got no verdict.

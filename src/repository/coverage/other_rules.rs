@@ -9,6 +9,7 @@ use std::collections::{HashMap, HashSet};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
+use crate::repository::resources::kind::Kind;
 use super::levels::{UnreadCause, UnreadLevel};
 use crate::api::Level;
 use crate::reconcile::bindings::entries::MatchedEntry;
@@ -233,7 +234,7 @@ impl OtherRules {
             let (Some(level), Some(Ok(subject))) = (other.level(), catalog.subject_of(other)) else { continue };
             let is_in_input = head.schemas_of_subject(&subject).next().is_some()
                 || catalog
-                    .of_subject("SubjectConfig", &subject)
+                    .of_subject(Kind::SubjectConfig, &subject)
                     .any(|config| input.iter().any(|own| own.id == config.id && own.is_reported()));
             let is_for_other_registry = !registries.is_empty()
                 && registries.iter().all(|registry| catalog.is_reached_by(other, registry) == Some(false));
@@ -267,7 +268,7 @@ impl OtherRules {
 /// What the Schemas and SubjectConfigs of a catalog declare for the subjects that the entries of `registry` may match.
 pub fn declarations_for(registry: &Resource, catalog: &Catalog) -> HashMap<String, Declaration> {
     let mut declared = HashMap::new();
-    for resource in catalog.of_kind("Schema").chain(catalog.of_kind("SubjectConfig")) {
+    for resource in catalog.of_kind(Kind::Schema).chain(catalog.of_kind(Kind::SubjectConfig)) {
         let Some(Ok(name)) = catalog.subject_of(resource) else { continue };
         let Ok(subject) = Subject::parse(&name) else { continue };
         let level = if resource.source.has_unknown_level { Some(Level::FullTransitive) } else { resource.level() };
@@ -314,7 +315,7 @@ fn unreadable_files(inventory: &Inventory, tree: &dyn Tree) -> Vec<UnreadableFil
         all.push(UnreadableFile { error: error.clone(), text });
     }
     for resource in
-        inventory.resources.iter().filter(|resource| resource.document.is_ours() && resource.kind != "Schema")
+        inventory.resources.iter().filter(|resource| resource.document.is_ours() && resource.kind != Kind::Schema)
     {
         if let TypedResource::Invalid(why) = &resource.object {
             let error = format!("{}: {why}", resource.document.file_name());

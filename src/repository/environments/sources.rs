@@ -9,6 +9,7 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
+use crate::repository::resources::kind::Kind;
 use super::unknown_values::{IRRELEVANT_TO_WRITES, first_used};
 use crate::repository::formats::document::Document;
 use crate::repository::formats::outline::{OriginalText, SchemaFile, without_whitespace};
@@ -80,7 +81,7 @@ impl<'a> SourceTracer<'a> {
         // The path stays empty until `locate_in_sources` finds it.
         let rendered =
             output.documents.iter().filter_map(|document| Resource::of_manifest(document.clone(), Path::new("")));
-        let (config_maps, others): (Vec<_>, Vec<_>) = rendered.partition(|resource| resource.kind == "ConfigMap");
+        let (config_maps, others): (Vec<_>, Vec<_>) = rendered.partition(|resource| resource.kind == Kind::ConfigMap);
         let by_key: HashMap<_, _> = config_maps.iter().map(|config_map| (&config_map.key, config_map)).collect();
 
         let mut used: BTreeSet<_> =

@@ -5,6 +5,7 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
+use crate::repository::resources::kind::Kind;
 use crate::reconcile::ObjectKey;
 use crate::repository::error::CommandError;
 use crate::repository::formats::outline::SchemaFile;
@@ -63,7 +64,7 @@ pub fn attach_files<'a>(
 ) -> (HashSet<PathBuf>, Vec<CommandError>) {
     let config_maps: HashSet<_> = resources
         .iter()
-        .filter(|resource| resource.kind == "ConfigMap")
+        .filter(|resource| resource.kind == Kind::ConfigMap)
         .map(|config_map| config_map.key.clone())
         .collect();
 

@@ -5,6 +5,7 @@
 
 use std::rc::Rc;
 
+use crate::repository::resources::kind::Kind;
 use super::revision::{PlacedSchema, Revision};
 use crate::api::{ConfigDeletionPolicy, Level, Mode, SubjectConfigSpec};
 use crate::reconcile::bindings::entries::{MatchedEntry, is_in_context};
@@ -20,8 +21,8 @@ use crate::schema::Subject;
 /// they are assumed to, unless several Schemas have that subject.
 pub fn config_resources(placed: &PlacedSchema) -> impl Iterator<Item = &Rc<Resource>> {
     let PlacedSchema { catalog, resource, subject, .. } = placed;
-    let is_only_schema = catalog.of_subject("Schema", subject).count() == 1;
-    let all = catalog.of_subject("SubjectConfig", subject);
+    let is_only_schema = catalog.of_subject(Kind::Schema, subject).count() == 1;
+    let all = catalog.of_subject(Kind::SubjectConfig, subject);
     all.filter(move |config| catalog.share_settings(resource, config).unwrap_or(is_only_schema))
 }
 
@@ -99,7 +100,7 @@ pub fn declared_in(revision: &Revision, subject: Option<&str>) -> Option<Level> 
         let of_projects = || inventory.projects.all().iter().find_map(|project| project.global_compatibility);
         return registries.find_map(|registry| registry.spec.global.as_ref()?.compatibility).or_else(of_projects);
     };
-    let mut configs = revision.sets.iter().flat_map(|set| set.catalog.of_subject("SubjectConfig", subject));
+    let mut configs = revision.sets.iter().flat_map(|set| set.catalog.of_subject(Kind::SubjectConfig, subject));
     let with_schema = revision.schemas_of_subject(subject).find_map(declared_level);
     let of_entries = || registries.find_map(|registry| MatchedEntry::find(registry, subject)).map(|entry| entry.level);
     with_schema.or_else(|| configs.find_map(|config| config.level())).or_else(of_entries)
@@ -163,7 +164,7 @@ fn level_after_reset(placed: &PlacedSchema, old: &PlacedSchema, level_flag: Opti
 /// An invalid SubjectConfig has no subject, so it is found by the name that it had.
 fn has_config_become_invalid(placed: &PlacedSchema, predecessor: &PlacedSchema) -> bool {
     config_resources(predecessor)
-        .flat_map(|old| placed.catalog.resources_named(&old.kind, old.key.clone()))
+        .flat_map(|old| placed.catalog.resources_named(old.kind.clone(), old.key.clone()))
         .any(|new| new.config().is_none())
 }
 

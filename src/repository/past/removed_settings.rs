@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
+use crate::repository::resources::kind::Kind;
 use super::levels::{RETAINED_REMEDY, assumed_global, declared_in};
 use super::revision::Revision;
 use crate::api::{
@@ -182,7 +183,7 @@ fn declarations(revision: &Revision) -> Declarations {
         let resource = Resource::placeholder_registry(&key, project);
         all.entry(None).or_default().push(Declaration { resource, level: Some(level), mode: None });
     }
-    all.values_mut().for_each(|of_scope| of_scope.sort_by_key(|declaration| declaration.resource.kind == "Schema"));
+    all.values_mut().for_each(|of_scope| of_scope.sort_by_key(|declaration| declaration.resource.kind == Kind::Schema));
     all
 }
 
@@ -291,7 +292,7 @@ fn may_still_declare(head: &Revision, old: &Resource, subject: Option<&str>) -> 
     // An invalid resource has no subject.
     let may_concern = |invalid: &Resource| match subject {
         Some(subject) => invalid.key == old.key || has_word(&invalid.document.value.to_string(), subject),
-        None => invalid.kind.ends_with("SchemaRegistry"),
+        None => invalid.kind.is_registry(),
     };
     let mut invalid =
         inventory.resources.iter().filter(|resource| matches!(resource.object, TypedResource::Invalid(_)));
@@ -326,7 +327,7 @@ fn removed_from_scope(
         (Some(_), Some(_)) => Removal::Edit,
         (Some(_), None) => Removal::Deletion,
     };
-    let of_schema = now.iter().find(|new| new.resource.kind == "Schema" && with_level.is_some());
+    let of_schema = now.iter().find(|new| new.resource.kind == Kind::Schema && with_level.is_some());
     let resource =
         of_schema.or(edited).or(now.first()).filter(|new| new.resource.is_reported()).map_or(old, |new| &new.resource);
     let scope = subject.map_or(RemovedFrom::Global, |subject| RemovedFrom::Subject(subject.to_owned()));

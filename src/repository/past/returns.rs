@@ -7,6 +7,7 @@ use std::collections::{HashMap, HashSet};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
+use crate::repository::resources::kind::Kind;
 use super::revision::PlacedSchema;
 use crate::api::SchemaType;
 use crate::compat::advice::AddedNumbers;
@@ -306,7 +307,7 @@ fn schema_files(revisions: &[&PlacedSchema]) -> Option<Vec<PathBuf>> {
             return None;
         }
         for resource in
-            placed.catalog.dependency_closure(&placed.resource).iter().filter(|input| input.kind == "Schema")
+            placed.catalog.dependency_closure(&placed.resource).iter().filter(|input| input.kind == Kind::Schema)
         {
             let source = &resource.source;
             let project = source.plain.as_ref().and(source.project.as_ref())?;

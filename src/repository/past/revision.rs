@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use std::sync::Arc;
 
+use crate::repository::resources::kind::Kind;
 use crate::api::{Follow, Level, Override, SchemaPolicy, SchemaSpec};
 use crate::reconcile::schema::contract::has_same_entries;
 use crate::reconcile::schema::references::pinned_version;
@@ -137,7 +138,7 @@ impl Revision {
         let mut schemas = Vec::new();
         let mut by_subject: HashMap<_, Vec<_>> = HashMap::new();
         for DeploymentSet { catalog, own } in &sets {
-            for resource in own.iter().filter(|resource| resource.kind == "Schema" && resource.is_reported()) {
+            for resource in own.iter().filter(|resource| resource.kind == Kind::Schema && resource.is_reported()) {
                 let subject = subject_or_fallback(resource, catalog);
                 let project_level = project_level(resource, &subject, &main_set.catalog, &inventory);
                 let project = inventory.project_of(resource);
@@ -200,7 +201,7 @@ fn subject_or_fallback(resource: &Resource, catalog: &Catalog) -> String {
 fn project_level(resource: &Resource, subject: &str, catalog: &Catalog, inventory: &Inventory) -> Option<Level> {
     // If a manifest declares the same subject as a plain file, the manifest's level applies to the file too.
     if resource.is_outside_project()
-        && let Some(level) = catalog.of_subject("Schema", subject).find_map(|other| other.schema()?.spec.compatibility)
+        && let Some(level) = catalog.of_subject(Kind::Schema, subject).find_map(|other| other.schema()?.spec.compatibility)
     {
         return Some(level);
     }
@@ -227,7 +228,7 @@ pub fn select_registry(resources: &mut Vec<Rc<Resource>>, name: &str) {
             return true;
         }
         let subject = consumed_subject(resource, &catalog).unwrap_or_default();
-        let mut schemas = catalog.of_subject("Schema", &subject);
+        let mut schemas = catalog.of_subject(Kind::Schema, &subject);
         schemas.any(|schema| is_selected(schema) && catalog.reach_same_registry(resource, schema) == Some(true))
     });
 }

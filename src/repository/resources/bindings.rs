@@ -4,6 +4,7 @@
 
 use std::rc::Rc;
 
+use super::kind::Kind;
 use super::catalog::Catalog;
 use super::resource::Resource;
 use crate::matching::{Labels, NAME_LABEL, Namespace};
@@ -98,7 +99,7 @@ impl Catalog {
     pub fn floors_of(&self, user: &Resource, subject: &Subject) -> Option<Floors> {
         let namespace = self.namespace_of(user);
         let mut floors = self.bindings_of(user)?.floors(Some(&namespace), request_of(user, subject))?;
-        for schema in self.of_subject("Schema", subject.as_str()) {
+        for schema in self.of_subject(Kind::Schema, subject.as_str()) {
             // A namespace that the files do not show may be the same one.
             let is_elsewhere =
                 namespace.name.as_ref().zip(self.namespace_of(schema).name).is_some_and(|(own, other)| *own != other);
@@ -140,7 +141,7 @@ impl Catalog {
     /// None if the Namespace is not in the catalog, or if its labels are invalid.
     fn namespace_labels(&self, name: &str) -> Option<Labels> {
         let key = ObjectKey { namespace: String::new(), name: name.to_owned() };
-        let namespace = self.resources_named("Namespace", key).next()?;
+        let namespace = self.resources_named(Kind::Namespace, key).next()?;
         let declared: Option<Labels> =
             serde_json::from_value(namespace.document.value["metadata"]["labels"].clone()).ok()?;
         let mut labels = declared.unwrap_or_default();

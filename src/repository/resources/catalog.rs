@@ -7,6 +7,7 @@ use std::collections::{HashMap, HashSet};
 use std::rc::Rc;
 use std::sync::Arc;
 
+use super::kind::Kind;
 use super::parsed;
 use super::resource::{Resource, Role, TypedResource};
 use crate::api::{Schema, SchemaReference, SchemaRegistry, SchemaType};
@@ -41,8 +42,8 @@ pub struct Catalog {
     /// The registry resources whose rules or global settings may also apply to the users of other ones.
     pub binding_registries: Vec<Rc<Resource>>,
     /// Indexes into `resources`, by kind and key. The next two maps hold such indexes too.
-    by_name: HashMap<(String, ObjectKey), Vec<usize>>,
-    by_kind: HashMap<String, Vec<usize>>,
+    by_name: HashMap<(Kind, ObjectKey), Vec<usize>>,
+    by_kind: HashMap<Kind, Vec<usize>>,
     by_subject: HashMap<String, Vec<usize>>,
 }
 
@@ -63,16 +64,16 @@ impl Catalog {
         catalog
     }
 
-    pub fn resources_named(&self, kind: &str, key: ObjectKey) -> impl Iterator<Item = &Rc<Resource>> {
-        self.by_name.get(&(kind.to_owned(), key)).into_iter().flatten().map(|at| &self.resources[*at])
+    pub fn resources_named(&self, kind: Kind, key: ObjectKey) -> impl Iterator<Item = &Rc<Resource>> {
+        self.by_name.get(&(kind, key)).into_iter().flatten().map(|at| &self.resources[*at])
     }
 
-    pub fn of_kind(&self, kind: &str) -> impl Iterator<Item = &Rc<Resource>> + use<'_> {
-        self.by_kind.get(kind).into_iter().flatten().map(|at| &self.resources[*at])
+    pub fn of_kind(&self, kind: Kind) -> impl Iterator<Item = &Rc<Resource>> + use<'_> {
+        self.by_kind.get(&kind).into_iter().flatten().map(|at| &self.resources[*at])
     }
 
     /// The resources of a kind for a subject, in any registry.
-    pub fn of_subject<'a>(&'a self, kind: &'a str, subject: &str) -> impl Iterator<Item = &'a Rc<Resource>> + use<'a> {
+    pub fn of_subject(&self, kind: Kind, subject: &str) -> impl Iterator<Item = &Rc<Resource>> + use<'_> {
         self.by_subject
             .get(subject)
             .into_iter()
@@ -84,7 +85,7 @@ impl Catalog {
     /// The registry resources with the name that a resource refers to. Several environments may each have one.
     pub fn registries_of(&self, user: &Resource) -> impl Iterator<Item = &Rc<Resource>> + use<'_> {
         user.registry_key().into_iter().flat_map(|key| {
-            self.resources_named(if key.is_cluster_scoped() { "ClusterSchemaRegistry" } else { "SchemaRegistry" }, key)
+            self.resources_named(Kind::of_registry(&key), key)
         })
     }
 
@@ -118,7 +119,7 @@ impl Catalog {
         let schema_from = resource.text_and_references().and_then(|body| body.spec.schema_from.as_ref());
         let Some(schema_from) = schema_from else { return (resource, "/spec/schema".into()) };
         let source = &schema_from.config_map_key_ref;
-        match self.resources_named("ConfigMap", resource.key.sibling(&source.name)).next() {
+        match self.resources_named(Kind::ConfigMap, resource.key.sibling(&source.name)).next() {
             Some(config_map) => (config_map, format!("/data/{}", source.key)),
             None => (resource, "/spec/schemaFrom".into()),
         }
@@ -215,7 +216,7 @@ impl Catalog {
             let config_maps = spec
                 .schema_from
                 .iter()
-                .flat_map(|from| self.resources_named("ConfigMap", next.key.sibling(&from.config_map_key_ref.name)));
+                .flat_map(|from| self.resources_named(Kind::ConfigMap, next.key.sibling(&from.config_map_key_ref.name)));
             let registries = self.registries_of(&next);
             all.extend(targets.chain(config_maps).chain(registries).filter(|input| seen.insert(input.id)).cloned());
         }
@@ -241,7 +242,7 @@ impl Catalog {
         let users = snapshot
             .references
             .iter()
-            .flat_map(|named| self.of_subject("Schema", &named.stored.subject))
+            .flat_map(|named| self.of_subject(Kind::Schema, &named.stored.subject))
             .chain([&snapshot.resource]);
         let all = users.filter_map(|user| user.text_and_references()).flat_map(|body| &body.spec.references);
         all.filter(|reference| {
@@ -266,12 +267,12 @@ impl Catalog {
         let may_share_registry = |target: &&Rc<Resource>| self.share_settings(from, target) != Some(false);
         let Some(target) = &reference.schema_ref else {
             let Some(subject) = self.referenced_subject(from, reference) else { return Ok(None) };
-            return Ok(self.of_subject("Schema", &subject).find(may_share_registry));
+            return Ok(self.of_subject(Kind::Schema, &subject).find(may_share_registry));
         };
 
         let reference = reference.name.clone();
         let schema = target.name.clone();
-        match self.resources_named("Schema", from.key.sibling(&schema)).next() {
+        match self.resources_named(Kind::Schema, from.key.sibling(&schema)).next() {
             Some(found) if may_share_registry(&found) => Ok(Some(found)),
             Some(_) => Err(InputError::OtherRegistry { reference, schema }),
             None => Err(InputError::SchemaNotFound { reference, schema }),

@@ -5,6 +5,7 @@
 
 use std::rc::Rc;
 
+use super::kind::Kind;
 use super::catalog::{Catalog, Snapshot};
 use super::deployed::{blocks_in_cluster, is_active, is_from_cluster, reports_reason};
 use super::resource::{Resource, Role};
@@ -31,7 +32,7 @@ impl Catalog {
         producer: &'a Resource,
         subject: &'a str,
     ) -> impl Iterator<Item = &'a Rc<Resource>> {
-        self.of_subject("SchemaConsumer", subject)
+        self.of_subject(Kind::SchemaConsumer, subject)
             .filter(move |consumer| self.is_consumer_of(consumer, producer, subject))
     }
 
@@ -49,7 +50,7 @@ impl Catalog {
         }
 
         // The registries cannot be compared, so the consumer counts unless it is known to read another Schema.
-        let reads_another_schema = self.of_subject("Schema", subject).any(|schema| {
+        let reads_another_schema = self.of_subject(Kind::Schema, subject).any(|schema| {
             self.reach_same_registry(consumer, schema) == Some(true)
                 && self.reach_same_registry(producer, schema) != Some(true)
         });
@@ -63,7 +64,7 @@ impl Catalog {
             return false;
         }
         let Some(Ok(file_form)) = self.reader_form(file) else { return false };
-        self.of_subject("SchemaConsumer", file.document.text("/spec/subject"))
+        self.of_subject(Kind::SchemaConsumer, file.document.text("/spec/subject"))
             .filter(|consumer| consumer.is_reported())
             .any(|consumer| matches!(self.reader_form(consumer), Some(Ok(form)) if form == file_form))
     }
@@ -121,7 +122,7 @@ impl Catalog {
         // With `follow: OnOwnChange`, a reference stays at its version until the consumer's own text changes. So an
         // unchanged consumer whose references are all of that kind (or that has none) is resolved in `earlier`.
         let old = earlier.and_then(|earlier| {
-            Some((earlier, earlier.resources_named("SchemaConsumer", resource.key.clone()).next()?))
+            Some((earlier, earlier.resources_named(Kind::SchemaConsumer, resource.key.clone()).next()?))
         });
         let old_with_same_text = old.filter(|(earlier, old)| self.reader_form(resource) == earlier.reader_form(old));
         let references_stay = spec.references.iter().all(|reference| reference.follow == Follow::OnOwnChange);
@@ -174,7 +175,7 @@ impl Catalog {
         let applied = |schema: &Rc<Resource>| Some(schema.schema()?.status.as_ref()?.last_applied.as_ref()?.version);
         let mut used = consumer.consumer()?.status.as_ref()?.references.iter();
         used.find(|used| {
-            self.of_subject("Schema", &used.subject).filter_map(applied).any(|version| version != used.version)
+            self.of_subject(Kind::Schema, &used.subject).filter_map(applied).any(|version| version != used.version)
         })
         .map(|used| used.name.clone())
     }

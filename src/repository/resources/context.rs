@@ -10,6 +10,7 @@ use std::collections::HashSet;
 use std::path::PathBuf;
 use std::rc::Rc;
 
+use super::kind::Kind;
 use super::catalog::Catalog;
 use super::place::{EnvironmentMatch, Place, ResourceSite, belonging};
 use super::resource::{Resource, ResourceSource, Role};
@@ -56,7 +57,7 @@ impl Group {
     }
 
     /// The group's own resources for a subject, without schema files that no registrar.yaml includes.
-    fn of_subject<'a>(&'a self, kind: &'a str, subject: &str) -> impl Iterator<Item = OutsideResource<'a>> + use<'a> {
+    fn of_subject<'a>(&'a self, kind: Kind, subject: &str) -> impl Iterator<Item = OutsideResource<'a>> + use<'a> {
         let all = self
             .catalog
             .of_subject(kind, subject)
@@ -79,7 +80,7 @@ pub fn related_resources(input: &Group, neighbours: &[&Group]) -> Vec<Rc<Resourc
     }
     let search = RelatedResourceSearch { input, neighbours };
     let mut needed = Vec::new();
-    for schema in input.catalog.of_kind("Schema") {
+    for schema in input.catalog.of_kind(Kind::Schema) {
         needed.extend(search.settings_and_consumers_of(schema));
     }
     for user in &input.catalog.resources {
@@ -98,7 +99,7 @@ fn copy_with_dependencies(needed: &[NeededResource<'_>], input: &Group) -> Vec<R
         let resource = as_context(foreign.resource, user, *may_not_apply);
         let is_new_name = names.insert((resource.kind.clone(), resource.key.clone()));
         // Environments may have several variants of one consumer or one setting, and each of them counts.
-        let keeps_variants = user.kind == "Schema" && resource.kind != "Schema" && resource.kind != "ConfigMap";
+        let keeps_variants = user.kind == Kind::Schema && resource.kind != Kind::Schema && resource.kind != Kind::ConfigMap;
         let is_new = if keeps_variants {
             let spec = resource.document.value["spec"].to_string();
             variants.insert((resource.kind.clone(), resource.key.clone(), spec, *may_not_apply))
@@ -184,13 +185,13 @@ impl<'a> RelatedResourceSearch<'a> {
         let mut subjects = HashSet::new();
         let mut needed = Vec::new();
         for group in &self.neighbours {
-            for resource in group.catalog.of_kind("SubjectConfig") {
+            for resource in group.catalog.of_kind(Kind::SubjectConfig) {
                 let Some(Ok(subject)) = self.input.catalog.subject_of(resource) else { continue };
                 let Some(entry) = MatchedEntry::find(registry, &subject) else { continue };
                 // Another environment may have another registry, so its SubjectConfig only prevents a looser level.
                 let applies = entry.may_loosen || group.place.is_none();
                 // A Schema's SubjectConfigs are found with that Schema.
-                let is_covered = self.input.catalog.of_subject("Schema", &subject).next().is_some()
+                let is_covered = self.input.catalog.of_subject(Kind::Schema, &subject).next().is_some()
                     || input_already_has(resource, &self.input.catalog, &group.catalog);
                 if applies && !is_covered && subjects.insert(subject) {
                     needed.push(NeededResource {
@@ -212,7 +213,7 @@ impl<'a> RelatedResourceSearch<'a> {
     ) -> Option<OutsideResource<'a>> {
         resource.registry()?;
         let key = ObjectKey { namespace: String::new(), name: schema.document.text("/metadata/namespace").to_owned() };
-        let namespace = group.catalog.resources_named("Namespace", key).next()?;
+        let namespace = group.catalog.resources_named(Kind::Namespace, key).next()?;
         if input_already_has(namespace, &self.input.catalog, &group.catalog) {
             return None;
         }
@@ -231,7 +232,9 @@ impl<'a> RelatedResourceSearch<'a> {
         let mut candidates = Vec::new();
         for group in &self.neighbours {
             candidates.extend(
-                ["SubjectConfig", "SchemaConsumer"].into_iter().flat_map(|kind| group.of_subject(kind, subject)),
+                [Kind::SubjectConfig, Kind::SchemaConsumer]
+                    .into_iter()
+                    .flat_map(|kind| group.of_subject(kind, subject)),
             );
             candidates.extend(self.registry_in(group, schema));
         }
@@ -250,7 +253,7 @@ impl<'a> RelatedResourceSearch<'a> {
 
     /// The Schemas elsewhere with the same subject. A plain file and the manifest that is generated from it are one copy.
     fn other_copies(&self, schema: &Resource, subject: &str) -> Vec<OutsideResource<'a>> {
-        let all = self.neighbours.iter().flat_map(|group| group.of_subject("Schema", subject));
+        let all = self.neighbours.iter().flat_map(|group| group.of_subject(Kind::Schema, subject));
         all.filter(|copy| !are_source_and_output(&schema.source, &copy.resource.source)).collect()
     }
 
@@ -260,7 +263,7 @@ impl<'a> RelatedResourceSearch<'a> {
             return None;
         }
         let key = user.registry_key()?;
-        let kind = if key.is_cluster_scoped() { "ClusterSchemaRegistry" } else { "SchemaRegistry" };
+        let kind = Kind::of_registry(&key);
         // Outside environments, manifests may have one registry resource for each stage, and the user picks one by
         // passing its path. So none is added, unless it is the only ClusterSchemaRegistry of that name.
         let is_only_shared_one = key.is_cluster_scoped() && group.catalog.registries_of(user).count() == 1;
@@ -275,25 +278,25 @@ impl<'a> RelatedResourceSearch<'a> {
         let mut names = Vec::new();
         if let Some(body) = user.text_and_references() {
             for target in body.spec.references.iter().filter_map(|reference| reference.schema_ref.as_ref()) {
-                names.push(("Schema", user.key.sibling(&target.name)));
+                names.push((Kind::Schema, user.key.sibling(&target.name)));
             }
             if let Some(source) = &body.spec.schema_from {
-                names.push(("ConfigMap", user.key.sibling(&source.config_map_key_ref.name)));
+                names.push((Kind::ConfigMap, user.key.sibling(&source.config_map_key_ref.name)));
             }
         }
         // Another environment's Schema of that name may have another subject, but the input's own one is meant.
         names.retain(|(kind, key)| {
-            *kind != "Schema" || self.input.catalog.resources_named(kind, key.clone()).next().is_none()
+            *kind != Kind::Schema || self.input.catalog.resources_named(Kind::Schema, key.clone()).next().is_none()
         });
         let read_subject =
             if user.consumer().is_some() { self.input.catalog.subject_of(user).and_then(Result::ok) } else { None };
 
         let mut found = Vec::new();
         for group in &self.neighbours {
-            let named = names.iter().filter_map(|(kind, key)| find_by_name(&group.catalog, kind, key.clone()));
+            let named = names.iter().filter_map(|(kind, key)| find_by_name(&group.catalog, kind.clone(), key.clone()));
             found.extend(named.map(|resource| OutsideResource { resource, group }));
-            found.extend(read_subject.iter().flat_map(|subject| group.of_subject("Schema", subject)));
-            if user.kind != "Schema" {
+            found.extend(read_subject.iter().flat_map(|subject| group.of_subject(Kind::Schema, subject)));
+            if user.kind != Kind::Schema {
                 found.extend(self.registry_in(group, user));
             }
         }
@@ -319,11 +322,11 @@ fn is_deployed_with(candidate: &OutsideResource<'_>, copy: &OutsideResource<'_>)
 }
 
 /// The resource with this name. One that names no namespace may be in any.
-fn find_by_name<'a>(catalog: &'a Catalog, kind: &str, key: ObjectKey) -> Option<&'a Rc<Resource>> {
+fn find_by_name(catalog: &Catalog, kind: Kind, key: ObjectKey) -> Option<&Rc<Resource>> {
     // The catalog files a resource without a namespace under `default`.
     let default_key = ObjectKey { namespace: "default".to_owned(), name: key.name.clone() };
     let mut without_namespace = catalog
-        .resources_named(kind, default_key)
+        .resources_named(kind.clone(), default_key)
         .filter(|resource| resource.document.text("/metadata/namespace").is_empty() && !resource.is_outside_project());
     catalog
         .resources_named(kind, key)
@@ -333,7 +336,7 @@ fn find_by_name<'a>(catalog: &'a Catalog, kind: &str, key: ObjectKey) -> Option<
 
 /// Whether the input has a resource of this name, or one that owns its subject.
 fn input_already_has(resource: &Resource, ours: &Catalog, theirs: &Catalog) -> bool {
-    if ours.resources_named(&resource.kind, resource.key.clone()).next().is_some() {
+    if ours.resources_named(resource.kind.clone(), resource.key.clone()).next().is_some() {
         return true;
     }
     // A consumer does not own its subject.
@@ -341,7 +344,7 @@ fn input_already_has(resource: &Resource, ours: &Catalog, theirs: &Catalog) -> b
         return false;
     }
     let Some(Ok(subject)) = theirs.subject_of(resource) else { return false };
-    ours.of_subject(&resource.kind, &subject).next().is_some()
+    ours.of_subject(resource.kind.clone(), &subject).next().is_some()
 }
 
 /// Copies a resource so that it affects the check without being checked itself. One without a namespace gets that of

@@ -6,6 +6,7 @@ pub mod consumers;
 pub mod context;
 pub mod deployed;
 pub mod flux;
+pub mod kind;
 pub mod parsed;
 pub mod place;
 pub mod resource;

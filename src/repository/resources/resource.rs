@@ -11,6 +11,7 @@ use serde::Deserialize;
 use serde_json::json;
 
 use super::flux;
+use super::kind::Kind;
 use crate::api::{Level, ManagedKind, RegistryRef, Schema, SchemaConsumer, SchemaRegistry, SubjectConfig};
 use crate::reconcile::bindings::registries::RegistryResource;
 use crate::reconcile::common::object::ObjectKey;
@@ -41,7 +42,7 @@ pub struct Resource {
     /// The manifest as untyped JSON, with its location.
     pub document: Document,
     pub key: ObjectKey,
-    pub kind: String,
+    pub kind: Kind,
     /// The manifest, decoded.
     pub object: TypedResource,
     /// For a registry resource, even an invalid one: its fields that decode, and its address.
@@ -164,12 +165,12 @@ impl ResourceSource {
 }
 
 /// Deserializes a manifest of one of the kinds that [`Resource::of_manifest`] keeps.
-fn decode(kind: &str, document: &Document) -> Result<TypedResource, serde_json::Error> {
+fn decode(kind: &Kind, document: &Document) -> Result<TypedResource, serde_json::Error> {
     let value = &document.value;
     if !document.is_ours() {
         return match kind {
-            "ConfigMap" => Deserialize::deserialize(value).map(TypedResource::ConfigMap),
-            "Kustomization" => Ok(TypedResource::FluxKustomization),
+            Kind::ConfigMap => Deserialize::deserialize(value).map(TypedResource::ConfigMap),
+            Kind::Other(name) if name == "Kustomization" => Ok(TypedResource::FluxKustomization),
             _ => Ok(TypedResource::Namespace),
         };
     }
@@ -178,13 +179,13 @@ fn decode(kind: &str, document: &Document) -> Result<TypedResource, serde_json::
     }
 
     match kind {
-        "Schema" => Deserialize::deserialize(value).map(TypedResource::Schema),
-        "SchemaConsumer" => {
+        Kind::Schema => Deserialize::deserialize(value).map(TypedResource::Schema),
+        Kind::SchemaConsumer => {
             let consumer = Deserialize::deserialize(value)?;
             let reader = Deserialize::deserialize(json!({"metadata": {}, "spec": value["spec"]}))?;
             Ok(TypedResource::Consumer(consumer, reader))
         }
-        "SubjectConfig" => Deserialize::deserialize(value).map(TypedResource::Config),
+        Kind::SubjectConfig => Deserialize::deserialize(value).map(TypedResource::Config),
         _ => Deserialize::deserialize(value).map(TypedResource::Registry),
     }
 }
@@ -209,20 +210,20 @@ impl Resource {
     /// Stands for a registry resource that the files do not have. The command's flags replace its URL.
     pub fn placeholder_registry(key: &ObjectKey, project: &Project) -> Rc<Resource> {
         let mut spec = json!({"urls": ["http://registry"]});
-        let kind = if key.is_cluster_scoped() { "ClusterSchemaRegistry" } else { "SchemaRegistry" };
+        let kind = Kind::of_registry(key);
         if key.is_cluster_scoped() {
             spec["access"] = json!([{"namespaceSelector": {}}]);
         }
         let metadata = json!({"name": key.name, "namespace": Some(&key.namespace).filter(|name| !name.is_empty())});
-        let value = json!({"apiVersion": API_VERSION, "kind": kind, "metadata": metadata, "spec": spec});
+        let value = json!({"apiVersion": API_VERSION, "kind": kind.as_str(), "metadata": metadata, "spec": spec});
         let name = crate::repository::paths::display(&project.file);
         Resource::new(Document::without_file(value, name), ResourceSource::new(&project.file, Role::Manifest))
     }
 
     pub fn new(mut document: Document, source: ResourceSource) -> Rc<Resource> {
-        let kind = document.text("/kind").to_owned();
-        let namespace = match (&*kind, document.text("/metadata/namespace")) {
-            ("ClusterSchemaRegistry" | "Namespace", _) => "",
+        let kind = Kind::named(document.text("/kind"));
+        let namespace = match (&kind, document.text("/metadata/namespace")) {
+            (Kind::ClusterSchemaRegistry | Kind::Namespace, _) => "",
             (_, "") => "default",
             (_, namespace) => namespace,
         };
@@ -232,7 +233,7 @@ impl Resource {
         let object = decode(&kind, &document);
         let registry = match &object {
             Ok(TypedResource::Registry(registry)) => Some((**registry).clone()),
-            Err(_) if kind.ends_with("SchemaRegistry") => decodable_part(&document.value),
+            Err(_) if kind.is_registry() => decodable_part(&document.value),
             _ => None,
         };
         let connection = registry.map(|registry| {
@@ -286,7 +287,7 @@ impl Resource {
     /// The name of the file that `generate` writes for it. No object's name has an underscore, so two never collide.
     pub fn generated_file_name(&self) -> String {
         match (self.consumer(), self.document.text("/metadata/namespace")) {
-            (None, _) if self.kind == "SubjectConfig" => format!("config_{}.yaml", self.key.name),
+            (None, _) if self.kind == Kind::SubjectConfig => format!("config_{}.yaml", self.key.name),
             (None, _) => format!("{}.yaml", self.key.name),
             (Some(_), "") => format!("consumer_{}.yaml", self.key.name),
             (Some(_), namespace) => format!("consumer_{namespace}_{}.yaml", self.key.name),
@@ -301,7 +302,7 @@ impl Resource {
 
     /// Whether it is the SubjectConfig that `compatibilityPolicy` in registrar.yaml stands for.
     pub fn is_derived_config(&self) -> bool {
-        self.kind == "SubjectConfig" && self.source.project.is_some()
+        self.kind == Kind::SubjectConfig && self.source.project.is_some()
     }
 
     /// Whether it is checked and listed in the command's output, as opposed to being loaded only for other resources.

@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, HashSet};
 use std::path::Path;
 use std::rc::Rc;
 
+use super::kind::Kind;
 use super::catalog::Catalog;
 use super::resource::{Resource, Role};
 
@@ -23,7 +24,7 @@ type Groups<'a> = BTreeMap<(Role, &'a Path), Vec<Rc<Resource>>>;
 /// A name or a subject that a resource of some kind uses.
 #[derive(PartialEq, Eq, Hash)]
 struct Claim<'a> {
-    kind: &'a str,
+    kind: &'a Kind,
     identifier: Identifier<'a>,
 }
 
@@ -67,8 +68,12 @@ pub fn split_into_sets(resources: &[Rc<Resource>]) -> Vec<DeploymentSet> {
         // A manifest for the subject of an included file is a conflict. Both must be in one set to detect it.
         let joins_main = match role {
             // Two overlays may each have a copy of a Schema.
-            Role::Manifest => own.iter().all(|claim| claim.kind != "Schema" || !claimed_by_manifests.contains(claim)),
-            Role::Included => own.iter().all(|claim| claim.kind != "Schema" || !claimed_by_projects.contains(claim)),
+            Role::Manifest => {
+                own.iter().all(|claim| *claim.kind != Kind::Schema || !claimed_by_manifests.contains(claim))
+            }
+            Role::Included => {
+                own.iter().all(|claim| *claim.kind != Kind::Schema || !claimed_by_projects.contains(claim))
+            }
             Role::Generated => own.is_disjoint(&claimed_by_projects) && own.is_disjoint(&claimed_by_manifests),
             _ => false,
         };
@@ -111,12 +116,12 @@ fn separate_set(members: Vec<Rc<Resource>>, main: &[Rc<Resource>], groups: &Grou
     let mut all = members.clone();
     let mut taken = claims_of_all(&members);
     for group in referable {
-        all.extend(group.iter().filter(|other| other.kind == "Schema" && !collides(other, &taken)).cloned());
+        all.extend(group.iter().filter(|other| other.kind == Kind::Schema && !collides(other, &taken)).cloned());
         taken.extend(claims_of_all(group));
     }
 
     // The other kinds come from the main set, unless an overlay has its own.
     let claimed_by_overlay = claims_of_all(members.iter().filter(|member| member.source.overlay.is_some()));
-    all.extend(main.iter().filter(|other| other.kind != "Schema" && !collides(other, &claimed_by_overlay)).cloned());
+    all.extend(main.iter().filter(|other| other.kind != Kind::Schema && !collides(other, &claimed_by_overlay)).cloned());
     DeploymentSet { catalog: Catalog::new(all).into(), own: members }
 }

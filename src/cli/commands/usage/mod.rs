@@ -7,6 +7,7 @@ use std::path::PathBuf;
 use std::rc::Rc;
 
 use self::table::{Column, Table};
+use crate::repository::resources::kind::Kind;
 use crate::api::{SchemaConsumer, condition, find_condition};
 use crate::cli::connect::ClusterFlags;
 use crate::cli::connect::RegistryFlags;
@@ -162,7 +163,7 @@ impl UsageArguments {
 fn validate_consumers(resources: &[Rc<Resource>]) -> Result<(), CommandError> {
     let mut validator = Validator::new();
     let may_be_consumer =
-        |resource: &&Rc<Resource>| resource.kind == "SchemaConsumer" || !KINDS.contains(&&*resource.kind);
+        |resource: &&Rc<Resource>| resource.kind == Kind::SchemaConsumer || !KINDS.contains(&resource.kind.as_str());
     let mut consumers = resources.iter().filter(|resource| resource.is_reported()).filter(may_be_consumer);
     consumers.try_for_each(|resource| validator.require_valid(&resource.document))
 }
@@ -176,7 +177,7 @@ fn producer_schema<'a>(
     let mut all: Vec<_> =
         revision.schemas_of_subject(subject).map(|placed| (&*placed.catalog, &placed.resource)).collect();
     all.extend(
-        main.of_subject("Schema", subject)
+        main.of_subject(Kind::Schema, subject)
             .filter(|schema| schema.source.role == Role::Cluster)
             .map(|schema| (main, schema)),
     );
@@ -211,7 +212,7 @@ fn consumers_of_subject<'a>(
 ) -> Vec<&'a Rc<Resource>> {
     match producer {
         Some(producer) => catalog.consumers_of(producer, subject).collect(),
-        None => catalog.of_subject("SchemaConsumer", subject).collect(),
+        None => catalog.of_subject(Kind::SchemaConsumer, subject).collect(),
     }
 }
 

@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use crate::repository::resources::kind::Kind;
 use crate::reconcile::Session;
 use crate::reconcile::consumer::source::ConsumerSchema;
 use crate::reconcile::history::references;
@@ -60,7 +61,7 @@ fn consumer_with_references(catalog: &Catalog, resource: &Rc<Resource>) -> Resul
             catalog
                 .subject_of(
                     catalog
-                        .resources_named("Schema", resource.key.sibling(&reference.schema_ref.as_ref()?.name))
+                        .resources_named(Kind::Schema, resource.key.sibling(&reference.schema_ref.as_ref()?.name))
                         .next()?,
                 )?
                 .ok()

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
 
+use crate::repository::resources::kind::Kind;
 use super::order::{Candidate, HEAD, Role};
 use super::overrides;
 use super::timeline::Timeline;
@@ -167,7 +168,7 @@ impl StepBuilder<'_> {
         let timeline = &self.timelines[index];
         let version = &timeline.texts[text];
         let Some(schema) = earlier_schema(&self.schemas[index], timeline, text) else { return Ok(None) };
-        let consumers = timeline.head.catalog.of_subject("SchemaConsumer", &timeline.head.subject);
+        let consumers = timeline.head.catalog.of_subject(Kind::SchemaConsumer, &timeline.head.subject);
         let mut step = Step {
             id: StepId { timeline: index, text },
             name: match (tags.is_empty(), timeline.has_own_override(text)) {
@@ -298,7 +299,7 @@ pub fn referenced_schema(
     reference: &SchemaReference,
 ) -> Option<PlacedSchema> {
     let subject = &snapshot.references.iter().find(|named| named.name == reference.name)?.stored.subject;
-    let resource = placed.catalog.of_subject("Schema", subject).next()?.clone();
+    let resource = placed.catalog.of_subject(Kind::Schema, subject).next()?.clone();
     Some(PlacedSchema { resource, subject: subject.clone(), ..placed.clone() })
 }
 

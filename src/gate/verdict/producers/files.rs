@@ -2,6 +2,7 @@
 //!
 //! A serializer with `auto.register.schemas=false` looks up its own text.
 
+use crate::repository::resources::kind::Kind;
 use crate::api::{Schema, SchemaType};
 use crate::reconcile::history::references::NamedReference;
 use crate::reconcile::producer::java_strings::has_java_strings;
@@ -27,7 +28,7 @@ pub fn predicted_obstacles(placed: &PlacedSchema, snapshot: &Snapshot, is_on_con
         return Vec::new();
     }
 
-    let schema_of = |subject: &str| placed.catalog.of_subject("Schema", subject).find_map(|resource| resource.schema());
+    let schema_of = |subject: &str| placed.catalog.of_subject(Kind::Schema, subject).find_map(|resource| resource.schema());
     let mut referenced = Vec::new();
     for NamedReference { name, stored } in &snapshot.references {
         let stored = with_references(stored, schema_of(&stored.subject), snapshot);
@@ -85,7 +86,7 @@ pub fn adjust_for_plain_file(placed: &PlacedSchema, obstacles: &mut Vec<LookupPr
         // An explicit list of formats shows that normalization is intended.
         Some(Normalize::Formats(_)) => obstacles.retain(|obstacle| *obstacle != LookupProblem::StoredNormalized),
         Some(Normalize::All(true)) if is_new_on_confluent && plain.body.schema_type == SchemaType::Json => {
-            let mut schemas = placed.catalog.of_kind("Schema").filter_map(|resource| resource.schema());
+            let mut schemas = placed.catalog.of_kind(Kind::Schema).filter_map(|resource| resource.schema());
             let may_be_meant_for_protobuf = schemas.any(|schema| schema.spec.schema_type == SchemaType::Protobuf);
             if may_be_meant_for_protobuf && depends_on_normalization(SchemaType::Json, &plain.body.text) {
                 obstacles.push(LookupProblem::StoredNormalized);
@@ -97,7 +98,7 @@ pub fn adjust_for_plain_file(placed: &PlacedSchema, obstacles: &mut Vec<LookupPr
 
 /// Whether some Schema references this one, so that its subject need not be that of a topic.
 pub fn is_referenced(placed: &PlacedSchema) -> bool {
-    let schemas = placed.catalog.of_kind("Schema").filter_map(|resource| resource.schema());
+    let schemas = placed.catalog.of_kind(Kind::Schema).filter_map(|resource| resource.schema());
     let mut targets = schemas.flat_map(|schema| &schema.spec.references).flat_map(|reference| &reference.schema_ref);
     targets.any(|target| target.name == placed.resource.key.name)
 }

@@ -4,6 +4,7 @@
 //!
 //! An `LookupProblem` is the reason why a serializer does not find its schema in the registry.
 
+use crate::repository::resources::kind::Kind;
 use crate::api::{AdviceStatus, SchemaType};
 use crate::reconcile::producer::obstacle::LookupProblem;
 use crate::repository::formats::plain::PlainFile;
@@ -25,7 +26,7 @@ fn remedy_in_project(obstacle: &LookupProblem, placed: &PlacedSchema) -> Option<
     let format = file.body.schema_type;
     Some(match obstacle {
         LookupProblem::ImportUnderOtherSubject { import, subject } => {
-            let imported = placed.catalog.of_subject("Schema", subject).find_map(|schema| schema.source.plain.as_ref());
+            let imported = placed.catalog.of_subject(Kind::Schema, subject).find_map(|schema| schema.source.plain.as_ref());
             let is_declared = project.references_of(file).iter().any(|reference| reference.name == *import);
             if let Some(other) = imported.and_then(|imported| other_file_at(import, imported, placed)) {
                 format!(
@@ -71,7 +72,7 @@ fn remedy_in_project(obstacle: &LookupProblem, placed: &PlacedSchema) -> Option<
 
 /// Finds a different file that has the subject `import`, or that has this path in another module.
 fn other_file_at<'a>(import: &str, imported: &PlainFile, placed: &'a PlacedSchema) -> Option<&'a PlainFile> {
-    placed.catalog.of_kind("Schema").find_map(|schema| {
+    placed.catalog.of_kind(Kind::Schema).find_map(|schema| {
         let other = schema.source.plain.as_deref().filter(|other| other.path != imported.path)?;
         (other.name == import || schema.document.text("/spec/subject") == import).then_some(other)
     })

@@ -47,7 +47,7 @@ pub fn compatible_with_offer(observed: &Observed, plan: &Plan, offer: &str) -> S
         },
         Plan::InSync(why) if why.is_latest() => "this schema is the latest version".to_owned(),
         Plan::InSync(_) => "this schema is registered, but is not the latest version".to_owned(),
-        Plan::Refused(Refused::Incompatible { refusal, .. }) if is_about_reserved_fields(refusal) => {
+        Plan::Refused(Refused::Incompatible { refusal, .. }) if refusal.is_about_reserved_fields() => {
             "rejected by validateFields, which applies at every level; rename the field, or keep its name reserved"
                 .to_owned()
         }
@@ -83,16 +83,11 @@ pub fn compatible_with_offer(observed: &Observed, plan: &Plan, offer: &str) -> S
 pub fn can_be_overridden(plan: &Plan) -> bool {
     match plan {
         Plan::Refused(Refused::Incompatible { refusal, .. }) => {
-            !is_about_reserved_fields(refusal) && refusal.logical_invalidity().is_none()
+            !refusal.is_about_reserved_fields() && refusal.logical_invalidity().is_none()
         }
         Plan::Refused(Refused::ByEngine | Refused::LosesData) => true,
         _ => plan.is_held(),
     }
-}
-
-fn is_about_reserved_fields(rejection: &Rejection) -> bool {
-    let mut messages = rejection.violations.iter().map(|violation| &violation.message).chain([&rejection.message]);
-    messages.any(|message| message.contains("reserved field"))
 }
 
 /// Returns the end of the Compatible message: the `spec.override` block for this change, or why none would help.
