@@ -191,4 +191,14 @@ fn main() {
 
     let [[short], [long]] = [80, 800].map(|commits| check(["compatibility: BACKWARD_TRANSITIVE"], commits));
     println!("check at a transitive level: {short:.3} s; ratio for 10 times the commits {:.1}", long / short);
+
+    let [(small, _), (large, peak_mib)] = [50, 500].map(|files| {
+        let workspace = Workspace::with_history(files, 4 * files, files / 5);
+        runtime.block_on(workspace.measure("check --against-git HEAD"))
+    });
+    println!(
+        "check of a fifth of 500 files with 2,000 commits, at a transitive level: {large:.2?} and {peak_mib} MiB; {:.1} \
+         times the time for a tenth of both",
+        large.div_duration_f64(small)
+    );
 }

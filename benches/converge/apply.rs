@@ -1,8 +1,5 @@
 //! `apply` of plain files with a level, without flags, against a loop that only registers them and sets the level.
 
-use std::fs;
-use std::process::Stdio;
-use std::time::{Duration, Instant};
 
 use serde_json::{Value, json};
 use test_support::harness::workspace::Workspace;
@@ -11,7 +8,6 @@ use super::cost::median;
 use super::{RUNS, Servers, WARM_UPS, delete_subjects, loops, run_name, subject, text};
 
 const SCHEMAS: usize = 500;
-const POLL: Duration = Duration::from_millis(5);
 
 pub(crate) async fn measure(servers: &Servers) {
     let mut rounds = Vec::new();
@@ -59,16 +55,6 @@ fn add_field(workspace: &Workspace, file: &str) {
 
 /// The seconds and the peak memory of a command.
 async fn run(workspace: &Workspace, line: &str) -> (f64, f64) {
-    let (started, mut peak_kib) = (Instant::now(), 0.0);
-    let mut child = workspace.command(line).stdout(Stdio::null()).spawn().expect("apply starts");
-    loop {
-        if let Some(status) = child.try_wait().expect("it is our child") {
-            assert!(status.success(), "{line}: {status}");
-            return (started.elapsed().as_secs_f64(), peak_kib / 1024.0);
-        }
-        let status = fs::read_to_string(format!("/proc/{}/status", child.id())).unwrap_or_default();
-        let peak = status.lines().find_map(|line| line.strip_prefix("VmHWM:")?.split_whitespace().next()?.parse().ok());
-        peak_kib = peak.unwrap_or(peak_kib);
-        tokio::time::sleep(POLL).await;
-    }
+    let (time, peak_mib) = workspace.measure(line).await;
+    (time.as_secs_f64(), peak_mib as f64)
 }

@@ -29,7 +29,13 @@ pub fn run(options: &Options, connect: &dyn Connect) -> Result<Report, CommandEr
         read_input(options, Rc::default(), &checkout)
     };
     let is_valid_unmerged = |file: &str| {
-        let unmerged = Options { command: Command::Check, against_git: None, has_registry: false, cluster: None, ..options.clone() };
+        let unmerged = Options {
+            command: Command::Check,
+            against_git: None,
+            has_registry: false,
+            cluster: None,
+            ..options.clone()
+        };
         let report = run(&unmerged, connect);
         report.is_ok_and(|report| report.invalid_texts().all(|invalid| invalid.location.file != file))
     };

@@ -35,8 +35,7 @@ pub fn check(options: &Options, connect: &dyn Connect) -> Result<Report, Command
 
     // A comparison passes what was wrong in HEAD already, so every file is validated first.
     let validated = check::run(options, connect)?;
-    let top =
-        top.ok().filter(|top| validated.exit_code() == 0 && checked.iter().all(|path| path.starts_with(top)));
+    let top = top.ok().filter(|top| validated.exit_code() == 0 && checked.iter().all(|path| path.starts_with(top)));
     let edited = top.as_deref().map(edited_files).transpose()?.unwrap_or_default();
     if edited.is_empty() {
         return Ok(validated);

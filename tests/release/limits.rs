@@ -5,6 +5,8 @@ use std::os::unix::process::CommandExt;
 use std::path::Path;
 use std::process::Command;
 
+use test_support::harness::workspace::Workspace;
+
 /// Detects runaway work. It is not a speed target.
 const MAX_CPU_SECONDS: u32 = 120;
 
@@ -79,4 +81,13 @@ fn huge_or_malformed_files_get_a_clear_exit_code_and_message() {
     ] {
         expect(name, content().as_bytes(), code, part);
     }
+}
+
+#[tokio::test]
+async fn an_earlier_version_does_not_keep_the_other_files_of_its_commit_in_memory() {
+    let workspace = Workspace::with_history(200, 200, 200);
+
+    let (_, peak_mib) = workspace.measure("check --against-git HEAD").await;
+
+    assert!((1..150).contains(&peak_mib), "{peak_mib} MiB");
 }

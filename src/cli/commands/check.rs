@@ -98,7 +98,8 @@ impl CheckArguments {
 }
 
 pub fn run(arguments: &CheckArguments) -> Result<u8, CommandError> {
-    let report = default_base::check(&arguments.options(Command::Check), &arguments.connection.for_dry_runs(Duration::ZERO))?;
+    let report =
+        default_base::check(&arguments.options(Command::Check), &arguments.connection.for_dry_runs(Duration::ZERO))?;
     output::print(&render_report(&report, arguments.output)?)?;
     Ok(report.exit_code())
 }

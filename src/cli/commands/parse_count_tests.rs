@@ -102,7 +102,9 @@ impl Repository {
             let connect = arguments.connection.for_dry_runs(Default::default());
             let permissions = Permissions { new_registry: true, ..Permissions::default() };
             let report = match command {
-                "apply" => apply::run(arguments.options(Command::Apply), permissions, None, &connect, apply::Mode::Write),
+                "apply" => {
+                    apply::run(arguments.options(Command::Apply), permissions, None, &connect, apply::Mode::Write)
+                }
                 _ => check::run(&arguments.options(Command::Check), &connect),
             };
             assert_eq!(report.unwrap().exit_code(), 0);

@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 
-use crate::repository::resources::kind::Kind;
 use crate::api::Reason;
 use crate::codes::{self, Audience};
 use crate::compat::advice::Code;
@@ -10,6 +9,7 @@ use crate::compat::diff::listed;
 use crate::gate::diagnostic::{Diagnostic, Severity};
 use crate::gate::report::Report;
 use crate::gate::verdict::change::{Action, Change};
+use crate::repository::resources::kind::Kind;
 
 /// A finding to print, with the other findings that it stands for.
 pub struct Cause<'a> {

@@ -132,7 +132,8 @@ impl Page<'_> {
     fn source_of(&mut self, finding: &Diagnostic, entry: &Change) -> Option<SourceFile> {
         let location = &finding.location;
         // A URL or a header may have one, and an invalid resource may be a misspelt registry resource.
-        let may_have_password = entry.kind.as_str().ends_with("Registry") || finding.code == Reason::InvalidResource.as_str();
+        let may_have_password =
+            entry.kind.as_str().ends_with("Registry") || finding.code == Reason::InvalidResource.as_str();
         let is_whole_file = *location == Location::start_of(&location.file);
         // Its location is in the base.
         let is_removed = entry.action == Action::Remove;

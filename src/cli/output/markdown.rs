@@ -1,6 +1,5 @@
 //! The report as a comment on a pull request.
 
-use crate::repository::resources::kind::Kind;
 use super::causes::{Cause, Causes};
 use super::message_line;
 use super::sections::{Block, Sections};
@@ -8,6 +7,7 @@ use super::summary::{file_lines, notes, summary_line};
 use crate::gate::diagnostic::Diagnostic;
 use crate::gate::report::Report;
 use crate::gate::verdict::change::{Change, OverrideOffer};
+use crate::repository::resources::kind::Kind;
 
 /// The summary is the title, so the errors come first.
 pub fn lines(report: &Report) -> Vec<String> {

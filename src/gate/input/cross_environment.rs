@@ -6,7 +6,6 @@
 
 use std::rc::Rc;
 
-use crate::repository::resources::kind::Kind;
 use super::conditional_warning::{AffectedSchemas, ConditionalWarning};
 use super::environments::{RenderPurpose, RenderedEnvironment};
 use super::{possible, unrendered};
@@ -20,6 +19,7 @@ use crate::repository::past::revision::Revision;
 use crate::repository::paths;
 use crate::repository::renderers::cached_tree::CachedTree;
 use crate::repository::resources::catalog::Catalog;
+use crate::repository::resources::kind::Kind;
 use crate::repository::resources::resource::Resource;
 
 /// Warns of each Schema in an environment whose text depends on a file outside all environments.

@@ -5,8 +5,8 @@
 use std::path::Path;
 use std::rc::Rc;
 
-use crate::repository::resources::kind::Kind;
 use crate::repository::past::origin::BaseOrigin;
+use crate::repository::resources::kind::Kind;
 use crate::repository::resources::resource::{Resource, ResourceSource, Role};
 use crate::repository::tree::Tree;
 use crate::repository::tree::changes::Changes;

@@ -8,7 +8,6 @@ use std::path::PathBuf;
 use std::rc::Rc;
 use std::time::Duration;
 
-use crate::repository::resources::kind::Kind;
 use super::conditional_warning::ConditionalWarning;
 use super::environments::{EnvironmentSearch, Environments, RenderPurpose};
 use super::gaps::{CoveragePass, Gaps};
@@ -36,6 +35,7 @@ use crate::repository::paths;
 use crate::repository::renderers::cached_tree::CachedTree;
 use crate::repository::renderers::outputs::Outputs;
 use crate::repository::renderers::renderer::PlainResource;
+use crate::repository::resources::kind::Kind;
 use crate::repository::resources::place::Place;
 use crate::repository::resources::resource::{Resource, ResourceSource, Role, TypedResource};
 use crate::repository::scope::{InputScope, Projects};
@@ -72,7 +72,11 @@ pub struct CheckInput {
 }
 
 /// Reads the files, renders the environments and builds the units.
-pub fn read_input(options: &Options, avro_forms: Rc<AvroForms>, checkout: &Checkout) -> Result<CheckInput, CommandError> {
+pub fn read_input(
+    options: &Options,
+    avro_forms: Rc<AvroForms>,
+    checkout: &Checkout,
+) -> Result<CheckInput, CommandError> {
     let is_live = options.asks_a_registry();
     let mut scope = InputScope { avro_forms, ..InputScope::new(&options.paths, options.config.as_deref())? };
     let classifier = Rc::new(RefCell::new(FileClassifier::default()));
@@ -154,8 +158,12 @@ pub fn read_input(options: &Options, avro_forms: Rc<AvroForms>, checkout: &Check
     let loader = Loader { reader: classifier, scope, registry: options.registry_name.clone(), ..Loader::default() };
     let top = loader.scope.paths.first().and_then(|path| disk.top_of(path));
     // `apply` writes what a registry resource declares, so it has to know every field.
-    let platform =
-        (options.command == Command::Check).then_some(PlatformManifests { disk, top, origin: origin.as_ref(), changes: changes.as_ref() });
+    let platform = (options.command == Command::Check).then_some(PlatformManifests {
+        disk,
+        top,
+        origin: origin.as_ref(),
+        changes: changes.as_ref(),
+    });
     let builder = UnitBuilder { options, origin: origin.as_ref(), neighbours: &neighbours, platform };
     let mut input = CheckInput::of_environments(options, &mut environments, &loader, flux_kustomizations, gaps);
     let rendered: Vec<_> = environments.rendered.iter().map(|rendered| &rendered.head).collect();

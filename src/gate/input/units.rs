@@ -5,7 +5,6 @@
 
 use std::rc::Rc;
 
-use crate::repository::resources::kind::Kind;
 use super::environments::{RenderPurpose, RenderedEnvironment};
 use super::options::Options;
 use super::platform::PlatformManifests;
@@ -21,6 +20,7 @@ use crate::repository::past::revision::Revision;
 use crate::repository::paths;
 use crate::repository::renderers::definition::Environment;
 use crate::repository::resources::context::{Group, related_resources};
+use crate::repository::resources::kind::Kind;
 use crate::repository::resources::place::Place;
 use crate::repository::resources::resource::Resource;
 use crate::repository::tree::unread;

@@ -3,7 +3,6 @@
 use std::collections::HashMap;
 use std::path::PathBuf;
 
-use crate::gate::input::options::Command;
 use super::new_registry::{self, DataLoss, Subjects};
 use super::ownership::Ownership;
 use super::permissions::Permissions;
@@ -16,6 +15,7 @@ use super::{Plan, Steps, global, levels, old_levels, remedies, stepwise, unnamed
 use crate::gate::history::applied::EarlierRuns;
 use crate::gate::history::tags::Tags;
 use crate::gate::input::needed;
+use crate::gate::input::options::Command;
 use crate::gate::input::units::ReviewUnit;
 use crate::gate::remote::RegistryConnection;
 use crate::gate::verdict::change::Action;

@@ -6,7 +6,6 @@ use std::rc::Rc;
 
 use serde_json::json;
 
-use crate::repository::resources::kind::Kind;
 use crate::api::SchemaRegistry;
 use crate::gate::input::units::ReviewUnit;
 use crate::reconcile::{ObjectKey, is_paused};
@@ -16,6 +15,7 @@ use crate::repository::inventory::FileState;
 use crate::repository::past::revision::{PlacedSchema, Revision};
 use crate::repository::paths;
 use crate::repository::resources::catalog::Catalog;
+use crate::repository::resources::kind::Kind;
 use crate::repository::resources::resource::{Resource, ResourceId, Role};
 
 pub struct Selection {

@@ -3,7 +3,6 @@
 use std::collections::hash_map::Entry as Slot;
 use std::collections::{BTreeMap, HashMap, HashSet};
 
-use crate::repository::resources::kind::Kind;
 use super::Report;
 use crate::gate::diagnostic::Diagnostic;
 use crate::gate::input::options::Options;
@@ -11,6 +10,7 @@ use crate::gate::verdict::change::{Action, Change};
 use crate::gate::verdict::file_entry::{FileEntry, Status};
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::gate::verdict::result::UnitResult;
+use crate::repository::resources::kind::Kind;
 
 impl Report {
     /// Combines the results of a command's units.

@@ -2,8 +2,8 @@
 
 use std::collections::HashMap;
 
-use crate::gate::input::options::Command;
 use super::Report;
+use crate::gate::input::options::Command;
 use crate::gate::verdict::change::Change;
 use crate::gate::verdict::details::is_about_a_type;
 

@@ -9,13 +9,13 @@ mod finish;
 use std::collections::HashSet;
 
 use self::coverage::Coverage;
-use crate::repository::resources::kind::Kind;
 use crate::api::Reason;
 use crate::gate::diagnostic::{Diagnostic, Severity};
 use crate::gate::release_table::ReleaseTable;
 use crate::gate::verdict::change::{Action, Change};
 use crate::gate::verdict::file_entry::{FileEntry, Status};
 use crate::repository::error::CommandError;
+use crate::repository::resources::kind::Kind;
 
 /// The result of `check`, `plan` or `apply`.
 #[derive(Default)]
@@ -117,7 +117,8 @@ impl Report {
         if has_action(Action::Unknown) || self.error.is_some() {
             return 2;
         }
-        let fails = has_action(Action::Rejected) || self.findings().any(|(_, finding)| self.has_failing_findings(finding));
+        let fails =
+            has_action(Action::Rejected) || self.findings().any(|(_, finding)| self.has_failing_findings(finding));
         fails.into()
     }
 

@@ -2,12 +2,12 @@
 
 use serde::Serialize;
 
-use crate::repository::resources::kind::Kind;
 use crate::api::{BrokenConsumer, Level};
 use crate::gate::diagnostic::{Diagnostic, Severity, environments_suffix};
 use crate::reconcile::producer::obstacle::LookupProblem;
 use crate::reconcile::settings::LevelChange;
 use crate::repository::formats::pinpoint::Location;
+use crate::repository::resources::kind::Kind;
 
 /// The override that would permit a rejected change.
 #[derive(Clone, Serialize)]

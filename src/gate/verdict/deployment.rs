@@ -4,7 +4,6 @@
 
 use std::path::Path;
 
-use crate::repository::resources::kind::Kind;
 use super::change::{Action, Change};
 use super::offline::{Assumptions, Compatibility, SchemaReview};
 use super::preflight::CheckedResources;
@@ -17,6 +16,7 @@ use crate::repository::past::levels;
 use crate::repository::past::revision::{PlacedSchema, is_new_version};
 use crate::repository::past::schema_past::SchemaPast;
 use crate::repository::paths;
+use crate::repository::resources::kind::Kind;
 use crate::repository::resources::resource::{Resource, Role};
 
 /// Warns of each new Schema of an environment that is a removed one under another subject, unless it returns to that.

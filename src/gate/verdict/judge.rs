@@ -11,8 +11,6 @@ use std::rc::Rc;
 use std::sync::mpsc;
 use std::thread;
 
-use crate::gate::input::options::Command;
-use crate::repository::resources::kind::Kind;
 use super::change::{Action, Change};
 use super::consumer_entries::{self, LatestVersion};
 use super::details::EntryDetails;
@@ -30,6 +28,7 @@ use crate::codes;
 use crate::compat::model::profile::CONFLUENT_8_3;
 use crate::gate::counterexample::SearchBudget;
 use crate::gate::history::pasts::whole_past;
+use crate::gate::input::options::Command;
 use crate::gate::progress::progress_bar;
 use crate::gate::remote::RegistryConnection;
 use crate::policy::PolicyScope;
@@ -44,6 +43,7 @@ use crate::repository::past::revision::{PlacedSchema, Revision};
 use crate::repository::past::schema_past::SchemaPast;
 use crate::repository::resources::catalog::Catalog;
 use crate::repository::resources::deployed;
+use crate::repository::resources::kind::Kind;
 use crate::repository::resources::resource::{Resource, ResourceId, Role};
 use crate::repository::resources::sets::DeploymentSet;
 

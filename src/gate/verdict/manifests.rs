@@ -6,7 +6,6 @@ use std::rc::Rc;
 use k8s_openapi::api::core::v1::ConfigMap;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 
-use crate::repository::resources::kind::Kind;
 use super::change::Action;
 use super::preflight::CheckedResources;
 use crate::api::{
@@ -16,6 +15,7 @@ use crate::gate::remote::RegistryConnection;
 use crate::reconcile::dry_run::manifests::Manifests;
 use crate::reconcile::{ObjectKey, key_of};
 use crate::repository::resources::catalog::Catalog;
+use crate::repository::resources::kind::Kind;
 use crate::repository::resources::resource::{Resource, Role, TypedResource};
 
 /// The valid resources, with the registry resources that bind them.

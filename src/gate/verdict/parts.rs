@@ -3,12 +3,12 @@
 //! A change of such a file is judged in the files that use it. Access rules and policies must not judge a subject that
 //! will never exist.
 
-use crate::repository::resources::kind::Kind;
 use super::change::{Action, Change};
 use crate::api::Reason;
 use crate::reconcile::ObjectKey;
 use crate::repository::past::schema_past::SchemaPast;
 use crate::repository::resources::catalog::Catalog;
+use crate::repository::resources::kind::Kind;
 use crate::repository::resources::resource::{Resource, Usage};
 
 /// Whether a resource needs no verdict of its own. A file that has just lost its subject does.
@@ -28,7 +28,8 @@ pub fn reject_reference_to_part(catalog: &Catalog, resource: &Resource, entry: &
     let references = resource.text_and_references().into_iter().flat_map(|body| &body.spec.references);
     for target in references.filter_map(|reference| reference.schema_ref.as_ref()) {
         let key = ObjectKey { namespace: resource.key.namespace.clone(), name: target.name.clone() };
-        if let Some(part) = catalog.resources_named(Kind::Schema, key).find(|schema| schema.source.usage == Usage::Part) {
+        if let Some(part) = catalog.resources_named(Kind::Schema, key).find(|schema| schema.source.usage == Usage::Part)
+        {
             let message = format!(
                 "Schema {:?} is not generated, because {} is only inlined in other files; give that file a subject in \
                  registrar.yaml",

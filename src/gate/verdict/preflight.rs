@@ -2,7 +2,6 @@
 
 use std::rc::Rc;
 
-use crate::repository::resources::kind::Kind;
 use super::change::{Action, Change};
 use crate::api::{Level, Reason};
 use crate::codes;
@@ -14,6 +13,7 @@ use crate::reconcile::bindings::registries::{Access, may_override};
 use crate::reconcile::bindings::subject_pattern::find_ambiguous;
 use crate::repository::formats::validate::Validator;
 use crate::repository::resources::catalog::Catalog;
+use crate::repository::resources::kind::Kind;
 use crate::repository::resources::resource::{Resource, Role, TypedResource};
 use crate::schema::{CanonicalForm, Subject};
 
@@ -145,7 +145,9 @@ fn first_problem(catalog: &Catalog, resource: &Resource) -> Option<Problem> {
         });
     }
     if let Some(shared) = catalog.bindings(resource).and_then(|bindings| bindings.shared_with_production())
-        && catalog.of_kind(resource.kind.clone()).any(|other| other.key == shared.0 && are_deployed_together(resource, other))
+        && catalog
+            .of_kind(resource.kind.clone())
+            .any(|other| other.key == shared.0 && are_deployed_together(resource, other))
     {
         let message = format!("this resource {shared}");
         return Some(Problem { reason: Reason::InvalidResource, message, field: "/spec/urls" });

@@ -3,12 +3,12 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use crate::gate::input::options::Command;
 use super::change::{Action, AppliedState};
 use super::manifests::add_registry;
 use super::preflight::{CheckedResources, empty_entry};
 use crate::api::AdviceStatus;
 use crate::codes;
+use crate::gate::input::options::Command;
 use crate::gate::remote::RegistryConnection;
 use crate::reconcile::dry_run::loaded::connect_only;
 use crate::reconcile::levels::removed::{reset, reset_entries};
@@ -61,7 +61,9 @@ impl Resets {
             let mut planned = Effect::default();
             match carry_out(setting, head, remote, RunSettings::DRY_RUN, command, &mut planned).await {
                 Ok(()) => *effect = planned,
-                Err(failure) if setting.record.resets == settings::Resets::All && command == Command::Apply => return Err(failure),
+                Err(failure) if setting.record.resets == settings::Resets::All && command == Command::Apply => {
+                    return Err(failure);
+                }
                 Err(failure) if setting.record.resets != settings::Resets::Nothing && !failure.is_denial() => {
                     return Err(failure);
                 }

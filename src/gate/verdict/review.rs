@@ -5,7 +5,6 @@ use std::collections::{HashMap, HashSet};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use crate::repository::resources::kind::Kind;
 use super::change::Action;
 use super::judge::Judge;
 use super::offline::Assumptions;
@@ -31,6 +30,7 @@ use crate::repository::past::schema_past::SchemaPast;
 use crate::repository::paths;
 use crate::repository::project::Project;
 use crate::repository::renderers::kustomization::Kustomization;
+use crate::repository::resources::kind::Kind;
 use crate::repository::resources::resource::{ResourceId, ResourceSource, Role};
 use crate::repository::tree::Tree;
 use crate::repository::tree::disk::Disk;
@@ -75,7 +75,9 @@ impl Review<'_> {
         let empty_revision = Revision::new(Inventory::default(), None);
         let (mut removed, _) = warnings::removed_resources(former, &empty_revision, &[]);
         removed.retain(|(old, _)| {
-            old.kind == Kind::Schema && !continued.contains(&old.id) && !self.is_standalone_schema_file(&old.source.path)
+            old.kind == Kind::Schema
+                && !continued.contains(&old.id)
+                && !self.is_standalone_schema_file(&old.source.path)
         });
         let removed = without_acknowledged(former, removed);
         UnitResult { environment: Some(name.to_owned()), removed, ..UnitResult::default() }

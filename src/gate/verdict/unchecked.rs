@@ -2,7 +2,6 @@
 
 use std::path::Path;
 
-use crate::repository::resources::kind::Kind;
 use super::change::{Action, Change};
 use super::result::UnitResult;
 use super::review::Review;
@@ -10,6 +9,7 @@ use super::{possible, warnings};
 use crate::gate::diagnostic::Diagnostic;
 use crate::gate::input::conditional_warning::{AffectedSchemas, ConditionalWarning};
 use crate::repository::error::CommandError;
+use crate::repository::resources::kind::Kind;
 
 /// Collects the findings about everything that the verdicts in `judged` do not cover.
 ///

@@ -7,12 +7,12 @@ use std::collections::HashMap;
 use std::path::PathBuf;
 use std::rc::Rc;
 
-use crate::gate::input::options::Command;
 use super::change::{Action, Change};
 use super::judge::Judge;
 use super::preflight::CheckedResources;
 use crate::compat::model::profile::CONFLUENT_8_3;
 use crate::gate::diagnostic::Severity;
+use crate::gate::input::options::Command;
 use crate::repository::inventory::Inventory;
 use crate::repository::past::revision::Revision;
 use crate::repository::resources::catalog::Snapshot;

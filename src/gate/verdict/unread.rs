@@ -5,7 +5,6 @@
 
 use std::collections::HashSet;
 
-use crate::repository::resources::kind::Kind;
 use super::change::Action;
 use super::preflight::{CheckedResources, newer_fields};
 use crate::codes;
@@ -14,6 +13,7 @@ use crate::reconcile::other_levels::UnreadableFile;
 use crate::repository::formats::validate::Validator;
 use crate::repository::past::levels::config_resources;
 use crate::repository::past::revision::{PlacedSchema, Revision};
+use crate::repository::resources::kind::Kind;
 use crate::repository::resources::resource::Role;
 
 /// Only a file with one of these words can declare a level or a consumer.

@@ -26,7 +26,8 @@ fn layers(targets: &[Vec<usize>]) -> Vec<Vec<usize>> {
     let mut rest: Vec<_> = (0..targets.len()).collect();
     let mut layers = Vec::new();
     while !rest.is_empty() {
-        let mut layer: Vec<_> = rest.extract_if(.., |at| targets[*at].iter().all(|target| is_placed[*target])).collect();
+        let mut layer: Vec<_> =
+            rest.extract_if(.., |at| targets[*at].iter().all(|target| is_placed[*target])).collect();
         if layer.is_empty() {
             layer = std::mem::take(&mut rest);
         }

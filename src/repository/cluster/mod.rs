@@ -10,7 +10,6 @@ use std::rc::Rc;
 use serde_json::Value;
 
 use self::api::{ApiServer, Forbidden, ResourceKind};
-use crate::repository::resources::kind::Kind;
 use super::formats::document::Document;
 use super::formats::validate::is_object_name;
 use super::resources::catalog::Catalog;
@@ -18,6 +17,7 @@ use super::resources::deployed::{CLUSTER_PATH, blocks_in_cluster, is_from_cluste
 use super::resources::resource::{Resource, ResourceSource, Role, TypedResource};
 use crate::reconcile::ObjectKey;
 use crate::repository::error::CommandError;
+use crate::repository::resources::kind::Kind;
 
 /// The kinds that name a subject.
 const KINDS_WITH_SUBJECT: [ResourceKind; 3] =
@@ -152,8 +152,11 @@ impl Cluster {
     /// Reads the ConfigMaps that hold schema texts. A denied read for a non-blocking consumer is only a note, so that
     /// it does not fail another team's check.
     async fn add_config_maps(&mut self, input: &[Rc<Resource>], server: &ApiServer) -> Result<(), CommandError> {
-        let given: HashSet<_> =
-            input.iter().filter(|resource| resource.kind == Kind::ConfigMap).map(|config_map| &config_map.key).collect();
+        let given: HashSet<_> = input
+            .iter()
+            .filter(|resource| resource.kind == Kind::ConfigMap)
+            .map(|config_map| &config_map.key)
+            .collect();
         let replaced: HashSet<_> = input.iter().map(|resource| identity_of(resource)).collect();
         let mut needed = BTreeMap::<_, bool>::new();
         for user in input.iter().chain(&self.resources) {
@@ -199,8 +202,9 @@ impl Cluster {
                 value["status"] = status.clone();
             }
             // An apply keeps the labels that others have set.
-            if let Some(labels) =
-                live.filter(|_| resource.kind == Kind::Namespace).and_then(|value| value["metadata"]["labels"].as_object())
+            if let Some(labels) = live
+                .filter(|_| resource.kind == Kind::Namespace)
+                .and_then(|value| value["metadata"]["labels"].as_object())
             {
                 let own = value["metadata"]["labels"].as_object().cloned().unwrap_or_default();
                 value["metadata"]["labels"] = labels.clone().into_iter().chain(own).collect();
@@ -259,7 +263,8 @@ impl Cluster {
         };
         others.retain(|old| {
             let subject = catalog.subject_of(old).and_then(Result::ok).filter(|_| old.consumer().is_none());
-            subject.is_none_or(|subject| !catalog.of_subject(old.kind.clone(), &subject).any(|new| takes_over(new, old)))
+            subject
+                .is_none_or(|subject| !catalog.of_subject(old.kind.clone(), &subject).any(|new| takes_over(new, old)))
         });
         resources.extend(others);
     }

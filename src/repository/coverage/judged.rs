@@ -6,8 +6,8 @@ use std::rc::Rc;
 
 use serde_json::Value;
 
-use crate::repository::resources::kind::Kind;
 use crate::repository::formats::outline::without_whitespace;
+use crate::repository::resources::kind::Kind;
 use crate::repository::resources::resource::Resource;
 use crate::repository::tree::changes::Changes;
 

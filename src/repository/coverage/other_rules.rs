@@ -9,7 +9,6 @@ use std::collections::{HashMap, HashSet};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use crate::repository::resources::kind::Kind;
 use super::levels::{UnreadCause, UnreadLevel};
 use crate::api::Level;
 use crate::reconcile::bindings::entries::MatchedEntry;
@@ -27,6 +26,7 @@ use crate::repository::renderers::cached_tree::CachedTree;
 use crate::repository::renderers::{chart, kustomization};
 use crate::repository::resources::catalog::Catalog;
 use crate::repository::resources::context::{Group, related_resources};
+use crate::repository::resources::kind::Kind;
 use crate::repository::resources::resource::{Resource, ResourceSource, TypedResource};
 use crate::repository::scope::InputScope;
 use crate::repository::tree::Tree;

@@ -9,7 +9,6 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use crate::repository::resources::kind::Kind;
 use super::unknown_values::{IRRELEVANT_TO_WRITES, first_used};
 use crate::repository::formats::document::Document;
 use crate::repository::formats::outline::{OriginalText, SchemaFile, without_whitespace};
@@ -23,6 +22,7 @@ use crate::repository::renderers::chart;
 use crate::repository::renderers::definition::Environment;
 use crate::repository::renderers::inputs::RenderInputs;
 use crate::repository::renderers::outputs::Output;
+use crate::repository::resources::kind::Kind;
 use crate::repository::resources::resource::{Resource, ResourceSource};
 
 /// A shorter text, such as `"string"`, is found inside other files by chance.

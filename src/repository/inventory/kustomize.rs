@@ -5,13 +5,13 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use crate::repository::resources::kind::Kind;
 use crate::reconcile::ObjectKey;
 use crate::repository::error::CommandError;
 use crate::repository::formats::outline::SchemaFile;
 use crate::repository::formats::source;
 use crate::repository::paths;
 use crate::repository::renderers::kustomization::{FILE_NAMES, GeneratedKey, Kustomization};
+use crate::repository::resources::kind::Kind;
 use crate::repository::resources::resource::Resource;
 use crate::repository::tree::Tree;
 

@@ -135,7 +135,7 @@ impl HistorySearch {
         {
             self.position = SearchPosition::Finished;
         } else {
-            self.visit_commit(old);
+            self.visit_commit(&old.detached());
         }
     }
 
@@ -444,7 +444,7 @@ impl Step<'_> {
             if search.position != SearchPosition::Absent
                 && let Some(placed) = earlier.counterpart_in_same_file(&search.current)
             {
-                search.visit_commit(placed);
+                search.visit_commit(&placed.detached());
             } else {
                 pending.push(search_id);
             }

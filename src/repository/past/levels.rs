@@ -5,7 +5,6 @@
 
 use std::rc::Rc;
 
-use crate::repository::resources::kind::Kind;
 use super::revision::{PlacedSchema, Revision};
 use crate::api::{ConfigDeletionPolicy, Level, Mode, SubjectConfigSpec};
 use crate::reconcile::bindings::entries::{MatchedEntry, is_in_context};
@@ -14,6 +13,7 @@ use crate::reconcile::bindings::request::LENIENT;
 use crate::reconcile::schema::evaluate::needs_own_comparison;
 use crate::reconcile::settings;
 use crate::registry::settings::Settings;
+use crate::repository::resources::kind::Kind;
 use crate::repository::resources::resource::Resource;
 use crate::schema::Subject;
 

@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use crate::repository::resources::kind::Kind;
 use super::levels::{RETAINED_REMEDY, assumed_global, declared_in};
 use super::revision::Revision;
 use crate::api::{
@@ -18,6 +17,7 @@ use crate::reconcile::{ObjectKey, is_paused};
 use crate::registry::Comparison;
 use crate::repository::inventory::FileState;
 use crate::repository::project::FILE_NAME;
+use crate::repository::resources::kind::Kind;
 use crate::repository::resources::resource::{Resource, Role, TypedResource};
 use crate::schema::Subject;
 

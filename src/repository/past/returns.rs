@@ -7,13 +7,13 @@ use std::collections::{HashMap, HashSet};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use crate::repository::resources::kind::Kind;
 use super::revision::PlacedSchema;
 use crate::api::SchemaType;
 use crate::compat::advice::AddedNumbers;
 use crate::repository::formats::document::{API_GROUP_PREFIX, parse_values};
 use crate::repository::formats::file_names::{PROJECT_FILE, is_candidate};
 use crate::repository::paths::file_name;
+use crate::repository::resources::kind::Kind;
 use crate::repository::resources::parsed;
 use crate::repository::tree::commit::Commit;
 use crate::repository::tree::git::{ChangedPath, LogEntry};

@@ -7,7 +7,6 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use std::sync::Arc;
 
-use crate::repository::resources::kind::Kind;
 use crate::api::{Follow, Level, Override, SchemaPolicy, SchemaSpec};
 use crate::reconcile::schema::contract::has_same_entries;
 use crate::reconcile::schema::references::pinned_version;
@@ -15,6 +14,7 @@ use crate::repository::error::CommandError;
 use crate::repository::formats::plain::PlainFile;
 use crate::repository::inventory::{FileState, Inventory};
 use crate::repository::resources::catalog::{Catalog, Snapshot};
+use crate::repository::resources::kind::Kind;
 use crate::repository::resources::resource::{Resource, ResourceId, Role};
 use crate::repository::resources::sets::{self, DeploymentSet};
 use crate::repository::tree::Tree;
@@ -48,6 +48,11 @@ impl PlacedSchema {
     /// Returns its text with the texts that it references. None if the resource is invalid or these do not resolve.
     pub fn snapshot(&self) -> Option<Snapshot> {
         self.catalog.snapshot(&self.resource, self.resource.schema()?).ok()
+    }
+
+    /// A copy that does not keep the rest of its revision in memory.
+    pub(super) fn detached(&self) -> PlacedSchema {
+        PlacedSchema { catalog: Rc::new(self.catalog.part_for(&self.resource)), ..self.clone() }
     }
 
     pub fn declared_override(&self) -> Option<&Override> {
@@ -201,7 +206,8 @@ fn subject_or_fallback(resource: &Resource, catalog: &Catalog) -> String {
 fn project_level(resource: &Resource, subject: &str, catalog: &Catalog, inventory: &Inventory) -> Option<Level> {
     // If a manifest declares the same subject as a plain file, the manifest's level applies to the file too.
     if resource.is_outside_project()
-        && let Some(level) = catalog.of_subject(Kind::Schema, subject).find_map(|other| other.schema()?.spec.compatibility)
+        && let Some(level) =
+            catalog.of_subject(Kind::Schema, subject).find_map(|other| other.schema()?.spec.compatibility)
     {
         return Some(level);
     }

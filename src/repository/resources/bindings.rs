@@ -4,8 +4,8 @@
 
 use std::rc::Rc;
 
-use super::kind::Kind;
 use super::catalog::Catalog;
+use super::kind::Kind;
 use super::resource::Resource;
 use crate::matching::{Labels, NAME_LABEL, Namespace};
 use crate::reconcile::bindings::floors::Floors;

@@ -3,7 +3,7 @@
 //! The CLI looks up here what the operator would get from the API server.
 
 use std::cell::{LazyCell, OnceCell};
-use std::collections::{HashMap, HashSet};
+use std::collections::{BTreeSet, HashMap, HashSet};
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -41,10 +41,12 @@ pub struct Catalog {
     pub resources: Vec<Rc<Resource>>,
     /// The registry resources whose rules or global settings may also apply to the users of other ones.
     pub binding_registries: Vec<Rc<Resource>>,
-    /// Indexes into `resources`, by kind and key. The next two maps hold such indexes too.
+    /// Indexes into `resources`, by kind and key. The fields below hold such indexes too.
     by_name: HashMap<(Kind, ObjectKey), Vec<usize>>,
     by_kind: HashMap<Kind, Vec<usize>>,
     by_subject: HashMap<String, Vec<usize>>,
+    /// The SubjectConfigs whose subject is unknown, as when they are invalid.
+    configs_without_subject: Vec<usize>,
 }
 
 impl Catalog {
@@ -59,9 +61,36 @@ impl Catalog {
         for at in 0..catalog.resources.len() {
             if let Some(Ok(subject)) = catalog.subject_of(&catalog.resources[at]) {
                 catalog.by_subject.entry(subject).or_default().push(at);
+            } else if catalog.resources[at].kind == Kind::SubjectConfig {
+                catalog.configs_without_subject.push(at);
             }
         }
         catalog
+    }
+
+    /// The resources that decide a Schema's text, settings, access and consumers, in their order here.
+    pub fn part_for(&self, schema: &Rc<Resource>) -> Catalog {
+        let mut pending = vec![schema.clone()];
+        pending.extend(self.binding_registries.iter().cloned());
+        pending.extend(self.configs_without_subject.iter().map(|at| self.resources[*at].clone()));
+        let mut kept = BTreeSet::new();
+        while let Some(next) = pending.pop() {
+            // Resources with one name stay together, because their number and order decide what the name means.
+            for &at in self.by_name.get(&(next.kind.clone(), next.key.clone())).into_iter().flatten() {
+                if kept.insert(at) {
+                    pending.extend(self.needed_by(&self.resources[at]).cloned());
+                }
+            }
+        }
+        Catalog::new(kept.into_iter().map(|at| self.resources[at].clone()).collect())
+    }
+
+    /// What a resource names directly, and the other resources of its subject.
+    fn needed_by<'a>(&'a self, resource: &'a Resource) -> impl Iterator<Item = &'a Rc<Resource>> {
+        let of_subject = self.subject_of(resource).and_then(|subject| self.by_subject.get(&subject.ok()?));
+        let name = resource.document.text("/metadata/namespace").to_owned();
+        let namespace = self.resources_named(Kind::Namespace, ObjectKey { namespace: String::new(), name });
+        of_subject.into_iter().flatten().map(|at| &self.resources[*at]).chain(namespace).chain(self.inputs_of(resource))
     }
 
     pub fn resources_named(&self, kind: Kind, key: ObjectKey) -> impl Iterator<Item = &Rc<Resource>> {
@@ -84,9 +113,7 @@ impl Catalog {
 
     /// The registry resources with the name that a resource refers to. Several environments may each have one.
     pub fn registries_of(&self, user: &Resource) -> impl Iterator<Item = &Rc<Resource>> + use<'_> {
-        user.registry_key().into_iter().flat_map(|key| {
-            self.resources_named(Kind::of_registry(&key), key)
-        })
+        user.registry_key().into_iter().flat_map(|key| self.resources_named(Kind::of_registry(&key), key))
     }
 
     pub fn registry_of(&self, user: &Resource) -> Option<&SchemaRegistry> {
@@ -209,18 +236,23 @@ impl Catalog {
         let mut at = 0;
         while let Some(next) = all.get(at).cloned() {
             at += 1;
-            let Some(spec) = next.text_and_references().map(|body| &body.spec) else { continue };
-            // A reference that does not resolve is skipped here. `snapshot` returns its error.
-            let targets =
-                spec.references.iter().filter_map(|reference| self.referenced_schema(&next, reference).ok()?);
-            let config_maps = spec
-                .schema_from
-                .iter()
-                .flat_map(|from| self.resources_named(Kind::ConfigMap, next.key.sibling(&from.config_map_key_ref.name)));
-            let registries = self.registries_of(&next);
-            all.extend(targets.chain(config_maps).chain(registries).filter(|input| seen.insert(input.id)).cloned());
+            if next.text_and_references().is_some() {
+                all.extend(self.inputs_of(&next).filter(|input| seen.insert(input.id)).cloned());
+            }
         }
         all
+    }
+
+    /// The Schemas, the ConfigMap and the registries that a resource names.
+    fn inputs_of<'a>(&'a self, resource: &'a Resource) -> impl Iterator<Item = &'a Rc<Resource>> {
+        let spec = resource.text_and_references().map(|body| &body.spec);
+        let references = spec.into_iter().flat_map(|spec| &spec.references);
+        // A reference that does not resolve is skipped here. `snapshot` returns its error.
+        let targets = references.filter_map(|reference| self.referenced_schema(resource, reference).ok()?);
+        let config_maps = spec.into_iter().flat_map(|spec| &spec.schema_from).flat_map(|from| {
+            self.resources_named(Kind::ConfigMap, resource.key.sibling(&from.config_map_key_ref.name))
+        });
+        targets.chain(config_maps).chain(self.registries_of(resource))
     }
 
     /// The name of the first of the [`external_references`](Self::external_references) that a comparison needs. It needs

@@ -5,9 +5,9 @@
 
 use std::rc::Rc;
 
-use super::kind::Kind;
 use super::catalog::{Catalog, Snapshot};
 use super::deployed::{blocks_in_cluster, is_active, is_from_cluster, reports_reason};
+use super::kind::Kind;
 use super::resource::{Resource, Role};
 use crate::api::{Enforcement, Follow, Reason, SchemaConsumerSpec};
 use crate::reconcile::common::messages::registry_not_found;

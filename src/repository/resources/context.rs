@@ -10,8 +10,8 @@ use std::collections::HashSet;
 use std::path::PathBuf;
 use std::rc::Rc;
 
-use super::kind::Kind;
 use super::catalog::Catalog;
+use super::kind::Kind;
 use super::place::{EnvironmentMatch, Place, ResourceSite, belonging};
 use super::resource::{Resource, ResourceSource, Role};
 use crate::reconcile::ObjectKey;
@@ -99,7 +99,8 @@ fn copy_with_dependencies(needed: &[NeededResource<'_>], input: &Group) -> Vec<R
         let resource = as_context(foreign.resource, user, *may_not_apply);
         let is_new_name = names.insert((resource.kind.clone(), resource.key.clone()));
         // Environments may have several variants of one consumer or one setting, and each of them counts.
-        let keeps_variants = user.kind == Kind::Schema && resource.kind != Kind::Schema && resource.kind != Kind::ConfigMap;
+        let keeps_variants =
+            user.kind == Kind::Schema && resource.kind != Kind::Schema && resource.kind != Kind::ConfigMap;
         let is_new = if keeps_variants {
             let spec = resource.document.value["spec"].to_string();
             variants.insert((resource.kind.clone(), resource.key.clone(), spec, *may_not_apply))

@@ -7,8 +7,8 @@ use std::collections::{BTreeMap, HashSet};
 use std::path::Path;
 use std::rc::Rc;
 
-use super::kind::Kind;
 use super::catalog::Catalog;
+use super::kind::Kind;
 use super::resource::{Resource, Role};
 
 pub struct DeploymentSet {
@@ -122,6 +122,8 @@ fn separate_set(members: Vec<Rc<Resource>>, main: &[Rc<Resource>], groups: &Grou
 
     // The other kinds come from the main set, unless an overlay has its own.
     let claimed_by_overlay = claims_of_all(members.iter().filter(|member| member.source.overlay.is_some()));
-    all.extend(main.iter().filter(|other| other.kind != Kind::Schema && !collides(other, &claimed_by_overlay)).cloned());
+    all.extend(
+        main.iter().filter(|other| other.kind != Kind::Schema && !collides(other, &claimed_by_overlay)).cloned(),
+    );
     DeploymentSet { catalog: Catalog::new(all).into(), own: members }
 }

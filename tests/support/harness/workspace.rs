@@ -1,10 +1,11 @@
 //! A git repository in which to run the command line.
 
 use std::process::Command;
+use std::time::{Duration, Instant};
 
 use serde_json::{Value, json};
 
-use super::{Output, Scratch, s3, tools};
+use super::{Output, Process, Scratch, s3, tools};
 
 /// Commands never see the developer's own cluster.
 const KUBECONFIG: &str = ".git/kubeconfig";
@@ -21,6 +22,26 @@ impl Workspace {
     pub fn new() -> Workspace {
         let workspace = Workspace(Scratch::new("workspace"));
         workspace.git("init --quiet");
+        workspace
+    }
+
+    /// Avro files at a transitive level. Each commit adds a field to the next file, and the working tree to the first `edited`.
+    pub fn with_history(files: usize, commits: usize, edited: usize) -> Workspace {
+        let workspace = Workspace::new();
+        workspace.write("registrar.yaml", "include: [schemas]\ncompatibility: BACKWARD_TRANSITIVE\n");
+        let mut sizes = vec![10; files];
+        let mut add_field = |file: usize| {
+            sizes[file] += 1;
+            let fields: Vec<_> = (0..sizes[file]).map(|field| format!("field{field}:int=0")).collect();
+            workspace
+                .write(&format!("schemas/topic{file}-value.avsc"), record(&format!("Event{file}"), &fields.join(" ")));
+        };
+        (0..files).for_each(&mut add_field);
+        for commit in 0..commits {
+            add_field(commit % files);
+            workspace.commit();
+        }
+        (0..edited).for_each(add_field);
         workspace
     }
 
@@ -78,6 +99,24 @@ impl Workspace {
 
     pub async fn pipe(&self, line: &str, stdin: &str) -> Output {
         tools::run("schema-registrar", self.command(line), stdin).await
+    }
+
+    /// The time of a command that must succeed, and its peak memory in MiB.
+    pub async fn measure(&self, line: &str) -> (Duration, u64) {
+        let (started, mut peak) = (Instant::now(), 0);
+        let mut process = Process::start("schema-registrar", self.command(line), &self.0.join(".git/command.log"));
+        loop {
+            if let Some(status) = process.ended() {
+                assert!(status.success(), "{line}: {}", process.log_tail());
+                return (started.elapsed(), peak >> 10);
+            }
+            // A process that has just ended has no such line.
+            let status = std::fs::read_to_string(format!("/proc/{}/status", process.pid())).unwrap_or_default();
+            let kibibytes =
+                status.lines().find_map(|line| line.strip_prefix("VmHWM:")?.trim_end_matches("kB").trim().parse().ok());
+            peak = peak.max(kibibytes.unwrap_or_default());
+            tokio::time::sleep(Duration::from_millis(5)).await;
+        }
     }
 
     /// The report of a command with `-o json`.

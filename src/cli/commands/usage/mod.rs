@@ -7,7 +7,6 @@ use std::path::PathBuf;
 use std::rc::Rc;
 
 use self::table::{Column, Table};
-use crate::repository::resources::kind::Kind;
 use crate::api::{SchemaConsumer, condition, find_condition};
 use crate::cli::connect::ClusterFlags;
 use crate::cli::connect::RegistryFlags;
@@ -22,6 +21,7 @@ use crate::repository::past::revision::{Revision, require_registry, select_regis
 use crate::repository::resources::catalog::{Catalog, Snapshot};
 use crate::repository::resources::consumers::NoReader;
 use crate::repository::resources::deployed;
+use crate::repository::resources::kind::Kind;
 use crate::repository::resources::resource::{Resource, Role};
 use crate::repository::scope::InputScope;
 use crate::repository::tree::disk::Disk;

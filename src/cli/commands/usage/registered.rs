@@ -2,7 +2,6 @@
 
 use std::rc::Rc;
 
-use crate::repository::resources::kind::Kind;
 use crate::reconcile::Session;
 use crate::reconcile::consumer::source::ConsumerSchema;
 use crate::reconcile::history::references;
@@ -10,6 +9,7 @@ use crate::reconcile::schema::references::pinned_version;
 use crate::registry::{Stored, StoredReference};
 use crate::repository::error::CommandError;
 use crate::repository::resources::catalog::Catalog;
+use crate::repository::resources::kind::Kind;
 use crate::repository::resources::resource::Resource;
 use crate::schema::{CanonicalForm, Reading, Subject, Version};
 

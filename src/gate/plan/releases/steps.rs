@@ -4,7 +4,6 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
 
-use crate::repository::resources::kind::Kind;
 use super::order::{Candidate, HEAD, Role};
 use super::overrides;
 use super::timeline::Timeline;
@@ -25,6 +24,7 @@ use crate::repository::past::levels::config_resources;
 use crate::repository::past::lineage::Version;
 use crate::repository::past::revision::{PlacedSchema, Revision};
 use crate::repository::resources::catalog::Snapshot;
+use crate::repository::resources::kind::Kind;
 use crate::schema::Subject;
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]

@@ -2,7 +2,6 @@
 //!
 //! A serializer with `auto.register.schemas=false` looks up its own text.
 
-use crate::repository::resources::kind::Kind;
 use crate::api::{Schema, SchemaType};
 use crate::reconcile::history::references::NamedReference;
 use crate::reconcile::producer::java_strings::has_java_strings;
@@ -16,6 +15,7 @@ use crate::repository::past::levels;
 use crate::repository::past::revision::PlacedSchema;
 use crate::repository::project::Normalize;
 use crate::repository::resources::catalog::Snapshot;
+use crate::repository::resources::kind::Kind;
 use crate::repository::resources::resource::Role;
 use crate::schema::spelling::depends_on_normalization;
 
@@ -28,7 +28,8 @@ pub fn predicted_obstacles(placed: &PlacedSchema, snapshot: &Snapshot, is_on_con
         return Vec::new();
     }
 
-    let schema_of = |subject: &str| placed.catalog.of_subject(Kind::Schema, subject).find_map(|resource| resource.schema());
+    let schema_of =
+        |subject: &str| placed.catalog.of_subject(Kind::Schema, subject).find_map(|resource| resource.schema());
     let mut referenced = Vec::new();
     for NamedReference { name, stored } in &snapshot.references {
         let stored = with_references(stored, schema_of(&stored.subject), snapshot);

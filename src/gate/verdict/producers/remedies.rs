@@ -4,13 +4,13 @@
 //!
 //! An `LookupProblem` is the reason why a serializer does not find its schema in the registry.
 
-use crate::repository::resources::kind::Kind;
 use crate::api::{AdviceStatus, SchemaType};
 use crate::reconcile::producer::obstacle::LookupProblem;
 use crate::repository::formats::plain::PlainFile;
 use crate::repository::past::revision::PlacedSchema;
 use crate::repository::paths;
 use crate::repository::project::{AvroTypes, Normalize, Project};
+use crate::repository::resources::kind::Kind;
 
 pub fn advice(obstacle: &LookupProblem, placed: &PlacedSchema) -> AdviceStatus {
     match remedy_in_project(obstacle, placed) {
@@ -26,7 +26,8 @@ fn remedy_in_project(obstacle: &LookupProblem, placed: &PlacedSchema) -> Option<
     let format = file.body.schema_type;
     Some(match obstacle {
         LookupProblem::ImportUnderOtherSubject { import, subject } => {
-            let imported = placed.catalog.of_subject(Kind::Schema, subject).find_map(|schema| schema.source.plain.as_ref());
+            let imported =
+                placed.catalog.of_subject(Kind::Schema, subject).find_map(|schema| schema.source.plain.as_ref());
             let is_declared = project.references_of(file).iter().any(|reference| reference.name == *import);
             if let Some(other) = imported.and_then(|imported| other_file_at(import, imported, placed)) {
                 format!(

@@ -89,7 +89,9 @@ fn write_proto(setting: &Setting, name: &str, imports: &[String], more: &str) {
 
 async fn protobuf_project() -> Setting {
     let setting = Setting::new().await;
-    setting.workspace.write("registrar.yaml", "include: [schemas]\nrules:\n- {files: '*.proto', subject: '{stem}.proto'}\n");
+    setting
+        .workspace
+        .write("registrar.yaml", "include: [schemas]\nrules:\n- {files: '*.proto', subject: '{stem}.proto'}\n");
     setting
 }
 
