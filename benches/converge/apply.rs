@@ -1,6 +1,5 @@
 //! `apply` of plain files with a level, without flags, against a loop that only registers them and sets the level.
 
-
 use serde_json::{Value, json};
 use test_support::harness::workspace::Workspace;
 
