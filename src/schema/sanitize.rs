@@ -2,6 +2,10 @@
 
 use std::borrow::Cow;
 
+use icu_properties::props::{
+    BinaryProperty, DefaultIgnorableCodePoint, EnumeratedProperty, GeneralCategory, GeneralCategoryGroup,
+};
+
 /// The length at which a name is truncated.
 const MAX_NAME: usize = 200;
 
@@ -107,12 +111,11 @@ fn is_hidden(character: char) -> bool {
     if character.is_ascii() {
         return false;
     }
-    // Letters and marks that render as nothing: fillers, the Braille blank, joiners and variation selectors.
-    let is_drawn_as_nothing = matches!(character,
-        '\u{34f}' | '\u{115f}' | '\u{1160}' | '\u{17b4}' | '\u{17b5}' | '\u{180b}'..='\u{180f}' | '\u{2800}'
-        | '\u{3164}' | '\u{fe00}'..='\u{fe0f}' | '\u{ffa0}' | '\u{e0100}'..='\u{e01ef}');
-    // Characters that `escape_debug` escapes. The leading letter keeps combining marks printable.
-    is_drawn_as_nothing || ['a', character].iter().collect::<String>().escape_debug().nth(1) == Some('\\')
+    const BRAILLE_BLANK: char = '\u{2800}';
+    let category = GeneralCategory::for_char(character);
+    GeneralCategoryGroup::Other.union(GeneralCategoryGroup::Separator).contains(category)
+        || DefaultIgnorableCodePoint::for_char(character)
+        || character == BRAILLE_BLANK
 }
 
 #[cfg(test)]
