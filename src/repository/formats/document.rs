@@ -6,13 +6,13 @@ use std::rc::Rc;
 
 use serde_json::Value;
 use serde_saphyr::DuplicateKeyPolicy;
-use serde_saphyr::budget::BudgetBreach;
 
+use super::manifest;
 use super::outline::OriginalText;
 use super::outline::{Outline, SchemaFile};
 use super::pinpoint::Location;
 use super::position::{LineIndex, Position};
-use super::{manifest, yaml};
+use super::yaml_parser::{self, invalid_yaml};
 use crate::repository::error::CommandError;
 
 const GROUP: &str = "schemaregistrar.dev";
@@ -130,36 +130,10 @@ fn parse_values_with(text: &str, duplicate_keys: DuplicateKeyPolicy) -> Result<V
     if text.trim_start().starts_with(['{', '[']) {
         within_limits(measure_json(text))?;
     }
-    let mut options = yaml::options();
+    let mut options = yaml_parser::options();
     options.duplicate_keys = duplicate_keys;
     let as_yaml = |_| serde_saphyr::from_multiple_with_options(text, options);
     serde_json::from_str(text).map(|value| vec![value]).or_else(as_yaml).map_err(|error| invalid_yaml(&error))
-}
-
-pub fn invalid_yaml(error: &serde_saphyr::Error) -> String {
-    if let serde_saphyr::Error::Budget { breach, .. } = error.without_snippet() {
-        return describe_limit(breach);
-    }
-    format!("invalid YAML: {}", error.to_string().lines().next().unwrap_or_default().trim_start_matches("error: "))
-}
-
-/// Names the parser's limit on one YAML document.
-fn describe_limit(breach: &BudgetBreach) -> String {
-    let limits = serde_saphyr::Budget::default();
-    let limit = match breach {
-        BudgetBreach::Nodes { .. } | BudgetBreach::Events { .. } => format!("{} keys and values", yaml::MAX_NODES),
-        BudgetBreach::Depth { .. } => format!("{} levels of nesting", limits.max_depth),
-        BudgetBreach::Aliases { .. } => format!("{} aliases", limits.max_aliases),
-        BudgetBreach::Anchors { .. } => format!("{} anchors", limits.max_anchors),
-        BudgetBreach::MergeKeys { .. } => format!("{} merge keys", limits.max_merge_keys),
-        BudgetBreach::Documents { .. } => format!("{} documents", limits.max_documents),
-        BudgetBreach::ScalarBytes { .. } => format!("{} MiB of text", limits.max_total_scalar_bytes >> 20),
-        _ => {
-            return "a YAML document repeats too much through its aliases; write the values out, or split it"
-                .to_owned();
-        }
-    };
-    format!("a YAML document exceeds the limit of {limit}; split or simplify it")
 }
 
 fn within_limits((containers, values): (usize, usize)) -> Result<(), String> {

@@ -109,7 +109,7 @@ pub enum ManifestError {
 pub fn parse_documents(text: &str) -> Result<Vec<Value>, ManifestError> {
     let all: Vec<Value> = serde_json::from_str(text)
         .map(|json| vec![json])
-        .or_else(|_| serde_saphyr::from_multiple_with_options(text, super::yaml::options()))
+        .or_else(|_| serde_saphyr::from_multiple_with_options(text, super::yaml_parser::options()))
         .map_err(|error| ManifestError::NotYaml(error.to_string().lines().next().unwrap_or_default().to_owned()))?;
     let items = |document: Value| match (document["kind"].as_str(), &document["items"]) {
         (Some(kind), Value::Array(items)) if kind.ends_with("List") => items.clone(),

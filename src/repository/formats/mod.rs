@@ -17,3 +17,4 @@ mod unwrap;
 pub mod validate;
 pub mod variables;
 pub mod yaml;
+pub mod yaml_parser;

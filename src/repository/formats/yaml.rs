@@ -1,23 +1,15 @@
-//! The options of the YAML parser, and the reader of a file of settings, such as registrar.yaml.
+//! Reads a file of settings, such as registrar.yaml, into a type.
 
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Deserializer};
-use serde_saphyr::{Error, Options, UserMessageFormatter};
+use serde_saphyr::{Error, UserMessageFormatter};
 
-use super::document::invalid_yaml;
 use super::validate::not_one_of;
-
-/// The limit on keys and values in one YAML document, which bounds its memory.
-pub const MAX_NODES: usize = 250_000;
-
-/// The options for YAML as Kubernetes reads it.
-pub fn options() -> Options {
-    serde_saphyr::options! { budget: serde_saphyr::budget! { max_nodes: MAX_NODES } }
-}
+use super::yaml_parser::{self, invalid_yaml};
 
 /// The error names the key and its position.
 pub fn read<T: DeserializeOwned>(text: &str) -> Result<T, String> {
-    let mut options = options();
+    let mut options = yaml_parser::options();
     // Otherwise a subject such as `no` or `on` would become a boolean in a policy.
     options.strict_booleans = true;
     // Templates often quote a number or a boolean.

@@ -12,7 +12,7 @@ use crate::repository::formats::file_names::is_schema_name;
 use crate::repository::formats::outline::OriginalText;
 use crate::repository::formats::plain::SchemaBody;
 use crate::repository::formats::source::{self, decode_text, extension};
-use crate::repository::formats::{shape, yaml};
+use crate::repository::formats::{shape, yaml_parser};
 use crate::repository::paths;
 use crate::repository::project;
 use crate::repository::resources::flux;
@@ -231,10 +231,10 @@ enum Format {
 /// Classifies YAML that may be a JSON Schema. Converts it, because registries accept only JSON.
 fn yaml_schema(name: &str, text: &str, format: Format) -> FileContent {
     // Unlike Kubernetes, JSON Schema tools read YAML 1.2, in which `NO` is a string.
-    let mut options = yaml::options();
+    let mut options = yaml_parser::options();
     options.strict_booleans = true;
     let documents = serde_saphyr::from_multiple_with_options(text, options);
-    let json = match documents.map_err(|error| document::invalid_yaml(&error)).as_deref() {
+    let json = match documents.map_err(|error| yaml_parser::invalid_yaml(&error)).as_deref() {
         Ok([one @ Value::Object(_)]) => format!("{one:#}\n"),
         Err(why) if format == Format::Declared || names_json_schema_draft(text) => {
             return FileContent::InvalidSchema(CommandError::for_file(name, why).to_string());
