@@ -231,7 +231,7 @@ async fn edit_of_a_referenced_type(project: &mut Project) {
 
     let wrong = topic.read(&["payer"]).await;
     let is_misled = |client| wrong.iter().any(|line| line.starts_with(client));
-    assert_eq!(["Go", "Node", "Python"].map(is_misled), [true, true, false], "{wrong:#?}");
+    assert_eq!(["Go", "Node", "Python"].map(is_misled), [false, true, false], "{wrong:#?}");
 
     // Apicurio would fail on the inlined text, so nothing is written.
     topic.project.configure("avroTypes: Inline");

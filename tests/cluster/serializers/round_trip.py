@@ -6,7 +6,7 @@ Usage: round_trip.py REGISTRY_URL < schema-resource.json, in a scratch directory
 import importlib
 import json
 import sys
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from pathlib import Path
 
 from confluent_kafka.schema_registry import (
@@ -35,7 +35,7 @@ config = {"auto.register.schemas": False, "normalize.schemas": resource["spec"].
 context = SerializationContext(resource["status"]["subject"].removesuffix("-value"), MessageField.VALUE)
 
 if schema_type == "AVRO":
-    record = {"id": "1", "amount": 250, "placedAt": datetime(2026, 1, 1, tzinfo=timezone.utc)}
+    record = {"id": "1", "amount": 250, "placedAt": datetime(2026, 1, 1, tzinfo=UTC)}
     serialize = avro.AvroSerializer(client, text, conf=config)
     deserialize = avro.AvroDeserializer(client)
 elif schema_type == "JSON":
