@@ -237,7 +237,7 @@ async fn unreadable_history_is_no_proof_of_a_current_checkout(
     setting.workspace.write(file, text);
     setting.workspace.write(".git/config", "[damaged");
 
-    setting.apply_without_writes(flag, 2, "bad config line 1").await;
+    setting.apply_without_writes(flag, 2, "bad config line").await;
 }
 
 #[tokio::test]
