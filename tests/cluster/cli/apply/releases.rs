@@ -206,7 +206,9 @@ async fn each_release_keeps_its_shared_type_even_if_a_run_is_interrupted(
     setting.fake.fail(REGISTER, writes_before_failure, Fault::Delay(Default::default()));
     setting.fake.fail(REGISTER, usize::MAX, Fault::Reply(Answer::error(403, 40301, "denied")));
 
-    let output = setting.apply("--new-registry -o github", 2, "the run has stopped at this text").await;
+    let output = setting.apply("--new-registry -o github", 2, "denied access").await;
+    // The fourth write is Money's last text, which is today's.
+    assert_eq!(output.contains("the run has stopped at this text"), writes_before_failure != 3, "{output}");
     assert!(!output.contains("Pinned"), "{output}");
     assert_eq!(output.matches(", id ").count(), writes_before_failure, "{output}");
     setting.fake.heal();
