@@ -93,6 +93,14 @@ async fn project_file_entry_that_matches_nothing_is_a_warning(#[case] entry: &st
 }
 
 #[tokio::test]
+async fn project_file_may_quote_a_boolean() {
+    let project = "include: [s]\nresetRemovedSettings: 'true'";
+    let workspace = committed(&[("registrar.yaml", project), ("s/a.avsc", &avro(GOOD))]);
+
+    workspace.expect(CHECK, 0, "1 unchanged").await;
+}
+
+#[tokio::test]
 async fn level_flag_that_the_project_file_overrides_gets_a_note() {
     let it = committed(&[("registrar.yaml", "include: [s]\ncompatibility: FULL"), ("s/a.avsc", &avro(GOOD))]);
     it.expect(
