@@ -16,12 +16,14 @@ elf_kind() {
 }
 
 add_glibc() {
-    grep -o '/[^ ]*' <<<"$libraries" | while read -r library; do
-        install -D -m 755 "$library" "$root$library"
-        # Before 2.34, glibc loads its resolver at run time, so ldd does not list it.
-        for module in "${library%/*}"/lib{nss_dns,nss_files,resolv}.so.2; do
-            if [ -f "$module" ]; then install -m 755 "$module" "$root$module"; fi
-        done
+    local libc loader library
+    libc=$(awk '$1 ~ /^libc\./ { print $3 }' <<<"$libraries")
+    loader=$(awk '$1 ~ /^\// { print $1 }' <<<"$libraries")
+    install -D -m 755 "$loader" "$root$loader"
+    # The image has no ld.so.cache, so its loader would miss a library in another directory, such as a newer GCC's.
+    # Before 2.34, glibc loads its resolver at run time, so ldd does not list it.
+    for library in $(awk '$2 == "=>" { print $3 }' <<<"$libraries") "${libc%/*}"/lib{nss_dns,nss_files,resolv}.so.2; do
+        if [ -f "$library" ]; then install -D -m 755 "$library" "$root${libc%/*}/${library##*/}"; fi
     done
     for notice in /usr/share/doc/{libc6,libgcc-s1}/copyright; do
         if [ -f "$notice" ]; then install -D -m 644 "$notice" "$root$notice"; fi
