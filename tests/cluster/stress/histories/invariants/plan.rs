@@ -98,7 +98,11 @@ impl Prediction {
                 Resource::Schema(subject) if announces(entry) => {
                     let has_text =
                         fleet.state.of(subject).latest().map(|it| it.text) == fleet.model.last(resource).text();
-                    has_text && (registers || configures || lagging.contains(&scope))
+                    // A Schema that has drifted keeps its settings up to date, and its text stays unregistered.
+                    let is_of_settings =
+                        entry["summary"].as_str().is_some_and(|it| it.starts_with("would set the level"));
+                    (has_text || (is_of_settings && !registers))
+                        && (registers || configures || lagging.contains(&scope))
                 }
                 Resource::Schema(_) => !registers && (entry["action"] != "rejected" || !fleet.is_ready(resource)),
                 _ => !announces(entry) || configures || lagging.contains(&scope),
