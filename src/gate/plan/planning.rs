@@ -268,6 +268,7 @@ fn may_be_edited(placed: &PlacedSchema, without_status: &Planned) -> bool {
     let has_contract = spec.is_some_and(has_contract);
     match prediction.expected {
         ExpectedAction::Create => false,
+        ExpectedAction::Update if prediction.only_sets_level => has_contract,
         ExpectedAction::Unchanged => {
             has_contract || matches!(prediction.verdict.reason, Reason::Superseded | Reason::EarlierVersion)
         }

@@ -62,6 +62,8 @@ pub struct Prediction {
     pub(crate) is_overridden: bool,
     /// Whether an older version would become the latest again.
     pub is_rollback: bool,
+    /// Whether the spec is the latest version, and only the subject's settings would be written.
+    pub only_sets_level: bool,
     /// The warning that the Schema would be Ready at a version that is not the latest.
     pub earlier_version: Option<String>,
     /// Why the subject is not adopted, without the operator's remedy.
@@ -122,6 +124,7 @@ impl Prediction {
             is_unverified: false,
             is_overridden: false,
             is_rollback: false,
+            only_sets_level: false,
             earlier_version: None,
             adoption_problem: None,
             references: Vec::new(),
@@ -153,6 +156,7 @@ impl Prediction {
             obstacles: observed.settings.findability.as_ref().map(|found| found.obstacles.clone()),
             is_overridden: observed.is_overridden(),
             is_rollback: matches!(plan, Plan::Planned(Step::Register(Change::Rollback(_)))),
+            only_sets_level: matches!(plan, Plan::PlannedLevel(_)) && observed.latest().is_some_and(|it| it.is_spec()),
             adoption_problem: external::adoption_problem(observed, plan),
             references: observed.inputs.resolved.clone().unwrap_or_default(),
             compared: outcome.compared.clone(),
