@@ -7,6 +7,7 @@ use crate::api::{
 };
 use crate::reconcile::dry_run::manifests::{MemoryStore, store};
 use crate::reconcile::dry_run::prediction::{ExpectedAction, Prediction};
+use crate::reconcile::history::Texts;
 use crate::reconcile::producer::obstacle::LookupProblem;
 use crate::reconcile::schema::drive::SchemaOutcome;
 use crate::reconcile::schema::report::status::{applied_from, status};
@@ -198,6 +199,14 @@ impl Job<SubjectConfig, ConfigState> {
 }
 
 impl Job<Schema, SchemaState> {
+    /// Starts with versions that are already read. A reconcile drops them if the latest version contradicts them.
+    pub fn with_texts(mut self, texts: Texts) -> Self {
+        if !texts.is_empty() {
+            self.state.get_or_insert_default().own.texts = texts;
+        }
+        self
+    }
+
     pub async fn reconcile(&mut self, env: &Arc<Env>, objects: &MemoryStore) {
         // An interrupt may cancel this future after its write. The job then ends as `Left`, without an outdated error.
         self.stage = Stage::Retrying;

@@ -47,7 +47,7 @@ pub struct Run {
 impl Run {
     /// Loads `manifests` for writing. Only the resources that their dry run, `planned`, would change are reconciled.
     pub async fn prepare(mut manifests: Manifests, planned: Planned, secrets: Secrets) -> Result<Run, Duplicate> {
-        let Planned { configs: planned_configs, schemas, predictions, .. } = planned;
+        let Planned { configs: planned_configs, schemas, predictions, mut texts, .. } = planned;
         let is_unchanged = |kind, key| {
             predictions.get(&(kind, key)).is_some_and(|prediction| prediction.expected == ExpectedAction::Unchanged)
         };
@@ -74,7 +74,10 @@ impl Run {
         for schema in schemas {
             match statuses.remove(&key_of(&schema)) {
                 Some(status) => store(&run.objects.schemas, Schema { status, ..schema }.into()),
-                None => run.schemas.push(Job::new(schema, Stage::New)),
+                None => {
+                    let read = texts.remove(&key_of(&schema)).unwrap_or_default();
+                    run.schemas.push(Job::new(schema, Stage::New).with_texts(read));
+                }
             }
         }
         Ok(run)

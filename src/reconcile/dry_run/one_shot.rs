@@ -12,6 +12,7 @@ use super::order::in_layers;
 use super::prediction::Prediction;
 use crate::api::{LastApplied, ManagedKind, Schema, SchemaConsumer, SubjectConfig, condition};
 use crate::reconcile::connection::version_cache::PLANNED_ID;
+use crate::reconcile::history::Texts;
 use crate::reconcile::schema::drive::SchemaOutcome;
 use crate::reconcile::schema::references::AvailableVersion;
 use crate::reconcile::schema::{self, Plan, SchemaState};
@@ -39,6 +40,8 @@ pub struct Planned {
     pub schemas: Vec<Schema>,
     pub(crate) consumers: Vec<SchemaConsumer>,
     pub(crate) predictions: Predictions,
+    /// The earlier versions that were read for each pending change, so that its write need not read them again.
+    pub(crate) texts: HashMap<ObjectKey, Texts>,
 }
 
 /// Plans every resource, and calls `progress` after each. With `assumes_ownership`, a Schema without `lastApplied` and
@@ -60,18 +63,18 @@ pub async fn plan(
     let configs_to_plan = restore_settled(&mut configs, settled.configs, |config| store(&objects.configs, config));
     let schemas_to_plan =
         restore_settled(&mut schemas, settled.schemas, |schema| store(&objects.schemas, schema.into()));
-    let mut predictions = settled.predictions;
+    let (mut predictions, mut texts) = (settled.predictions, settled.texts);
 
     // Levels first: a Schema is evaluated at the level that its SubjectConfig would set.
     let of_configs = stream::iter(configs_to_plan).map(|config| plan_config(config, &objects, &env, progress));
     predictions.extend(of_configs.buffer_unordered(CONCURRENCY).collect::<Vec<_>>().await);
 
-    predictions.extend(plan_schemas(schemas_to_plan, &objects, &env, progress).await);
+    predictions.extend(plan_schemas(schemas_to_plan, &objects, &env, &mut texts, progress).await);
 
     // Consumers last: they read the versions that would be registered.
     let of_consumers = stream::iter(&mut consumers).map(|consumer| plan_consumer(consumer, &env, progress));
     predictions.extend(of_consumers.buffer_unordered(CONCURRENCY).collect::<Vec<_>>().await);
-    Ok(Planned { configs, schemas, consumers, predictions })
+    Ok(Planned { configs, schemas, consumers, predictions, texts })
 }
 
 /// Replaces each settled resource with its planned form, and passes that to `publish`. Returns the other resources.
@@ -128,6 +131,7 @@ async fn plan_schemas(
     schemas: Vec<&mut Schema>,
     objects: &MemoryStore,
     env: &Arc<Env>,
+    texts: &mut HashMap<ObjectKey, Texts>,
     progress: &(dyn Fn() + Sync),
 ) -> Predictions {
     // Find the edited Schemas now, because the first pass overwrites the statuses that `may_be_edited` reads.
@@ -148,10 +152,14 @@ async fn plan_schemas(
             let schema: &mut Schema = schema;
             let mut state = ObjectState::<SchemaState>::default();
             state.own.has_pending_edit = edited.contains(&key_of(schema));
-            (schema::drive::drive(schema, env, &mut state, None).await, schema)
+            let outcome = schema::drive::drive(schema, env, &mut state, None).await;
+            (outcome, schema, std::mem::take(&mut state.own.texts))
         };
         let mut pass = stream::iter(std::mem::take(&mut waiting)).map(drive).buffer_unordered(CONCURRENCY);
-        while let Some((outcome, schema)) = pass.next().await {
+        while let Some((outcome, schema, read)) = pass.next().await {
+            if matches!(outcome.plan, Plan::Planned(_)) {
+                texts.insert(key_of(schema), read);
+            }
             schema.status = schema::report::status::status(&outcome.observed, &outcome.plan, &outcome.before);
             // Hide a version that is about to be replaced from the Schemas that reference this one.
             if !outcome.is_provisional() {

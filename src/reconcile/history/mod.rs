@@ -64,6 +64,10 @@ impl Texts {
         self.versions.insert(latest.version, latest.clone());
     }
 
+    pub fn is_empty(&self) -> bool {
+        self.versions.is_empty()
+    }
+
     pub fn forget(&mut self) {
         *self = Texts::default();
     }

@@ -149,16 +149,10 @@ async fn edited_file_takes_twenty_requests() {
 }
 
 #[rstest]
-// The plan and the write each read the versions.
-#[case::edit(VERSIONS + 1, "", 2)]
-// The registry is also asked whether each version is the file's text, and whether it is compatible with it.
-#[case::stricter_level(VERSIONS, "compatibility: FULL", 4)]
+#[case::edit(VERSIONS + 1, "")]
+#[case::stricter_level(VERSIONS, "compatibility: FULL")]
 #[tokio::test]
-async fn change_of_a_long_lived_subject_takes_few_requests_for_each_version(
-    #[case] fields: usize,
-    #[case] key: &str,
-    #[case] for_each_version: usize,
-) {
+async fn change_of_a_long_lived_subject_reads_each_version_once(#[case] fields: usize, #[case] key: &str) {
     let setting = Setting::new().await;
     let first_fields = |count| Vec::from_iter((0..count).map(|number| format!("f{number}:int=0"))).join(" ");
     setting.workspace.write("registrar.yaml", "include: [schemas]\n");
@@ -169,5 +163,5 @@ async fn change_of_a_long_lived_subject_takes_few_requests_for_each_version(
 
     setting.workspace.write("registrar.yaml", format!("include: [schemas]\n{key}\n"));
     setting.workspace.write(ORDERS, record("Order", &first_fields(fields)));
-    apply_within(&setting, 20 + for_each_version * VERSIONS, "1 changed").await;
+    apply_within(&setting, 20 + VERSIONS, "1 changed").await;
 }
