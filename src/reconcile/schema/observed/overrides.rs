@@ -1,13 +1,10 @@
 //! Whether `spec.override` applies to what was observed.
 
-use super::Observed;
+use super::{Observed, UNDECLARED_LEVEL};
 use crate::api::{Level, Override, OverrideStatus};
 use crate::reconcile::RegistryFailure;
 use crate::reconcile::consumer::impact::AffectedConsumer;
 use crate::schema::Fingerprint;
-
-pub(in crate::reconcile::schema) const UNDECLARED_LEVEL: &str = "an override lowers the level for one request, and after a crash only a declared level \
-    is put back; declare this subject's compatibility";
 
 impl Observed {
     /// The fingerprints that an override of the pending change must name: the spec's and the latest version's.
