@@ -187,8 +187,8 @@ async fn large_plan_lists_the_subjects_and_still_finds_a_foreign_one() {
 
     let reads =
         setting.fake.log().iter().filter(|logged| logged.request.path.ends_with(&["latest".to_owned()])).count();
-    // There are two plans, before and after the search in git history.
-    assert!((200..300).contains(&reads), "{reads}");
+    // The listing follows the hundredth absent subject.
+    assert!((100..150).contains(&reads), "{reads}");
 }
 
 #[tokio::test]
