@@ -180,6 +180,10 @@ async fn register_as_java(cluster: &Cluster, service: &Service) {
         .header("content-type", "application/json")
         .body(body.to_string().into_bytes());
     client.request_text(request.expect("a request")).await.expect("the registry accepts it");
+
+    // The operator's message advises this for such a subject.
+    service.write("registrar.yaml", &(service.read("registrar.yaml") + "adoption: IfAdditive\n"));
+    service.generate().await;
 }
 
 /// The schema with the id that a pod of the Deployment has read.
