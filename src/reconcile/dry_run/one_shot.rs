@@ -158,7 +158,7 @@ async fn plan_schemas(
         let mut pass = stream::iter(std::mem::take(&mut waiting)).map(drive).buffer_unordered(CONCURRENCY);
         while let Some((outcome, schema, read)) = pass.next().await {
             if matches!(outcome.plan, Plan::Planned(_)) {
-                texts.insert(key_of(schema), read);
+                texts.insert(key_of(schema), read.only_registered());
             }
             schema.status = schema::report::status::status(&outcome.observed, &outcome.plan, &outcome.before);
             // Hide a version that is about to be replaced from the Schemas that reference this one.

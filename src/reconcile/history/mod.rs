@@ -10,6 +10,7 @@ use std::collections::BTreeMap;
 
 use references::{NamedReference, borrowed, version_of};
 
+use super::connection::version_cache::PLANNED_ID;
 use super::{Connection, Result, Session};
 use crate::compat::assess::Versions;
 use crate::compat::formats::{self, Parsed, Unreadable};
@@ -62,6 +63,12 @@ impl Texts {
             self.versions.clear();
         }
         self.versions.insert(latest.version, latest.clone());
+    }
+
+    /// Leaves out the versions that a dry run has only assumed. The registry may give their numbers to other texts.
+    pub fn only_registered(mut self) -> Texts {
+        self.versions.retain(|_, stored| stored.id != PLANNED_ID);
+        self
     }
 
     pub fn is_empty(&self) -> bool {

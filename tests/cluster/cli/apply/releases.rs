@@ -220,6 +220,24 @@ async fn each_release_keeps_its_shared_type_even_if_a_run_is_interrupted(
     setting.apply_without_writes("", 0, "").await;
 }
 
+/// The plan numbers the releases 2 and 3. The registry skips the deleted number, and gives them 3 and 4.
+#[tokio::test]
+async fn write_does_not_take_a_planned_version_for_a_registered_one() {
+    let setting = Setting::with_releases(Flavour::Confluent, KEYS).await;
+    setting.register("orders-value", "Order", "id:string withdrawn:int=0");
+    setting.fake.behind("DELETE", "/subjects/orders-value/versions/2", Value::Null);
+    setting.release("v1", B);
+    setting.release("v2", C);
+    setting.commit_orders(D);
+
+    setting.apply("", 0, "registered: version 5").await;
+
+    let log = setting.fake.log();
+    let calls = Vec::from_iter(log.iter().map(|it| format!("{} {}", it.request.method, it.request.path.join("/"))));
+    let before_last_write = calls.rsplit(|call| call == "POST subjects/orders-value/versions").nth(1).unwrap();
+    assert!(before_last_write.contains(&"GET subjects/orders-value/versions/3".to_owned()), "{before_last_write:#?}");
+}
+
 #[tokio::test]
 async fn deleted_release_stays_deleted() {
     let setting = Setting::with_releases(Flavour::Confluent, KEYS).await;
