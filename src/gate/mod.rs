@@ -5,6 +5,7 @@
 
 pub mod apply;
 pub mod check;
+pub mod compare;
 pub mod counterexample;
 pub mod default_base;
 pub mod diagnostic;

@@ -4,7 +4,7 @@ use std::collections::{HashMap, HashSet};
 
 use super::writes::Writes;
 use crate::api::{Level, ManagedKind, Schema};
-use crate::gate::input::locations::location_in_text;
+use crate::gate::compare::locations::location_in_text;
 use crate::gate::verdict::change::{Action, AppliedState, Change};
 use crate::gate::verdict::live::{has_own_report, report_predictions};
 use crate::gate::verdict::preflight::{CheckedResources, empty_entry};

@@ -6,12 +6,10 @@
 pub mod applied;
 pub mod applied_ref;
 pub mod commits;
-pub mod drafts;
 pub mod pasts;
 pub mod pull_request;
 pub mod rejections;
 pub mod returns;
-pub mod reverts;
 pub mod suspects;
 pub mod tag_names;
 pub mod tags;

@@ -2,11 +2,11 @@
 
 use std::cell::LazyCell;
 
-use super::drafts::has_todays_project;
 use super::rejections::is_transitive;
-use super::reverts::MAX_VERSIONS;
 use super::suspects::LIMIT;
 use crate::compat::advice::AddedNumbers;
+use crate::gate::compare::drafts::has_todays_project;
+use crate::gate::compare::reverts::MAX_VERSIONS;
 use crate::repository::error::CommandError;
 use crate::repository::past::base::Base;
 use crate::repository::past::history::{GitHistory, HistoryDepth, HistorySearch, never_enough};

@@ -5,8 +5,8 @@
 
 use std::collections::HashSet;
 
-use super::drafts::has_todays_project;
 use super::rejections::{Breaks, Rejection, is_transitive, replay};
+use crate::gate::compare::drafts::has_todays_project;
 use crate::repository::error::CommandError;
 use crate::repository::past::history::{GitHistory, HistoryDepth, HistorySearch, ReadLimit};
 use crate::repository::past::levels;

@@ -9,8 +9,6 @@ mod environments;
 mod former;
 mod gaps;
 mod in_place;
-pub mod invalid;
-pub mod locations;
 pub mod needed;
 pub mod options;
 mod platform;

@@ -3,8 +3,8 @@
 use crate::api::{DriftPolicy, Schema, SchemaReference, SchemaType};
 use crate::compat::formats::Unreadable;
 use crate::compat::model::profile::CONFLUENT_8_3;
-use crate::gate::input::invalid::{SchemaErrorCause, find_first_error};
-use crate::gate::input::locations::location_in_text;
+use crate::gate::compare::invalid::{SchemaErrorCause, find_first_error};
+use crate::gate::compare::locations::location_in_text;
 use crate::reconcile::InputError;
 use crate::reconcile::history::references::NamedReference;
 use crate::reconcile::schema::contract;

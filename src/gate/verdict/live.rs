@@ -16,9 +16,9 @@ use crate::api::{
     ViolationStatus,
 };
 use crate::codes::{self, SUBJECT_NOT_MANAGED};
+use crate::gate::compare::locations::{location_in_text, location_of_reason};
 use crate::gate::counterexample::SearchBudget;
 use crate::gate::history::pasts::whole_past;
-use crate::gate::input::locations::{location_in_text, location_of_reason};
 use crate::gate::matching::registered::matching_versions;
 use crate::gate::progress::progress_bar;
 use crate::gate::remote::RegistryConnection;

@@ -6,18 +6,18 @@
 
 use super::change::{Action, Change};
 use super::details::EntryDetails;
-use super::rules::{self, EarlierVersions, Facts, NoVerdictReason, OverrideEffect, Verdict};
 use super::{consumer_impact, offer, preflight};
 use crate::api::{Level, ReadyWhen, Reason, Schema, SchemaType};
 use crate::codes;
 use crate::compat::advice::{AddedNumbers, Loss};
 use crate::compat::model::profile::Profile;
 use crate::compat::verdicts::Answer;
+use crate::gate::compare::drafts;
+use crate::gate::compare::invalid;
+use crate::gate::compare::locations::{location_in_text, location_of_reason};
+use crate::gate::compare::reverts::{self, AcceptedTexts};
+use crate::gate::compare::rules::{self, EarlierVersions, Facts, NoVerdictReason, OverrideEffect, Verdict};
 use crate::gate::counterexample::SearchBudget;
-use crate::gate::history::drafts;
-use crate::gate::history::reverts::{self, AcceptedTexts};
-use crate::gate::input::invalid;
-use crate::gate::input::locations::{location_in_text, location_of_reason};
 use crate::reconcile::common::messages::advice_status;
 use crate::reconcile::common::naming::is_key;
 use crate::reconcile::consumer::impact::AffectedConsumer;

@@ -16,7 +16,7 @@ const REPOSITORY_LAYERS: &str = "paths formats tree renderers avro_forms project
     environments cluster past coverage";
 
 /// The same within `gate`.
-const GATE_LAYERS: &str = "progress remote counterexample diagnostic release_table input matching history verdict plan report check apply lookup default_base";
+const GATE_LAYERS: &str = "progress remote counterexample diagnostic release_table compare input matching history verdict plan report check apply lookup default_base";
 
 /// Modules of one folder that import each other, directly or indirectly.
 struct Cycle {
@@ -280,7 +280,7 @@ fn modules_with(folder: &str, text: &str) -> Vec<&'static str> {
 /// A function pointer would let a lower layer call a higher one without importing it.
 #[test]
 fn the_only_function_pointers_of_the_gate_are_a_table_of_private_rules() {
-    assert_eq!(modules_with("gate", "fn("), ["gate::verdict::rules"]);
+    assert_eq!(modules_with("gate", "fn("), ["gate::compare::rules"]);
 }
 
 #[test]

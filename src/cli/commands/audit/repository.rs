@@ -2,7 +2,7 @@
 
 use super::input::Input;
 use super::report::Audit;
-use crate::gate::input::locations::location_in_text;
+use crate::gate::compare::locations::location_in_text;
 use crate::gate::input::needed;
 use crate::gate::verdict::policies::{as_version, past_of};
 use crate::policy;

@@ -13,7 +13,7 @@ use crate::compat::model::impact::Coverage;
 use crate::compat::model::levels::directions;
 use crate::compat::model::profile::Profile;
 use crate::compat::verdicts::Past;
-use crate::gate::verdict::diff;
+use crate::gate::compare::diff;
 use crate::reconcile::history::History;
 
 /// The limit on differences in one cell.
