@@ -3,7 +3,7 @@
 use crate::api::{Level, SchemaType};
 use crate::codes;
 use crate::compat::model::profile::{Policy, Profile};
-use crate::gate::report::fail_on;
+use crate::gate::facts::fail_on;
 use crate::repository::formats::validate::is_object_name;
 
 pub fn parse_schema_type(word: &str) -> Result<SchemaType, String> {

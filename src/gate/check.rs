@@ -4,19 +4,19 @@ use std::collections::HashSet;
 use std::rc::Rc;
 
 use crate::compat::diff::listed;
-use crate::gate::input::options::{Command, Options};
+use crate::gate::decide::unit::Decision;
+use crate::gate::decide::verdict::Action;
+use crate::gate::facts::fail_on;
+use crate::gate::facts::unit::Command;
+use crate::gate::gather::sources::Sources;
+use crate::gate::input::needed;
+use crate::gate::input::options::Options;
 use crate::gate::input::read::read_input;
 use crate::gate::input::registered_forms::read_for_registry;
 use crate::gate::input::revisions::Checkout;
-use crate::gate::input::{dropped_output, needed};
-use crate::gate::plan::warnings;
 use crate::gate::remote::Connect;
-use crate::gate::report::{Report, fail_on};
-use crate::gate::verdict::change::Action;
-use crate::gate::verdict::file_outcomes;
-use crate::gate::verdict::result::UnitResult;
-use crate::gate::verdict::review::Review;
-use crate::gate::verdict::unchecked::unchecked_parts;
+use crate::gate::report::Report;
+use crate::gate::{decide, gather};
 use crate::repository::error::CommandError;
 use crate::repository::paths;
 
@@ -46,15 +46,15 @@ pub fn run(options: &Options, connect: &dyn Connect) -> Result<Report, CommandEr
     if options.uses_fail_on_of_projects {
         fail_on::require_known_values(&input.projects)?;
     }
-    let review = Review { options, connect, disk: &checkout.files, input: &input };
+    let sources = Sources { options, connect, disk: &checkout.files, input: &input };
     for unit in &input.units {
         let Some(base) = &unit.base else { continue };
         let Some(before) = base.inventory_before_change() else { continue };
         needed::require_included(before, &unit.head, &checkout.files, base.start_commit())?;
     }
-    let results = results_of_units(&review)?;
-    let unchecked = unchecked_parts(&review, &results)?;
-    let mut report = Report::of_units(results, options);
+    let decisions = decisions_on_units(&sources)?;
+    let unchecked = decide::unchecked::findings(&gather::unchecked::facts(&sources)?, &decisions);
+    let mut report = Report::of(decisions, unchecked, options.fail_on(&input.projects), options.verbose);
     for invalid in report.invalid_texts() {
         checkout
             .ask_for_merge(|file| file == invalid.location.file && is_valid_unmerged(file), &invalid.message)
@@ -65,8 +65,6 @@ pub fn run(options: &Options, connect: &dyn Connect) -> Result<Report, CommandEr
         let is_idle = report.entries.iter().all(|entry| matches!(entry.action, Action::Unchanged | Action::Valid));
         needed::require_read(&input.projects, &options.paths, input.changes.as_ref().filter(|_| is_idle))?;
     }
-    file_outcomes::attach_findings(&mut report.files, unchecked);
-    file_outcomes::attach_findings(&mut report.files, dropped_output::warnings(&input));
 
     if report.entries.iter().any(|entry| entry.is_level_assumed) {
         report.notes.push("BACKWARD is assumed where no level is declared".to_owned());
@@ -89,26 +87,22 @@ pub fn run(options: &Options, connect: &dyn Connect) -> Result<Report, CommandEr
         report.coverage = Some(coverage);
     }
 
-    if options.uses_fail_on_of_projects {
-        report.mark_failing_warnings(options, &input.projects);
-    }
-    report.finish(options.command);
     // The process is about to end, and freeing a large repository piece by piece takes a tenth of the command's time.
     std::mem::forget(input);
     Ok(report)
 }
 
-fn results_of_units(review: &Review<'_>) -> Result<Vec<UnitResult>, CommandError> {
-    let mut results = Vec::new();
+fn decisions_on_units(sources: &Sources<'_>) -> Result<Vec<Decision>, CommandError> {
+    let mut decisions = Vec::new();
     let mut continued = HashSet::new();
-    for unit in &review.input.units {
-        let mut judged = review.judge(unit)?;
-        warnings::of_verdicts(review, &mut judged);
-        continued.extend(judged.continued_schemas());
-        results.push(review.complete(judged)?);
+    for unit in &sources.input.units {
+        let facts = gather::unit::facts(sources, unit)?;
+        continued.extend(facts.continued_schemas());
+        decisions.push(decide::unit::decide(&facts));
     }
-    for (name, former) in &review.input.removed_environments {
-        results.push(review.removed_environment(name, former, &continued));
+    for (name, former) in &sources.input.removed_environments {
+        let facts = gather::unit::of_removed_environment(sources, former, &continued);
+        decisions.push(Decision::of_removed_environment(name, &facts));
     }
-    Ok(results)
+    Ok(decisions)
 }

@@ -16,8 +16,11 @@ use apache_avro::writer::datum::GenericDatumWriter;
 use serde::{Deserialize, Serialize};
 use serde_json::Value as Json;
 
+use crate::compat::assess::Versions;
 use crate::compat::model::direction::Direction;
+use crate::gate::decide::verdict::WantedExample;
 use crate::reconcile::common::conditions::one_line;
+use crate::reconcile::history::references::borrowed;
 use crate::schema::Reference;
 
 const MAX_SEARCHES: usize = 10;
@@ -36,7 +39,7 @@ pub struct DecodingSide {
     texts: Vec<String>,
 }
 
-/// Counts the searches of one command.
+/// Counts the searches of one unit.
 #[derive(Default)]
 pub struct SearchBudget {
     searches: usize,
@@ -50,6 +53,20 @@ enum WantedRecord {
 }
 
 impl SearchBudget {
+    pub fn find(&mut self, WantedExample { work, version, direction }: &WantedExample) -> Option<String> {
+        let history = &work.history;
+        let old = DecodingSide::new(
+            &history.name(*version),
+            history.text(*version)?,
+            &borrowed(history.references(*version)),
+        );
+        let new = DecodingSide::new("this schema", &work.text, &borrowed(&work.references));
+        match direction {
+            Some(direction) => self.find_undecodable_record(&old, &new, *direction),
+            None => self.find_lost_value(&old, &new),
+        }
+    }
+
     /// Describes a record that cannot be decoded in this direction.
     pub fn find_undecodable_record(
         &mut self,

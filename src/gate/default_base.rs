@@ -2,12 +2,12 @@
 
 use std::path::{Path, PathBuf};
 
-use super::check;
-use super::history::pull_request;
-use super::history::trigger::Trigger;
-use super::input::options::Options;
-use super::remote::Connect;
-use super::report::Report;
+use crate::gate::check;
+use crate::gate::history::pull_request;
+use crate::gate::history::trigger::Trigger;
+use crate::gate::input::options::Options;
+use crate::gate::remote::Connect;
+use crate::gate::report::Report;
 use crate::repository::error::CommandError;
 use crate::repository::formats::source::is_standard_input;
 use crate::repository::paths;

@@ -1,14 +1,16 @@
 //! Judges a change to a repository, and carries it out for `apply`. The result is a `report`, which `cli` prints.
 //!
-//! Start with `check` or `apply`. The layers below them are `report`, `plan`, `verdict`, `history`, `matching` and
-//! `input`. It may use `repository` and `reconcile`, but parses no flags.
+//! Start with `check` or `apply`. Each gathers the `facts`, lets `decide` turn them into verdicts, and reports those.
+//! It may use `repository` and `reconcile`, but parses no flags.
 
 pub mod apply;
 pub mod check;
 pub mod compare;
 pub mod counterexample;
+pub mod decide;
 pub mod default_base;
-pub mod diagnostic;
+pub mod facts;
+pub mod gather;
 pub mod history;
 pub mod input;
 pub mod lookup;
@@ -18,4 +20,3 @@ pub mod progress;
 pub mod release_table;
 pub mod remote;
 pub mod report;
-pub mod verdict;

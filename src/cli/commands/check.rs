@@ -9,7 +9,8 @@ use crate::cli::output::render::{Format, render_report};
 use crate::cli::{output, values};
 use crate::compat::model::profile::Profile;
 use crate::gate::default_base;
-use crate::gate::input::options::{Command, Options};
+use crate::gate::facts::unit::Command;
+use crate::gate::input::options::Options;
 use crate::repository::error::CommandError;
 
 #[derive(clap::Args, Debug)]

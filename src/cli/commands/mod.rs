@@ -15,4 +15,6 @@ pub mod operator;
 pub mod usage;
 
 #[cfg(test)]
+mod facts_tests;
+#[cfg(test)]
 mod parse_count_tests;

@@ -7,7 +7,7 @@ use tempfile::TempDir;
 use test_support::fake::{Fake, Flavour};
 
 use super::check::CheckArguments;
-use crate::gate::input::options::Command;
+use crate::gate::facts::unit::Command;
 use crate::gate::plan::permissions::Permissions;
 use crate::gate::{apply, check};
 use crate::schema::parses::{self, Counts};
@@ -22,7 +22,7 @@ struct Flags {
 }
 
 #[derive(Clone, Copy)]
-enum Format {
+pub(super) enum Format {
     Protobuf,
     Avro,
 }
@@ -57,14 +57,14 @@ impl Format {
     }
 }
 
-struct Repository {
+pub(super) struct Repository {
     folder: TempDir,
     format: Format,
 }
 
 impl Repository {
     /// Each commit adds a field to Order. Nothing changes Refund and the shared type.
-    fn new(format: Format, settings: &str, commits: usize) -> Repository {
+    pub(super) fn new(format: Format, settings: &str, commits: usize) -> Repository {
         let repository = Repository { folder: tempfile::tempdir().unwrap(), format };
         repository.git("init --quiet");
         repository.write("registrar.yaml", &format!("include: [.]\navroTypes: Inline\n{settings}\n"));
@@ -75,7 +75,7 @@ impl Repository {
         repository
     }
 
-    fn write(&self, name: &str, text: &str) {
+    pub(super) fn write(&self, name: &str, text: &str) {
         std::fs::write(self.folder.path().join(name), text).unwrap();
     }
 
@@ -86,18 +86,21 @@ impl Repository {
         assert!(git.status().unwrap().success(), "git {line}");
     }
 
-    fn commit_order(&self, fields: usize) {
+    pub(super) fn commit_order(&self, fields: usize) {
         let (name, text) = self.format.user("Order", fields);
         self.write(&name, &text);
         self.git("add --all");
         self.git("commit --quiet --message=change");
     }
 
-    /// Runs a command that must pass. It gets a new thread, so that it starts without parsed texts.
-    fn run(&self, command: &str, flags: &str) -> Counts {
+    pub(super) fn arguments(&self, command: &str, flags: &str) -> CheckArguments {
         let path = dunce::canonicalize(self.folder.path()).unwrap();
-        let line = [command, path.to_str().unwrap()].into_iter().chain(flags.split(' '));
-        let arguments = Flags::parse_from(line).arguments;
+        Flags::parse_from([command, path.to_str().unwrap()].into_iter().chain(flags.split_whitespace())).arguments
+    }
+
+    /// Runs a command that must pass. It gets a new thread, so that it starts without parsed texts.
+    pub(super) fn run(&self, command: &str, flags: &str) -> Counts {
+        let arguments = self.arguments(command, flags);
         let run = || {
             let connect = arguments.connection.for_dry_runs(Default::default());
             let permissions = Permissions { new_registry: true, ..Permissions::default() };

@@ -6,17 +6,18 @@ use crate::api::Reason;
 use crate::codes::{self, Audience};
 use crate::compat::advice::Code;
 use crate::compat::diff::listed;
-use crate::gate::diagnostic::{Diagnostic, Severity};
+use crate::gate::decide::diagnostic::{Diagnostic, Severity};
+use crate::gate::decide::verdict::Action;
 use crate::gate::report::Report;
-use crate::gate::verdict::change::{Action, Change};
+use crate::gate::report::entry::Entry;
 use crate::repository::resources::kind::Kind;
 
 /// A finding to print, with the other findings that it stands for.
 pub struct Cause<'a> {
     /// None for a finding about a whole file.
-    pub entry: Option<&'a Change>,
+    pub entry: Option<&'a Entry>,
     pub finding: &'a Diagnostic,
-    others: Vec<(Option<&'a Change>, &'a Diagnostic)>,
+    others: Vec<(Option<&'a Entry>, &'a Diagnostic)>,
 }
 
 pub struct Causes<'a> {
@@ -71,7 +72,7 @@ impl<'a> Causes<'a> {
 
 fn audience(
     report: &Report,
-    entry: Option<&Change>,
+    entry: Option<&Entry>,
     finding: &Diagnostic,
     places_of_errors: &HashSet<String>,
 ) -> Audience {
@@ -158,7 +159,7 @@ fn grouped<'a>(separate: Vec<Cause<'a>>, report: &Report) -> Vec<Cause<'a>> {
     causes.into_iter().map(|(_, cause)| cause).collect()
 }
 
-fn is_edited(entry: &Change) -> bool {
+fn is_edited(entry: &Entry) -> bool {
     entry.action != Action::Unchanged && !entry.has_same_text
 }
 
@@ -230,6 +231,6 @@ impl Cause<'_> {
     }
 }
 
-fn name_of(entry: Option<&Change>, finding: &Diagnostic) -> String {
-    entry.map_or_else(|| finding.location.file.clone(), Change::name_with_environments)
+fn name_of(entry: Option<&Entry>, finding: &Diagnostic) -> String {
+    entry.map_or_else(|| finding.location.file.clone(), Entry::name_with_environments)
 }

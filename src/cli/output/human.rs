@@ -15,9 +15,10 @@ use super::sections::{Block, Sections};
 use super::summary::{file_lines, notes, summary_line};
 use super::{Terminal, message_line};
 use crate::api::Reason;
-use crate::gate::diagnostic::{Diagnostic, Severity};
+use crate::gate::decide::diagnostic::{Diagnostic, Severity};
+use crate::gate::decide::verdict::{Action, OverrideOffer};
 use crate::gate::report::Report;
-use crate::gate::verdict::change::{Action, Change, OverrideOffer};
+use crate::gate::report::entry::Entry;
 use crate::repository::formats::pinpoint::Location;
 use crate::repository::formats::source::read_text;
 
@@ -85,7 +86,7 @@ impl Page<'_> {
         }
     }
 
-    fn add_details(&mut self, entry: &Change, follows_findings: bool) {
+    fn add_details(&mut self, entry: &Entry, follows_findings: bool) {
         if !entry.changes.is_empty() && follows_findings {
             self.add_text("what changed:", "  ");
         }
@@ -129,7 +130,7 @@ impl Page<'_> {
         self.lines.extend(details.map(|line| format!("{indent}{line}")));
     }
 
-    fn source_of(&mut self, finding: &Diagnostic, entry: &Change) -> Option<SourceFile> {
+    fn source_of(&mut self, finding: &Diagnostic, entry: &Entry) -> Option<SourceFile> {
         let location = &finding.location;
         // A URL or a header may have one, and an invalid resource may be a misspelt registry resource.
         let may_have_password =
@@ -174,9 +175,7 @@ mod tests {
     #[test]
     fn terminal_gets_no_line_that_is_wider_than_it() {
         let words = "a few words ".repeat(20);
-        let finding =
-            Diagnostic { hint: Some(words.clone()), ..Diagnostic::error("Code", &words, Location::start_of("a")) };
-        let entry = Change { summary: words.clone(), findings: vec![finding], ..Change::default() };
+        let entry = Entry::of(crate::gate::decide::verdict::Verdict::with_text(&words), None, &mut Default::default());
         let report = Report { entries: vec![entry], notes: vec![words], ..Report::default() };
 
         let text = lines(&report, Terminal { is_interactive: true, is_coloured: false, width: 100 }).join("\n");

@@ -9,11 +9,12 @@ use serde_json::{Value, json};
 use super::root::RepositoryRoot;
 use super::{escape_controls_in_json, message_line};
 use crate::cli::commands::explain::Explanation;
-use crate::gate::diagnostic::{Diagnostic, Severity};
-use crate::gate::report::entry::ReportEntry;
+use crate::gate::decide::diagnostic::{Diagnostic, Severity};
+use crate::gate::decide::files::entry::FileEntry;
+use crate::gate::decide::verdict::Action;
+use crate::gate::report::entry::Entry;
+use crate::gate::report::json::ReportEntry;
 use crate::gate::report::{Report, finding_with_resource_name};
-use crate::gate::verdict::change::{Action, Change};
-use crate::gate::verdict::file_entry::FileEntry;
 
 const TOOL: &str = "schema-registrar";
 const SARIF_SCHEMA: &str = "https://schemastore.azurewebsites.net/schemas/json/sarif-2.1.0.json";
@@ -78,7 +79,7 @@ fn sarif_message(text: &str) -> Value {
     json!({"text": message_line(text).replace('[', "\\[").replace(']', "\\]")})
 }
 
-fn sarif_result(entry: Option<&Change>, finding: &Diagnostic, root: &RepositoryRoot) -> Value {
+fn sarif_result(entry: Option<&Entry>, finding: &Diagnostic, root: &RepositoryRoot) -> Value {
     let location = &finding.location;
     let physical_location = json!({
         "artifactLocation": artifact_location(&location.file, root),
@@ -113,7 +114,7 @@ pub fn render_junit(report: &Report) -> std::io::Result<String> {
         case.set_classname(message_line(file)).set_system_out(details);
         case
     };
-    let kind = |entry: &Change| {
+    let kind = |entry: &Entry| {
         if entry.action == Action::Unknown { NonSuccessKind::Error } else { NonSuccessKind::Failure }
     };
     let mut suite = TestSuite::new(TOOL);

@@ -4,9 +4,10 @@ use super::causes::{Cause, Causes};
 use super::message_line;
 use super::sections::{Block, Sections};
 use super::summary::{file_lines, notes, summary_line};
-use crate::gate::diagnostic::Diagnostic;
+use crate::gate::decide::diagnostic::Diagnostic;
+use crate::gate::decide::verdict::OverrideOffer;
 use crate::gate::report::Report;
-use crate::gate::verdict::change::{Change, OverrideOffer};
+use crate::gate::report::entry::Entry;
 use crate::repository::resources::kind::Kind;
 
 /// The summary is the title, so the errors come first.
@@ -53,14 +54,14 @@ fn block(block: &Block<'_>) -> Vec<String> {
     paragraphs
 }
 
-fn override_of(entry: &Change) -> impl Iterator<Item = String> {
+fn override_of(entry: &Entry) -> impl Iterator<Item = String> {
     // An indented block is shown and copied as it is, and no text in it can end it.
     entry.offer.iter().flat_map(OverrideOffer::edits).map(|edit| {
         format!("{}: {}\n\n    {}", text(&entry.title()), text(&edit.instruction), message_line(&edit.block))
     })
 }
 
-fn changes_of(entry: &Change) -> Option<String> {
+fn changes_of(entry: &Entry) -> Option<String> {
     diff(&entry.changes, "").map(|lines| format!("{}:\n\n{lines}", text(&entry.title())))
 }
 

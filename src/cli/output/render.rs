@@ -4,9 +4,10 @@ use super::causes::Causes;
 use super::root::RepositoryRoot;
 use super::summary::{file_lines, notes, totals_line};
 use super::{Terminal, human, machine, markdown, message_line};
-use crate::gate::diagnostic::Severity;
+use crate::gate::decide::diagnostic::Severity;
+use crate::gate::decide::verdict::OverrideOffer;
+use crate::gate::report::entry::Entry;
 use crate::gate::report::{Report, finding_with_resource_name};
-use crate::gate::verdict::change::{Change, OverrideOffer};
 
 #[derive(Clone, Copy, Debug, Default, clap::ValueEnum)]
 pub enum Format {
@@ -72,10 +73,10 @@ fn github_annotations(report: &Report, root: &RepositoryRoot) -> Vec<String> {
             .flat_map(OverrideOffer::edits)
             .map(|offer| format!("{}: {} {}", entry.title(), offer.instruction, offer.block))
     });
-    let is_listed = |entry: &&Change| {
+    let is_listed = |entry: &&Entry| {
         !entry.writes.is_empty() || entry.applied.is_some_and(|applied| applied.written || report.is_verbose)
     };
-    let with_writes = |entry: &Change| [&[entry.heading()], entry.further_writes()].concat();
+    let with_writes = |entry: &Entry| [&[entry.heading()], entry.further_writes()].concat();
     let applied = report.entries.iter().filter(is_listed).flat_map(with_writes);
     // A log line that starts with `::` would be a command.
     let log =

@@ -2,16 +2,17 @@
 
 use super::causes::{Cause, Causes};
 use crate::compat::diff::listed;
-use crate::gate::diagnostic::Severity;
+use crate::gate::decide::diagnostic::Severity;
+use crate::gate::decide::verdict::Action;
 use crate::gate::report::Report;
-use crate::gate::verdict::change::{Action, Change};
+use crate::gate::report::entry::Entry;
 
 /// A resource or a file, with the findings that are printed below it.
 pub struct Block<'a> {
     /// The resource's line. None if the findings stand alone.
     pub heading: Option<String>,
     /// The resource whose examples and changes follow the findings.
-    pub entry: Option<&'a Change>,
+    pub entry: Option<&'a Entry>,
     pub causes: Vec<&'a Cause<'a>>,
 }
 
@@ -61,7 +62,7 @@ impl<'a> Sections<'a> {
     }
 
     /// Gives the Schemas that change only through a reference one line for each verdict.
-    fn add_followers(&mut self, mut followers: Vec<&'a Change>) {
+    fn add_followers(&mut self, mut followers: Vec<&'a Entry>) {
         followers.sort_by_key(|entry| &entry.summary);
         for group in followers.chunk_by(|one, other| one.summary == other.summary) {
             if let [only] = group {
@@ -85,7 +86,7 @@ fn is_error(cause: &&Cause<'_>) -> bool {
 }
 
 impl<'a> Block<'a> {
-    fn of(entry: &'a Change, causes: Vec<&'a Cause<'a>>) -> Block<'a> {
+    fn of(entry: &'a Entry, causes: Vec<&'a Cause<'a>>) -> Block<'a> {
         Block { heading: Some(entry.heading()), entry: Some(entry), causes }
     }
 
@@ -100,7 +101,7 @@ impl<'a> Block<'a> {
 
     /// The settings that the resource would write.
     pub fn planned_settings(&self) -> &'a [String] {
-        self.entry.map_or(&[], Change::further_writes)
+        self.entry.map_or(&[], |entry| entry.further_writes())
     }
 
     /// The records that demonstrate a printed finding.

@@ -1,11 +1,11 @@
 //! The totals and notes that the line-based formats share.
 
 use super::causes::Causes;
-use crate::gate::diagnostic::Severity;
+use crate::gate::decide::diagnostic::Severity;
+use crate::gate::decide::files::entry::{FileEntry, Status};
+use crate::gate::decide::notes::BASE_IS_ASSUMED;
 use crate::gate::release_table::ReleaseTable;
 use crate::gate::report::Report;
-use crate::gate::verdict::file_entry::{FileEntry, Status};
-use crate::gate::verdict::review::BASE_IS_ASSUMED;
 
 fn count_with_noun(count: usize, noun: &str) -> String {
     format!("{count} {noun}{}", if count == 1 { "" } else { "s" })

@@ -2,31 +2,36 @@
 //!
 //! `apply` takes exactly one rendered environment, or the files outside all environments.
 
-mod outcome;
 mod rejected;
 mod writes;
 
 use self::rejected::Tightenings;
-use self::writes::Writes;
+use self::writes::Journal;
+use crate::gate::decide::refusals;
+use crate::gate::decide::refusals::Refusal;
+use crate::gate::decide::unit::{Decision, decide};
+use crate::gate::facts::pipeline::Stage;
+use crate::gate::facts::selection::Selection;
+use crate::gate::facts::unit::Facts;
+use crate::gate::gather::resets;
+use crate::gate::gather::sources::Sources;
 use crate::gate::history::applied::EarlierRuns;
 use crate::gate::history::applied_ref::AppliedRef;
-use crate::gate::input::options::{Command, Options};
+use crate::gate::input::options::Options;
 use crate::gate::input::registered_forms::read_for_registry;
 use crate::gate::input::revisions::Checkout;
+use crate::gate::input::units::only_unit;
 use crate::gate::plan::errors::{refusal, refuse};
 use crate::gate::plan::permissions::Permissions;
 use crate::gate::plan::ref_proof::RefCheck;
-use crate::gate::plan::refusals::{Facts, Refusal, refusals};
+use crate::gate::plan::releases::ledger::Ledger;
 use crate::gate::plan::releases::texts::TextReader;
 use crate::gate::plan::request::Request;
-use crate::gate::plan::selection::{Selection, only_unit};
 use crate::gate::plan::{Plan, unrendered};
 use crate::gate::remote::{Connect, block_on};
 use crate::gate::report::Report;
-use crate::gate::verdict::change::Action;
-use crate::gate::verdict::result::UnitResult;
-use crate::gate::verdict::review::Review;
 use crate::repository::error::CommandError;
+use crate::repository::resources::kind::Kind;
 use crate::repository::scope::InputScope;
 
 const UNFINISHED: &str = "not everything was applied; correct the cause, and the same command continues";
@@ -61,7 +66,7 @@ pub fn run(
     let selection = Selection::of(&unit.head, named_paths);
     let earlier = EarlierRuns::new(unit, &options, applied_revision);
     let tags = earlier.fetch_tags();
-    let review = Review { options: &options, connect, disk: &checkout.files, input: &input };
+    let sources = Sources { options: &options, connect, disk: &checkout.files, input: &input };
 
     let is_waived = permissions.new_registry;
     let ref_check = applied_ref.map(|applied_ref| RefCheck {
@@ -75,7 +80,7 @@ pub fn run(
     let request = Request {
         permissions,
         ref_check,
-        review: &review,
+        sources: &sources,
         unit,
         selection: &selection,
         named_paths,
@@ -83,7 +88,7 @@ pub fn run(
         tags: tags.as_ref(),
     };
     if let Some(ref_check) = &request.ref_check
-        && let Some(commit) = block_on(ref_check.later_applied_commit(async || review.connect_for(&unit.head).await))?
+        && let Some(commit) = block_on(ref_check.later_applied_commit(async || sources.connect_for(&unit.head).await))?
     {
         return block_on(report_of_late_job(commit, &request));
     }
@@ -92,111 +97,114 @@ pub fn run(
         Some(_) => &Vec::new(),
         None => &unrendered::find(&unit.head.inventory, &selection, &argument_paths, &checkout.files),
     };
-    let of_files = refusals(&Facts { unrendered_files, ..Facts::of_files(&unit.head, &selection) });
+    let of_files = refusals::of_files(&selection, unrendered_files);
     refuse(of_files.iter().filter_map(Refusal::line))?;
 
     earlier.require_named_revision()?;
     named_paths.map_or(Ok(()), |named| earlier.require_whole_input(named))?;
     request.require_read()?;
     request.ref_check.iter().try_for_each(RefCheck::require_committed)?;
-    block_on(async { finish(request.plan().await?, &request, mode).await })
+    let stage = if mode == Mode::DryRun { Stage::DryRun } else { Stage::Planned };
+    block_on(async { finish(request.plan(stage).await?, &request, mode).await })
 }
 
 /// Writes nothing, but says whether the later `commit` has passed over this checkout's release.
 async fn report_of_late_job(commit: &str, request: &Request<'_>) -> Result<Report, CommandError> {
-    let mut result = UnitResult::default();
+    let mut decision = Decision::default();
     if let Some((tags, ancestry)) = request.tags.zip(request.earlier.git_history()) {
         let (working_tree, named_paths) = (&request.unit.head, request.named_paths);
-        let connection = &request.review.connect_for(working_tree).await?.session.connection;
+        let connection = &request.sources.connect_for(working_tree).await?.session.connection;
         let reader = TextReader { ancestry, working_tree, named_paths, connection };
         let (ledger, _) = reader.ledger(tags, request.permissions.is_disposable).await?;
-        request.add_releases(Some(&ledger), &mut result);
+        decision = Decision::of_releases(&request.facts(request.pipeline(Stage::Stopped, Some(&ledger))));
     }
     request.require_read()?;
     let note = format!("a later commit, {commit:.8}, is applied already, so nothing was written");
-    Ok(Report { closing_notes: vec![note], ..report_of(result, request) })
+    Ok(Report { closing_notes: vec![note], ..report_of(decision, request) })
 }
 
-async fn finish(mut plan: Plan, request: &Request<'_>, mode: Mode) -> Result<Report, CommandError> {
-    if !plan.refusals.is_empty() {
-        plan.steps.releases.ledger.iter_mut().for_each(|ledger| ledger.record_writes(|_| None));
+async fn finish(mut plan: Plan<'_>, request: &Request<'_>, mode: Mode) -> Result<Report, CommandError> {
+    if plan.refusals.is_empty() {
+        let warnings = std::mem::take(&mut plan.warnings);
+        let mut report =
+            if mode == Mode::Write { carry_out(plan, request).await } else { report_of(plan.decision, request) };
+        report.warnings.extend(warnings);
+        return Ok(report);
     }
+
+    plan.steps.releases.ledger.iter_mut().for_each(|ledger| ledger.record_writes(|_| None));
     // A dependency or a release that is left out may be the cause of a rejection, so such lines replace the report.
     let lines: Vec<_> = plan.refusals.iter().filter_map(Refusal::line).collect();
     if !lines.is_empty() {
         let weaker = rejected::warning_of(&rejected::weaker_levels(request, &plan.steps.planned));
         let error = refusal([lines, Vec::from_iter(weaker)].concat());
         let Some(ledger) = plan.steps.releases.ledger else { return Err(error) };
-        let result = UnitResult { releases: Some(ledger.table()), ..UnitResult::default() };
-        return Ok(Report { error: Some(error), ..report_of(result, request) });
+        return Ok(Report {
+            error: Some(error),
+            releases: Some(ledger.table()),
+            ..report_of(Decision::default(), request)
+        });
     }
-    match mode {
-        Mode::DryRun => Ok(report_of_dry_run(plan, request)),
-        Mode::Write if plan.refusals.is_empty() => carry_out(plan, request).await,
-        Mode::Write => end_rejected_run(plan, request).await,
+    if mode == Mode::Write {
+        return end_rejected_run(plan, request).await;
     }
+    let mut report = report_after(Stage::DryRun, plan.facts, plan.steps.releases.ledger.as_ref(), request);
+    report.warnings.extend(plan.warnings);
+    Ok(report)
 }
 
-fn report_of_dry_run(plan: Plan, request: &Request<'_>) -> Report {
-    let Plan { warnings, mut checked, notes, steps, .. } = plan;
-    for (resource, entry) in checked.iter_mut().filter(|(_, entry)| entry.writes_a_version()) {
-        steps.releases.report.list_steps(resource, entry);
-    }
-    let mut result = request.result(&checked, &steps.resets, &notes, /* is_written */ false);
-    request.add_releases(steps.releases.ledger.as_ref(), &mut result);
-    let mut report = report_of(result, request);
-    report.warnings.extend(warnings);
-    report
-}
-
-async fn end_rejected_run(plan: Plan, request: &Request<'_>) -> Result<Report, CommandError> {
-    let Plan { checked, notes, mut steps, .. } = plan;
+async fn end_rejected_run(plan: Plan<'_>, request: &Request<'_>) -> Result<Report, CommandError> {
+    let Plan { mut facts, steps, .. } = plan;
+    let mut planned_resets = std::mem::take(&mut facts.resets);
     let mut weaker = rejected::weaker_levels(request, &steps.planned);
-    let has_tightenings = steps.resets.scopes().next().is_some() || !weaker.is_empty();
+    let has_tightenings = planned_resets.iter().any(|reset| !reset.effect.writes.is_empty()) || !weaker.is_empty();
     // A later commit may declare the looser setting again.
     let may_tighten = has_tightenings && request.earlier.later_commit()?.is_none();
-    let note = steps.resets.withhold(/* keeps_tightenings */ may_tighten);
+    let note = resets::withhold(&mut planned_resets, /* keeps_tightenings */ may_tighten);
     let mut written = Tightenings::default();
     let mut error = None;
     if may_tighten {
-        error = written.write(steps.resets, &mut weaker, &steps.remote, request).await.err();
+        error = written.write(planned_resets, &mut weaker, &steps.remote, request).await.err();
     } else {
-        written.resets = steps.resets;
+        written.resets = planned_resets;
     }
 
-    let mut result = request.result(&checked, &written.resets, &notes, /* is_written */ true);
-    request.add_releases(steps.releases.ledger.as_ref(), &mut result);
-    let mut report = Report { error, ..report_of(result, request) };
-    report.closing_notes.push(written.closing_note());
+    let closing_notes = vec![written.closing_note()];
+    facts.resets = written.resets;
+    let mut report = report_after(Stage::Stopped, facts, steps.releases.ledger.as_ref(), request);
     report.notes.extend(note);
-    report.warnings = Vec::from_iter(rejected::warning_of(&weaker));
-    Ok(report)
+    Ok(Report { error, closing_notes, warnings: Vec::from_iter(rejected::warning_of(&weaker)), ..report })
 }
 
-async fn carry_out(plan: Plan, request: &Request<'_>) -> Result<Report, CommandError> {
-    let Plan { warnings, result, mut checked, notes, mut steps, .. } = plan;
+async fn carry_out(plan: Plan<'_>, request: &Request<'_>) -> Report {
+    let Plan { mut facts, decision, mut steps, .. } = plan;
     let mut ledger = steps.releases.ledger.take();
-    let before = outcome::seen_by_plan(&steps.planned.schemas);
-    let mut writes = Writes::default();
-    let error = writes.carry_out(steps, &result, request).await.err();
+    let mut journal = Journal::new(&steps.planned);
+    let error = journal.carry_out(steps, std::mem::take(&mut facts.resets), &decision, request).await.err();
+    ledger.iter_mut().for_each(|ledger| ledger.record_writes(|write| journal.version_of(write)));
 
-    ledger.iter_mut().for_each(|ledger| ledger.record_writes(|write| writes.version_of(write)));
-    outcome::report_settings(&mut checked, &writes);
-    outcome::report_outcome(&request.selection.catalog, &mut checked, &before, writes.resources);
-    outcome::report_releases(&mut checked, &writes.releases);
-    let is_unfinished = checked.iter().any(|(resource, entry)| {
-        resource.consumer().is_none() && matches!(entry.action, Action::Rejected | Action::Unknown)
-    });
+    facts.resets = journal.resets;
+    let report = report_after(Stage::Written(Box::new(journal.writes)), facts, ledger.as_ref(), request);
+    let is_unfinished = report.entries.iter().any(|entry| entry.kind != Kind::SchemaConsumer && entry.action.stops());
     let closing_notes = Vec::from_iter((is_unfinished || error.is_some()).then(|| UNFINISHED.to_owned()));
-    let mut result = request.result(&checked, &writes.resets, &notes, /* is_written */ true);
-    request.add_releases(ledger.as_ref(), &mut result);
-    let mut report = Report { closing_notes, error, ..report_of(result, request) };
-    report.warnings.extend(warnings);
-    Ok(report)
+    Report { closing_notes, error, ..report }
 }
 
-fn report_of(result: UnitResult, request: &Request<'_>) -> Report {
-    let mut report = Report::of_units(vec![result], request.review.options);
-    report.finish(Command::Apply);
-    report
+/// Decides again, now that the facts include how the run has ended.
+fn report_after(stage: Stage, mut facts: Facts<'_>, ledger: Option<&Ledger>, request: &Request<'_>) -> Report {
+    if let Some(pipeline) = &mut facts.pipeline {
+        (pipeline.stage, pipeline.releases) = (stage, request.release_facts(ledger));
+    }
+    report_of(decide(&facts), request)
+}
+
+fn report_of(decision: Decision, request: &Request<'_>) -> Report {
+    let Sources { options, input, .. } = request.sources;
+    // The one unit of `apply` needs no label.
+    Report::of(
+        vec![Decision { environment: None, ..decision }],
+        Vec::new(),
+        options.fail_on(&input.projects),
+        options.verbose,
+    )
 }

@@ -6,9 +6,11 @@ use std::collections::BTreeSet;
 
 use crate::api::Level;
 use crate::compat::diff::listed;
+use crate::gate::facts::settings::Reset;
+use crate::gate::gather::resets;
+use crate::gate::gather::resets::connect;
 use crate::gate::plan::request::Request;
 use crate::gate::remote::RegistryConnection;
-use crate::gate::verdict::resets::{Resets, connect};
 use crate::reconcile::dry_run::one_shot::Planned;
 use crate::reconcile::levels::removed::replace_level;
 use crate::reconcile::settings::LevelChange;
@@ -45,22 +47,22 @@ pub fn warning_of(levels: &[WeakerLevel]) -> Option<String> {
 /// What a rejected run has written, even if it has then failed.
 #[derive(Default)]
 pub struct Tightenings {
-    pub resets: Resets,
+    pub resets: Vec<Reset>,
     subjects: Vec<Subject>,
 }
 
 impl Tightenings {
-    /// Writes the `resets`, and replaces each NONE that the last applied commit has declared. The other levels stay in
+    /// Writes the `planned` resets, and replaces each NONE that the last applied commit has declared. The other levels stay in
     /// `weaker`: they may be another client's, which a revert of this commit could not put back.
     pub async fn write(
         &mut self,
-        resets: Resets,
+        planned: Vec<Reset>,
         weaker: &mut Vec<WeakerLevel>,
         remote: &RegistryConnection,
         request: &Request<'_>,
     ) -> Result<(), CommandError> {
         let head = &request.unit.head;
-        resets.write(head, remote, &mut self.resets).await?;
+        resets::write(planned, head, remote, &mut self.resets).await?;
         if weaker.is_empty() {
             return Ok(());
         }
@@ -78,7 +80,11 @@ impl Tightenings {
     }
 
     pub fn closing_note(&self) -> String {
-        let scopes = self.resets.scopes().chain(self.subjects.iter().map(|subject| Some(subject.as_str())));
+        let scopes = self
+            .resets
+            .iter()
+            .flat_map(Reset::scopes)
+            .chain(self.subjects.iter().map(|subject| Some(subject.as_str())));
         let name = |scope: Option<&str>| scope.map_or("the global scope".to_owned(), |subject| format!("{subject:?}"));
         let names = Vec::from_iter(BTreeSet::from_iter(scopes.map(name)));
         if names.is_empty() {

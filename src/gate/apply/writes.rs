@@ -5,6 +5,11 @@ use std::collections::HashMap;
 use futures::FutureExt;
 
 use crate::api::ManagedKind;
+use crate::gate::decide::unit::Decision;
+use crate::gate::decide::verdict::Action;
+use crate::gate::facts::pipeline::{SubjectInPlan, Writes};
+use crate::gate::facts::settings::Reset;
+use crate::gate::gather::resets;
 use crate::gate::plan::Steps;
 use crate::gate::plan::releases::Releases;
 use crate::gate::plan::releases::ledger::Write;
@@ -12,62 +17,55 @@ use crate::gate::plan::releases::steps::{Progress, Step, StepId};
 use crate::gate::plan::request::Request;
 use crate::gate::progress::progress_bar;
 use crate::gate::remote::RegistryConnection;
-use crate::gate::verdict::change::Action;
-use crate::gate::verdict::resets::Resets;
-use crate::gate::verdict::result::UnitResult;
-use crate::reconcile::ObjectKey;
 use crate::reconcile::apply::{ApplyResult, JobOutcome, Run};
 use crate::reconcile::dry_run::manifests::Manifests;
 use crate::reconcile::dry_run::one_shot::Planned;
-use crate::reconcile::settings::LevelChange;
+use crate::reconcile::key_of;
 use crate::repository::error::CommandError;
-use crate::repository::resources::resource::ResourceId;
 use crate::signals;
 
-/// What a run has written, even if it has then failed.
-#[derive(Default)]
-pub struct Writes {
-    pub global_levels: Vec<LevelChange>,
-    pub has_global_settings: bool,
-    pub resets: Resets,
-    /// The levels of `spec.levels`, each with its registry resource and its subject.
-    pub entry_levels: Vec<(ResourceId, String, LevelChange)>,
-    /// Whether the settings are written, so that the Schemas and SubjectConfigs could begin.
-    pub has_all_settings: bool,
-    /// For each Schema, a line about each release.
-    pub releases: HashMap<ObjectKey, Vec<String>>,
+/// What a run has written so far.
+pub struct Journal {
+    pub writes: Writes,
+    pub resets: Vec<Reset>,
     /// The version that each step has registered or found.
     step_versions: HashMap<StepId, i64>,
-    pub resources: HashMap<(ManagedKind, ObjectKey), ApplyResult>,
 }
 
-impl Writes {
-    /// Stops at the first error. `plan` is the result that is expected of `steps`.
+impl Journal {
+    pub fn new(planned: &Planned) -> Journal {
+        let before =
+            planned.schemas.iter().filter_map(|schema| Some((key_of(schema), SubjectInPlan::of(schema)?))).collect();
+        Journal { writes: Writes { before, ..Writes::default() }, resets: Vec::new(), step_versions: HashMap::new() }
+    }
+
+    /// Stops at the first error. `plan` is the decision that led to these writes.
     pub async fn carry_out(
         &mut self,
         steps: Steps,
-        plan: &UnitResult,
+        planned_resets: Vec<Reset>,
+        plan: &Decision,
         request: &Request<'_>,
     ) -> Result<(), CommandError> {
-        let Steps { remote, resets, levels, releases, manifests, planned } = steps;
+        let Steps { remote, levels, releases, manifests, planned } = steps;
         let new_subjects = plan.count_with_action(Action::Create);
         let changes = new_subjects + plan.count_with_action(Action::Update);
         if changes == 0 {
-            self.resets = resets;
+            self.resets = planned_resets;
             return Ok(());
         }
 
         let mut run = prepare(manifests, planned, &remote).await?;
         if request.permissions.global {
-            run.write_global_settings(&mut self.global_levels).await?;
-            self.has_global_settings = true;
+            run.write_global_settings(&mut self.writes.global_levels).await?;
+            self.writes.has_global_settings = true;
         }
-        resets.write(&request.unit.head, &remote, &mut self.resets).await?;
+        resets::write(planned_resets, &request.unit.head, &remote, &mut self.resets).await?;
         if request.permissions.global {
             run.read_global_settings().await?;
-            levels.write(&remote, &mut self.entry_levels).await?;
+            levels.write(&remote, &mut self.writes.entry_levels).await?;
         }
-        self.has_all_settings = true;
+        self.writes.has_all_settings = true;
 
         let interrupt = signals::stop_requested()?.shared();
         let Some(progress) = self.register_releases(&releases, &remote, interrupt.clone()).await? else {
@@ -81,7 +79,7 @@ impl Writes {
         results.into_iter().for_each(|result| self.add(result));
         if is_finished && new_subjects > 0 {
             // A subject gets its level only once it has a version.
-            levels.write(&remote, &mut self.entry_levels).await?;
+            levels.write(&remote, &mut self.writes.entry_levels).await?;
         }
         Ok(())
     }
@@ -90,7 +88,7 @@ impl Writes {
     pub fn version_of(&self, write: &Write) -> Option<i64> {
         match write {
             Write::Step(id) => self.step_versions.get(id).copied(),
-            Write::Head(key) => match &self.resources.get(&(ManagedKind::Schema, key.clone()))?.ending {
+            Write::Head(key) => match &self.writes.resources.get(&(ManagedKind::Schema, key.clone()))?.ending {
                 JobOutcome::InSync(registration) => registration.record.version(),
                 JobOutcome::Failed(_) | JobOutcome::Left(_) => None,
             },
@@ -143,7 +141,7 @@ impl Writes {
         if step.is_head() {
             return;
         }
-        let lines = self.releases.entry(step.key()).or_default();
+        let lines = self.writes.releases.entry(step.key()).or_default();
         if let Some((version, id)) = result.registered.take() {
             lines.push(format!("+ {}: version {version}, id {id}", step.name));
         }
@@ -159,11 +157,11 @@ impl Writes {
     /// Replaces the ending of a resource, and keeps its earlier writes.
     fn add(&mut self, mut result: ApplyResult) {
         let key = (result.kind, result.key.clone());
-        if let Some(earlier) = self.resources.remove(&key) {
+        if let Some(earlier) = self.writes.resources.remove(&key) {
             result.levels = [earlier.levels, result.levels].concat();
             result.registered = result.registered.or(earlier.registered);
         }
-        self.resources.insert(key, result);
+        self.writes.resources.insert(key, result);
     }
 }
 

@@ -1,10 +1,13 @@
 //! The structural diff of two versions, as lines of a report. No IO.
 
 use crate::api::SchemaType;
+use crate::compat::assess::Versions;
 use crate::compat::diff::Content;
 use crate::reconcile::history::History;
-use crate::reconcile::history::references::NamedReference;
+use crate::reconcile::history::references::{NamedReference, borrowed};
+use crate::reconcile::schema::evaluate::ComparisonInput;
 use crate::repository::references::inline::inline_texts;
+use crate::repository::resources::catalog::Snapshot;
 use crate::schema::{CanonicalForm, Version};
 
 const MAX_LINES: usize = 50;
@@ -53,6 +56,32 @@ pub fn diff_since_version(
         &DiffSide { form: &old_form, references: history.references(version) },
         &DiffSide { form: &new_form, references },
     )
+}
+
+/// Like [`diff_between`], with canonical forms that may be known already.
+pub fn between_snapshots(old: &Snapshot, new: &Snapshot) -> Option<Vec<String>> {
+    diff_between(
+        &DiffSide { form: &*old.canonical_form()?, references: &old.references },
+        &DiffSide { form: &*new.canonical_form()?, references: &new.references },
+    )
+}
+
+/// Like [`diff_between`], from the latest version of a comparison to its candidate.
+pub fn of_comparison(work: &ComparisonInput) -> Option<Vec<String>> {
+    let latest = work.history.numbers().pop()?;
+    diff_since_version(&work.history, latest, work.schema_type, &work.text, &work.references)
+}
+
+/// Whether the candidate has the text of the latest version, and other references.
+pub fn changes_only_references(work: &ComparisonInput) -> Option<bool> {
+    if work.history.changed_references(&work.references).is_empty() {
+        return Some(false);
+    }
+    let latest = work.history.stored(work.history.numbers().pop()?)?;
+    let form = |text| {
+        CanonicalForm::read(work.schema_type, text).ok().map(|form| form.linked_with(&borrowed(&work.references)))
+    };
+    Some(form(&latest.text)?.has_same_text(&form(&work.text)?))
 }
 
 impl DiffSide<'_> {

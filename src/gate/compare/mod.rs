@@ -1,8 +1,17 @@
-//! Compares a Schema's text with its earlier versions. Pure.
+//! Compares a Schema's text with its earlier versions, as a registry would. Pure.
+//!
+//! Start with `text`, whose `TextComparison` takes the place of a registry's answer.
 
+pub mod consumers;
 pub mod diff;
 pub mod drafts;
+pub mod engine;
+pub mod fingerprints;
 pub mod invalid;
 pub mod locations;
+pub mod policies;
+pub mod precedents;
 pub mod reverts;
 pub mod rules;
+pub mod suspects;
+pub mod text;

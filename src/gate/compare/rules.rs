@@ -1,4 +1,4 @@
-//! Decides the verdict on one changed Schema, without a registry. Pure.
+//! Says what the engine's answer means for one changed text.
 //!
 //! The first rule that applies wins.
 
@@ -7,14 +7,14 @@ use crate::compat::verdicts::Answer;
 
 /// What is known about a valid Schema whose text is not that of the base.
 #[derive(Clone, Copy)]
-pub struct Facts<'a> {
-    pub earlier: EarlierVersions<'a>,
+pub struct Situation {
+    pub earlier: EarlierVersions,
     /// The level that the change failed, or else the subject's.
     pub level: Level,
     /// The engine's answer at that level.
     pub answer: Answer,
-    /// A reference whose text only the registry has.
-    pub external_reference: Option<&'a str>,
+    /// Whether it needs a reference whose text only the registry has.
+    pub lacks_a_reference: bool,
     pub permission: OverrideEffect,
     /// Whether the text is accepted as an earlier version.
     pub is_accepted_revert: bool,
@@ -24,10 +24,10 @@ pub struct Facts<'a> {
 
 /// What the base has of the subject.
 #[derive(Clone, Copy, PartialEq)]
-pub enum EarlierVersions<'a> {
+pub enum EarlierVersions {
     NoBase,
-    /// The base is incomplete for this reason, so the subject may have versions.
-    Unknown(&'a str),
+    /// The base is incomplete, so the subject may have versions.
+    Unknown,
     Nothing,
     InvalidText,
     /// At least one valid version.
@@ -47,7 +47,7 @@ pub enum OverrideEffect {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub enum Verdict<'a> {
+pub enum Outcome {
     OnlyValidated,
     New,
     /// Its text in the base was invalid, so this is the first version.
@@ -60,20 +60,20 @@ pub enum Verdict<'a> {
     OverrideDenied,
     Incompatible,
     LosesData,
-    NotChecked(NoVerdictReason<'a>),
+    NotChecked(NoVerdictReason),
 }
 
 /// Why there is no verdict.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub enum NoVerdictReason<'a> {
-    IncompleteBase(&'a str),
-    ExternalReference(&'a str),
+pub enum NoVerdictReason {
+    IncompleteBase,
+    ExternalReference,
     OverrideFingerprints,
     /// The engine does not know how this registry judges the change.
     UnknownRules,
 }
 
-type Rule = for<'a> fn(&Facts<'a>) -> Option<Verdict<'a>>;
+type Rule = fn(&Situation) -> Option<Outcome>;
 
 const RULES: [Rule; 6] = [
     nothing_to_compare,
@@ -84,95 +84,95 @@ const RULES: [Rule; 6] = [
     change_is_incompatible,
 ];
 
-pub fn decide<'a>(facts: &Facts<'a>) -> Verdict<'a> {
-    RULES.iter().find_map(|rule| rule(facts)).unwrap_or(Verdict::NotChecked(NoVerdictReason::UnknownRules))
+pub fn outcome(situation: &Situation) -> Outcome {
+    RULES.iter().find_map(|rule| rule(situation)).unwrap_or(Outcome::NotChecked(NoVerdictReason::UnknownRules))
 }
 
 /// A first version passes, unless the base may be hiding an earlier one.
-fn nothing_to_compare<'a>(facts: &Facts<'a>) -> Option<Verdict<'a>> {
-    match facts.earlier {
-        EarlierVersions::NoBase => Some(Verdict::OnlyValidated),
-        EarlierVersions::Unknown(why) => Some(Verdict::NotChecked(NoVerdictReason::IncompleteBase(why))),
-        EarlierVersions::Nothing => Some(Verdict::New),
-        EarlierVersions::InvalidText => Some(Verdict::Repaired),
+fn nothing_to_compare(situation: &Situation) -> Option<Outcome> {
+    match situation.earlier {
+        EarlierVersions::NoBase => Some(Outcome::OnlyValidated),
+        EarlierVersions::Unknown => Some(Outcome::NotChecked(NoVerdictReason::IncompleteBase)),
+        EarlierVersions::Nothing => Some(Outcome::New),
+        EarlierVersions::InvalidText => Some(Outcome::Repaired),
         EarlierVersions::Version => None,
     }
 }
 
 /// NONE accepts every change, so it needs no referenced text.
-fn level_is_none<'a>(facts: &Facts<'a>) -> Option<Verdict<'a>> {
-    (facts.level == Level::None).then_some(Verdict::AcceptedAtNone)
+fn level_is_none(situation: &Situation) -> Option<Outcome> {
+    (situation.level == Level::None).then_some(Outcome::AcceptedAtNone)
 }
 
 /// The engine compared an incomplete schema, so its answer does not count.
-fn reference_is_external<'a>(facts: &Facts<'a>) -> Option<Verdict<'a>> {
-    facts.external_reference.map(|name| Verdict::NotChecked(NoVerdictReason::ExternalReference(name)))
+fn reference_is_external(situation: &Situation) -> Option<Outcome> {
+    situation.lacks_a_reference.then_some(Outcome::NotChecked(NoVerdictReason::ExternalReference))
 }
 
 /// A violation of the level is reported first. An override passes a loss without lowering a level, so it is not denied.
-fn change_loses_data<'a>(facts: &Facts<'a>) -> Option<Verdict<'a>> {
-    match facts.permission {
-        _ if !facts.loses_data || facts.answer == Answer::Incompatible => None,
-        OverrideEffect::Absent => Some(Verdict::LosesData),
+fn change_loses_data(situation: &Situation) -> Option<Outcome> {
+    match situation.permission {
+        _ if !situation.loses_data || situation.answer == Answer::Incompatible => None,
+        OverrideEffect::Absent => Some(Outcome::LosesData),
         OverrideEffect::Granted | OverrideEffect::Denied => None,
-        OverrideEffect::Unknown => Some(Verdict::NotChecked(NoVerdictReason::OverrideFingerprints)),
+        OverrideEffect::Unknown => Some(Outcome::NotChecked(NoVerdictReason::OverrideFingerprints)),
     }
 }
 
-fn change_is_compatible<'a>(facts: &Facts<'a>) -> Option<Verdict<'a>> {
-    (facts.answer == Answer::Compatible).then_some(Verdict::Compatible)
+fn change_is_compatible(situation: &Situation) -> Option<Outcome> {
+    (situation.answer == Answer::Compatible).then_some(Outcome::Compatible)
 }
 
 /// Only an override for exactly this change lets it pass, or a return to an earlier version.
-fn change_is_incompatible<'a>(facts: &Facts<'a>) -> Option<Verdict<'a>> {
-    (facts.answer == Answer::Incompatible).then_some(match facts.permission {
-        OverrideEffect::Absent if facts.is_accepted_revert => Verdict::EarlierVersion,
-        OverrideEffect::Absent => Verdict::Incompatible,
-        OverrideEffect::Granted => Verdict::Overridden,
-        OverrideEffect::Denied => Verdict::OverrideDenied,
-        OverrideEffect::Unknown => Verdict::NotChecked(NoVerdictReason::OverrideFingerprints),
+fn change_is_incompatible(situation: &Situation) -> Option<Outcome> {
+    (situation.answer == Answer::Incompatible).then_some(match situation.permission {
+        OverrideEffect::Absent if situation.is_accepted_revert => Outcome::EarlierVersion,
+        OverrideEffect::Absent => Outcome::Incompatible,
+        OverrideEffect::Granted => Outcome::Overridden,
+        OverrideEffect::Denied => Outcome::OverrideDenied,
+        OverrideEffect::Unknown => Outcome::NotChecked(NoVerdictReason::OverrideFingerprints),
     })
 }
 
 #[cfg(test)]
 mod tests {
     use super::NoVerdictReason::*;
-    use super::Verdict::*;
+    use super::Outcome::*;
     use super::*;
 
-    const HARMLESS: Facts = Facts {
+    const HARMLESS: Situation = Situation {
         earlier: EarlierVersions::Version,
         level: Level::Backward,
         answer: Answer::Compatible,
-        external_reference: None,
+        lacks_a_reference: false,
         permission: OverrideEffect::Absent,
         is_accepted_revert: false,
         loses_data: false,
     };
-    const BREAK: Facts = Facts { answer: Answer::Incompatible, ..HARMLESS };
-    const PINNED: Facts = Facts { external_reference: Some("Money"), ..HARMLESS };
+    const BREAK: Situation = Situation { answer: Answer::Incompatible, ..HARMLESS };
+    const PINNED: Situation = Situation { lacks_a_reference: true, ..HARMLESS };
 
     #[rstest::rstest]
-    #[case::no_base(Facts { earlier: EarlierVersions::NoBase, ..PINNED }, OnlyValidated)]
-    #[case::incomplete_base(Facts { earlier: EarlierVersions::Unknown("why"), level: Level::None, ..HARMLESS }, NotChecked(IncompleteBase("why")))]
-    #[case::first_version(Facts { earlier: EarlierVersions::Nothing, ..PINNED }, New)]
-    #[case::first_valid_version(Facts { earlier: EarlierVersions::InvalidText, ..HARMLESS }, Repaired)]
-    #[case::none_needs_no_reference(Facts { level: Level::None, ..PINNED }, AcceptedAtNone)]
-    #[case::pinned_reference(PINNED, NotChecked(ExternalReference("Money")))]
-    #[case::override_cannot_replace_a_reference(Facts { answer: Answer::Incompatible, permission: OverrideEffect::Granted, ..PINNED }, NotChecked(ExternalReference("Money")))]
+    #[case::no_base(Situation { earlier: EarlierVersions::NoBase, ..PINNED }, OnlyValidated)]
+    #[case::incomplete_base(Situation { earlier: EarlierVersions::Unknown, level: Level::None, ..HARMLESS }, NotChecked(IncompleteBase))]
+    #[case::first_version(Situation { earlier: EarlierVersions::Nothing, ..PINNED }, New)]
+    #[case::first_valid_version(Situation { earlier: EarlierVersions::InvalidText, ..HARMLESS }, Repaired)]
+    #[case::none_needs_no_reference(Situation { level: Level::None, ..PINNED }, AcceptedAtNone)]
+    #[case::pinned_reference(PINNED, NotChecked(ExternalReference))]
+    #[case::override_cannot_replace_a_reference(Situation { answer: Answer::Incompatible, permission: OverrideEffect::Granted, ..PINNED }, NotChecked(ExternalReference))]
     #[case::harmless(HARMLESS, Compatible)]
-    #[case::unused_override(Facts { permission: OverrideEffect::Unknown, ..HARMLESS }, Compatible)]
-    #[case::loss(Facts { loses_data: true, ..HARMLESS }, LosesData)]
-    #[case::loss_under_unknown_rules(Facts { loses_data: true, answer: Answer::Unknown, ..HARMLESS }, LosesData)]
-    #[case::overridden_loss(Facts { loses_data: true, permission: OverrideEffect::Granted, ..HARMLESS }, Compatible)]
-    #[case::loss_and_break(Facts { loses_data: true, ..BREAK }, Incompatible)]
+    #[case::unused_override(Situation { permission: OverrideEffect::Unknown, ..HARMLESS }, Compatible)]
+    #[case::loss(Situation { loses_data: true, ..HARMLESS }, LosesData)]
+    #[case::loss_under_unknown_rules(Situation { loses_data: true, answer: Answer::Unknown, ..HARMLESS }, LosesData)]
+    #[case::overridden_loss(Situation { loses_data: true, permission: OverrideEffect::Granted, ..HARMLESS }, Compatible)]
+    #[case::loss_and_break(Situation { loses_data: true, ..BREAK }, Incompatible)]
     #[case::breaking(BREAK, Incompatible)]
-    #[case::revert(Facts { is_accepted_revert: true, ..BREAK }, EarlierVersion)]
-    #[case::overridden(Facts { permission: OverrideEffect::Granted, ..BREAK }, Overridden)]
-    #[case::foreign_level(Facts { permission: OverrideEffect::Denied, ..BREAK }, OverrideDenied)]
-    #[case::override_with_versions(Facts { permission: OverrideEffect::Unknown, ..BREAK }, NotChecked(OverrideFingerprints))]
-    #[case::no_answer(Facts { answer: Answer::Unknown, permission: OverrideEffect::Granted, ..HARMLESS }, NotChecked(UnknownRules))]
-    fn the_first_rule_that_applies_decides(#[case] facts: Facts<'static>, #[case] expected: Verdict<'static>) {
-        assert_eq!(decide(&facts), expected);
+    #[case::revert(Situation { is_accepted_revert: true, ..BREAK }, EarlierVersion)]
+    #[case::overridden(Situation { permission: OverrideEffect::Granted, ..BREAK }, Overridden)]
+    #[case::foreign_level(Situation { permission: OverrideEffect::Denied, ..BREAK }, OverrideDenied)]
+    #[case::override_with_versions(Situation { permission: OverrideEffect::Unknown, ..BREAK }, NotChecked(OverrideFingerprints))]
+    #[case::no_answer(Situation { answer: Answer::Unknown, permission: OverrideEffect::Granted, ..HARMLESS }, NotChecked(UnknownRules))]
+    fn the_first_rule_that_applies_decides(#[case] situation: Situation, #[case] expected: Outcome) {
+        assert_eq!(outcome(&situation), expected);
     }
 }

@@ -6,7 +6,8 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use super::commits::CommitGraph;
-use super::tags::{self, Tags};
+use super::tags;
+use super::tags::Tags;
 use crate::api::Reason;
 use crate::gate::input::needed;
 use crate::gate::input::options::Options;
@@ -21,7 +22,7 @@ use crate::repository::past::history::{HistoryDepth, never_enough};
 use crate::repository::past::levels::assumed_global;
 use crate::repository::past::lineage::Version;
 use crate::repository::past::removed_settings::{RemovedSetting, keep_later_modes, removed_settings};
-use crate::repository::past::revision::{PlacedSchema, Revision, RevisionPair, has_same_declaration};
+use crate::repository::past::revision::{PlacedSchema, Revision, RevisionPair};
 use crate::repository::paths;
 use crate::repository::project::Project;
 use crate::repository::resources::resource::Role;
@@ -29,7 +30,6 @@ use crate::repository::tree::commit::Commit;
 use crate::repository::tree::disk::Disk;
 use crate::repository::tree::git;
 use crate::repository::tree::unread::Unread;
-use crate::schema::spelling::is_spelled_alike;
 
 /// The versions of each Schema that was asked for, in the same order. Each list starts with the newest version.
 pub type VersionHistories = Vec<Vec<Version>>;
@@ -432,24 +432,6 @@ impl<'a> EarlierRuns<'a> {
                  --new-registry once"
             ))
         })
-    }
-
-    /// Whether a subject's Schema is known to be the same as in the last applied revision.
-    pub fn is_unedited(&self, subject: &str) -> bool {
-        let Ok(Some(applied)) = self.applied_revision() else { return false };
-        let version_in = |revision: &Revision| revision.schemas_of_subject(subject).next()?.snapshot();
-        match (version_in(applied), version_in(&self.unit.head)) {
-            (Some(before), Some(now)) => has_same_declaration(&before, &now),
-            _ => false,
-        }
-    }
-
-    /// Whether a subject's text is known to be spelled differently in the last applied revision.
-    pub fn is_respelled(&self, subject: &str) -> bool {
-        let Ok(Some(applied)) = self.applied_revision() else { return false };
-        let text_in = |revision: &Revision| Some(revision.schemas_of_subject(subject).next()?.snapshot()?.stored);
-        let texts = text_in(applied).zip(text_in(&self.unit.head));
-        texts.is_some_and(|(before, now)| !is_spelled_alike(now.schema_type, &before.text, &now.text))
     }
 
     /// The value of `--against-git`.

@@ -5,9 +5,9 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use super::commits::CommitGraph;
-use super::tag_names::{self, family_of, is_release};
-use crate::codes;
-use crate::gate::diagnostic::Diagnostic;
+use super::tag_names;
+use super::tag_names::{family_of, is_release};
+use crate::gate::facts::pipeline::IgnoredTag;
 use crate::gate::input::options::Options;
 use crate::repository::error::CommandError;
 use crate::repository::past::ancestry::Ancestry;
@@ -15,8 +15,8 @@ use crate::repository::paths;
 use crate::repository::project::{MAX_PROJECT_FILE_MIB, Project};
 use crate::repository::scope::{InputScope, Projects};
 use crate::repository::tree::disk::Disk;
-use crate::repository::tree::git::{self, BlobReader};
-use crate::repository::tree::{Tree, TreeListing, unread};
+use crate::repository::tree::git::BlobReader;
+use crate::repository::tree::{Tree, TreeListing, git, unread};
 use crate::schema::encoding::decode_lossy;
 
 #[derive(Default)]
@@ -120,12 +120,12 @@ impl Tags {
         self.commits.iter().filter(move |(_, own)| *own == hash).map(|(tag, _)| tag)
     }
 
-    /// Warns of each pattern that seems to miss the tags for which it is meant.
-    pub fn warnings(&self, projects: &[Rc<Project>], head: &str) -> Vec<Diagnostic> {
+    /// The first tag that each pattern seems to miss, although it is meant for it.
+    pub fn ignored(&self, projects: &[Rc<Project>], head: &str) -> Vec<IgnoredTag> {
         let patterns = patterns_of(projects);
         let is_ignored =
             |tag: &&String| family_of(tag).is_some() && !patterns.iter().any(|pattern| is_release(tag, pattern));
-        let mut warnings = Vec::new();
+        let mut tags = Vec::new();
         for (project, pattern) in projects.iter().filter_map(|project| Some((project, project.releases.as_ref()?))) {
             let ignored = if self.commits.keys().all(|tag| !tag_names::matches(tag, pattern)) {
                 self.names_at(head).chain(self.commits.keys().rev()).find(is_ignored)
@@ -133,18 +133,14 @@ impl Tags {
                 self.names_at(head).find(is_ignored).filter(|_| !self.has_release_at(head, &patterns))
             };
             let Some(first) = ignored else { continue };
-            let remedy = match family_of(first).filter(|family| is_release(first, family)) {
-                Some(family) => format!("if that is wrong, set releases: {family:?}"),
-                None => "a dash after the version marks a pre-release, so use + in the tag of a release".to_owned(),
-            };
-            let message = format!("the tag {first} does not count as a release under {pattern:?}; {remedy}");
-            warnings.push(Diagnostic::warning(
-                codes::UNUSED_RULE,
-                message,
-                project.places().of(crate::repository::project::Place::Releases),
-            ));
+            tags.push(IgnoredTag {
+                name: first.clone(),
+                pattern: pattern.clone(),
+                matching_pattern: family_of(first).filter(|family| is_release(first, family)),
+                location: project.places().of(crate::repository::project::Place::Releases),
+            });
         }
-        warnings
+        tags
     }
 
     /// The merged ones come first, in the order in which they were merged.

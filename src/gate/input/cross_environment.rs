@@ -1,17 +1,15 @@
-//! Warns of dependencies that cross the boundary of an environment, and that the check does not follow. No IO.
+//! Finds dependencies that cross the boundary of an environment, and that the check does not follow. No IO.
 //!
 //! For example, a Schema in an overlay references a Schema whose file is in no environment. When that file changes, the
-//! first Schema is not checked again. Each warning is a [`ConditionalWarning`], shown only if a Schema that it
+//! first Schema is not checked again. Each warning is a [`ConditionalPart`], shown only if a Schema that it
 //! concerns changes.
 
 use std::rc::Rc;
 
-use super::conditional_warning::{AffectedSchemas, ConditionalWarning};
 use super::environments::{RenderPurpose, RenderedEnvironment};
 use super::{possible, unrendered};
 use crate::api::Follow;
-use crate::codes;
-use crate::gate::diagnostic::Diagnostic;
+use crate::gate::facts::unchecked::{AffectedSchemas, ConditionalPart, UncheckedPart};
 use crate::repository::coverage::levels::UnreadLevel;
 use crate::repository::formats::pinpoint::Location;
 use crate::repository::inventory::Inventory;
@@ -22,7 +20,7 @@ use crate::repository::resources::catalog::Catalog;
 use crate::repository::resources::kind::Kind;
 use crate::repository::resources::resource::Resource;
 
-/// Warns of each Schema in an environment whose text depends on a file outside all environments.
+/// Finds each Schema in an environment whose text depends on a file outside all environments.
 ///
 /// `own` are the environment's resources, `context` the related ones from elsewhere, and `files` those in no
 /// environment.
@@ -30,7 +28,7 @@ pub fn texts_from_outside(
     own: &[Rc<Resource>],
     context: &[Rc<Resource>],
     files: &[Rc<Resource>],
-) -> Vec<ConditionalWarning> {
+) -> Vec<ConditionalPart> {
     let schemas: Vec<_> = own.iter().filter(|resource| is_schema_with_dependencies(resource)).collect();
     if schemas.is_empty() {
         return Vec::new();
@@ -50,7 +48,7 @@ fn is_schema_with_dependencies(resource: &Resource) -> bool {
 }
 
 /// Warns if a Schema takes its text from a ConfigMap that `catalog` lacks. Any plain file could be that text.
-fn missing_config_map(resource: &Resource, catalog: &Catalog) -> Option<ConditionalWarning> {
+fn missing_config_map(resource: &Resource, catalog: &Catalog) -> Option<ConditionalPart> {
     let name = &resource.schema()?.spec.schema_from.as_ref()?.config_map_key_ref.name;
     if catalog.resources_named(Kind::ConfigMap, resource.key.sibling(name)).next().is_some() {
         return None;
@@ -59,18 +57,11 @@ fn missing_config_map(resource: &Resource, catalog: &Catalog) -> Option<Conditio
         "a schema file changed, and this Schema is not checked, because its environment lacks the ConfigMap {name:?}; deploy both from one kustomization"
     );
     let location = resource.document.locate_field("/spec/schemaFrom");
-    Some(ConditionalWarning {
-        finding: Diagnostic::warning(codes::FILE_SKIPPED, message, location),
-        concern: AffectedSchemas::PlainFiles,
-    })
+    Some(ConditionalPart { part: UncheckedPart::at(location, message), concern: AffectedSchemas::PlainFiles })
 }
 
-/// Warns of each reference with `follow: Always` whose target is among `files`.
-fn references_to_outside_files(
-    resource: &Resource,
-    catalog: &Catalog,
-    files: &[Rc<Resource>],
-) -> Vec<ConditionalWarning> {
+/// Finds each reference with `follow: Always` whose target is among `files`.
+fn references_to_outside_files(resource: &Resource, catalog: &Catalog, files: &[Rc<Resource>]) -> Vec<ConditionalPart> {
     let Some(schema) = resource.schema() else { return Vec::new() };
     let mut warnings = Vec::new();
     for reference in schema.spec.references.iter().filter(|reference| reference.follow == Follow::Always) {
@@ -88,19 +79,19 @@ fn references_to_outside_files(
             "this Schema follows {subject:?}, which changed in no environment, so it is not checked again; list that directory under environments in registrar.yaml"
         );
         let location = resource.document.locate_field("/spec/references");
-        let finding = Diagnostic::warning(codes::FILE_SKIPPED, message, location);
-        warnings.push(ConditionalWarning { finding, concern: AffectedSchemas::NamedIn(subject) });
+        let part = UncheckedPart::at(location, message);
+        warnings.push(ConditionalPart { part, concern: AffectedSchemas::NamedIn(subject) });
     }
     warnings
 }
 
-/// Warns of the SubjectConfigs and consumers that exist only in an environment that may not be deployed, and whose
+/// Finds the SubjectConfigs and consumers that exist only in an environment that may not be deployed, and whose
 /// Schema is elsewhere. The check does not apply them to that Schema.
 pub fn settings_of_possible_environments(
     rendered: &[RenderedEnvironment],
     judged: &[Rc<Resource>],
     head: &CachedTree<'_>,
-) -> Vec<ConditionalWarning> {
+) -> Vec<ConditionalPart> {
     let mut warnings = Vec::new();
     for candidate in rendered.iter().filter(|candidate| candidate.purpose == RenderPurpose::Possible) {
         let resources = &candidate.head.resources;
@@ -118,8 +109,8 @@ pub fn settings_of_possible_environments(
             }
 
             let file = unrendered::defining_file(&candidate.environment, head);
-            let finding = possible::unused_setting(&candidate.environment.name, &file, setting);
-            warnings.push(ConditionalWarning { finding, concern: AffectedSchemas::NamedIn(subject) });
+            let part = possible::unused_setting(&candidate.environment.name, &file, setting);
+            warnings.push(ConditionalPart { part, concern: AffectedSchemas::NamedIn(subject) });
         }
     }
     warnings

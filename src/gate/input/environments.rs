@@ -5,11 +5,10 @@
 use std::collections::HashSet;
 use std::path::{Path, PathBuf};
 
-use super::conditional_warning::ConditionalWarning;
 use super::options::Options;
 use super::selection::select_environments;
-use super::unrendered::{self, file_skipped};
-use crate::gate::diagnostic::Diagnostic;
+use super::unrendered;
+use crate::gate::facts::unchecked::{ConditionalPart, UncheckedPart};
 use crate::repository::environments::discovery::FoundEnvironments;
 use crate::repository::environments::earlier::{EarlierEnvironment, counterpart_of, is_same_environment};
 use crate::repository::environments::relevance::ChangedRevisions;
@@ -34,9 +33,9 @@ pub struct Environments {
     pub former: Vec<FormerEnvironment>,
     /// The input files of the environments that the change does not touch, and that were not rendered.
     pub untouched_files: HashSet<PathBuf>,
-    pub warnings: Vec<Diagnostic>,
+    pub unchecked_parts: Vec<UncheckedPart>,
     /// Shown only if the change updates a Schema that they concern.
-    pub conditional_warnings: Vec<ConditionalWarning>,
+    pub conditional_parts: Vec<ConditionalPart>,
     pub notes: Vec<String>,
 }
 
@@ -123,9 +122,9 @@ impl<'a> EnvironmentSearch<'a> {
             && self.options.environment.is_none()
             && let Some(change) = self.change
         {
-            result.warnings.extend(unrendered::unlisted_warnings(&found.possible, change));
+            result.unchecked_parts.extend(unrendered::unlisted_warnings(&found.possible, change));
         }
-        result.conditional_warnings.extend(unrendered::conditional_deployer_warnings(&found, self.head));
+        result.conditional_parts.extend(unrendered::conditional_deployer_warnings(&found, self.head));
         Ok(Environments { found, ..result })
     }
 
@@ -153,7 +152,7 @@ impl<'a> EnvironmentSearch<'a> {
         let mut result = Environments::default();
         self.render_current(&directories, tip.as_ref(), &mut result)?;
         if let Some(change) = self.change {
-            result.warnings.extend(unrendered::warnings_without_rendering(&found, change));
+            result.unchecked_parts.extend(unrendered::warnings_without_rendering(&found, change));
         }
         Ok(Environments { found, ..result })
     }
@@ -266,7 +265,7 @@ impl<'a> EnvironmentSearch<'a> {
                     let is_judged = purpose == RenderPurpose::Judged;
                     if is_judged && is_replaced_by_listed_environment(environment, &environments) {
                         result.notes.push(format!("{error}; the listed environment with that chart stands in"));
-                        result.conditional_warnings.extend(unrendered::unapplied_level(environment, &error));
+                        result.conditional_parts.extend(unrendered::unapplied_level(environment, &error));
                     } else if is_judged && self.is_touched(environment, &environments, tip) {
                         if !self.add_without_deployer(environment, &error, tip, result) {
                             errors.push(error);
@@ -337,21 +336,21 @@ impl<'a> EnvironmentSearch<'a> {
                 return;
             }
             if let Some(change) = self.change {
-                result.warnings.extend(unrendered::failed_possible_warning(environment, &inputs, change));
+                result.unchecked_parts.extend(unrendered::failed_possible_warning(environment, &inputs, change));
             }
         } else {
             result.notes.push(format!("{error}; the change does not touch it"));
             result.untouched_files.extend(inputs.files.iter().cloned());
         }
-        result.conditional_warnings.extend(self.unknown_settings(&inputs, error));
+        result.conditional_parts.extend(self.unknown_settings(&inputs, error));
     }
 
     /// Warns that the levels and consumers of an environment are unknown, because it does not render.
-    fn unknown_settings(&self, inputs: &RenderInputs, error: &CommandError) -> Option<ConditionalWarning> {
+    fn unknown_settings(&self, inputs: &RenderInputs, error: &CommandError) -> Option<ConditionalPart> {
         let file = unrendered::files_with_settings(inputs, self.head).next()?;
         let message = format!("the levels and consumers in this file are not checked; {error}");
         let concern = unrendered::concern_of_settings(inputs, self.head)?;
-        Some(ConditionalWarning { finding: file_skipped(file, message), concern })
+        Some(ConditionalPart { part: UncheckedPart::file(file, message), concern })
     }
 }
 

@@ -34,7 +34,7 @@ impl EnvironmentSearch<'_> {
                 return Err(CommandError::Render { environment: environment.name.clone(), why: failure.why.clone() });
             }
             if let Some(change) = self.change {
-                result.warnings.extend(unrendered::missing_directory(environment, change));
+                result.unchecked_parts.extend(unrendered::missing_directory(environment, change));
             }
             let successor = successor_of(environment, &former, found, tip);
             result.former.push(FormerEnvironment {

@@ -7,14 +7,12 @@ use std::cell::LazyCell;
 use std::collections::HashSet;
 use std::path::{Path, PathBuf};
 
-use super::conditional_warning::{AffectedSchemas, ConditionalWarning};
 use super::environments::{Environments, RenderPurpose, RenderedEnvironment};
-use super::in_place::{InPlaceComparison, finding_for_text};
+use super::in_place::{InPlaceComparison, compare_text};
 use super::options::Options;
-use super::unrendered::{all_text, file_skipped};
+use super::unrendered::all_text;
 use crate::api::Level;
-use crate::codes;
-use crate::gate::diagnostic::{Diagnostic, Severity};
+use crate::gate::facts::unchecked::{AffectedSchemas, ConditionalPart, FoundBreak, UncheckedPart};
 use crate::repository::coverage::judged::JudgedTexts;
 use crate::repository::coverage::levels::{UnreadLevel, unread_levels};
 use crate::repository::coverage::overlays::OverlayLevel;
@@ -39,9 +37,9 @@ const RENDERING_ADVICE: &str =
 /// The parts of a change that the verdicts do not cover.
 #[derive(Default)]
 pub struct Gaps {
-    pub findings: Vec<Diagnostic>,
+    pub unchecked_parts: Vec<UncheckedPart>,
     /// Shown only if the change updates a Schema that they concern.
-    pub conditional_warnings: Vec<ConditionalWarning>,
+    pub conditional_parts: Vec<ConditionalPart>,
     /// The number of changed texts that were only compared with the base's text at the same place, and rejected.
     pub rejected_texts: usize,
     /// The number of changed texts without a verdict.
@@ -84,7 +82,7 @@ impl CoveragePass<'_> {
         let has_judged_texts = changed.iter().any(|file| judged.has_text_from(file));
         changed.retain(|file| !self.is_fully_judged(file, judged));
 
-        gaps.findings = changed.iter().filter_map(|file| self.unread_declaration(file, judged)).collect();
+        gaps.unchecked_parts = changed.iter().filter_map(|file| self.unread_declaration(file, judged)).collect();
         self.add_unjudged_texts(&changed, judged, &mut gaps);
         self.add_changed_revisions(&changed, &mut gaps);
         if self.options.environment.is_some() {
@@ -131,14 +129,14 @@ impl CoveragePass<'_> {
         self.change.head.count_if_only_ours(file).is_some_and(|count| count <= judged.resources_from(file))
     }
 
-    /// Warns where the change selects another revision of something that is not read from the working tree.
+    /// Finds where the change selects another revision of something that is not read from the working tree.
     fn add_changed_revisions(&self, changed: &[&PathBuf], gaps: &mut Gaps) {
         let message = "this revision changed, and may bring other schemas, but only the working tree is checked; check the change in the repository that it comes from";
         let environments: Vec<_> = self.environments.found.selected.iter().collect();
         let mut locations = changed_revisions(changed, self.change, &environments);
         locations.extend(changed_generated_revisions(changed, self.change, &self.environments.found));
         for location in locations {
-            gaps.findings.push(Diagnostic::warning(codes::FILE_SKIPPED, message, location));
+            gaps.unchecked_parts.push(UncheckedPart::at(location, message));
         }
     }
 
@@ -148,7 +146,7 @@ impl CoveragePass<'_> {
         for environment in found.selected.iter().chain(&found.possible).chain(&found.deployed.parent_environments) {
             let mut inputs = inputs_of(environment, self.change.head);
             if let Some(chart) = &environment.chart {
-                gaps.findings.extend(self.changed_values_of_other_tools(chart, &inputs));
+                gaps.unchecked_parts.extend(self.changed_values_of_other_tools(chart, &inputs));
                 // A chart reads files outside its folder through symbolic links.
                 let entries: Vec<_> = inputs.files.iter().filter_map(|file| self.change.head.tree.file(file)).collect();
                 inputs.files.extend(entries.into_iter().map(|entry| entry.real));
@@ -163,7 +161,7 @@ impl CoveragePass<'_> {
         }
     }
 
-    /// Warns of each file that the check does not read, and from which the change removes a schema text.
+    /// Finds each file that the check does not read, and from which the change removes a schema text.
     fn add_removed_texts(&self, changed: &[&PathBuf], read_files: &HashSet<PathBuf>, gaps: &mut Gaps) {
         for &file in changed {
             if read_files.contains(file)
@@ -176,7 +174,7 @@ impl CoveragePass<'_> {
                 let message = format!(
                     "a schema text was removed from this file, and what replaces it got no verdict; {RENDERING_ADVICE}"
                 );
-                gaps.findings.push(file_skipped(file, message));
+                gaps.unchecked_parts.push(UncheckedPart::file(file, message));
                 gaps.unchecked_texts += 1;
             }
         }
@@ -203,7 +201,7 @@ impl CoveragePass<'_> {
     }
 
     /// Warns if a helmfile, a script or another tool changes a value that our resources in the chart use.
-    fn changed_values_of_other_tools(&self, chart: &Path, inputs: &RenderInputs) -> Vec<Diagnostic> {
+    fn changed_values_of_other_tools(&self, chart: &Path, inputs: &RenderInputs) -> Vec<UncheckedPart> {
         let change = self.change;
         let found = &self.environments.found;
         let mut files = found.other_tools.files_naming(chart, &found.top);
@@ -221,7 +219,7 @@ impl CoveragePass<'_> {
                 "this file changes the value {key:?}, which our resources in {} use, but it is not rendered; {RENDERING_ADVICE}",
                 paths::display(chart)
             );
-            warnings.push(file_skipped(file, message));
+            warnings.push(UncheckedPart::file(file, message));
         }
         warnings
     }
@@ -243,16 +241,16 @@ impl CoveragePass<'_> {
         for (file, why) in unsearched {
             let advice = "correct that, or exclude the file in registrar.yaml if it has none";
             let message = format!("this file changed, but was not searched for schema texts, because {why}; {advice}");
-            gaps.findings.push(file_skipped(&file, message));
+            gaps.unchecked_parts.push(UncheckedPart::file(&file, message));
         }
 
         for text in &texts {
-            let finding = self.compare_in_place(text);
-            match finding.severity {
-                Severity::Error => gaps.rejected_texts += 1,
-                Severity::Warning => gaps.unchecked_texts += 1,
+            let part = self.compare_in_place(text);
+            match part.found_break {
+                Some(FoundBreak::OfSchema(_)) => gaps.rejected_texts += 1,
+                _ => gaps.unchecked_texts += 1,
             }
-            gaps.findings.push(finding);
+            gaps.unchecked_parts.push(part);
         }
 
         // A skipped schema file counts as one text, unless its texts were counted above.
@@ -266,7 +264,7 @@ impl CoveragePass<'_> {
     }
 
     /// Compares a text with the one that the base has at the same place.
-    fn compare_in_place(&self, text: &UnjudgedText) -> Diagnostic {
+    fn compare_in_place(&self, text: &UnjudgedText) -> UncheckedPart {
         let project = self.files.projects.nearest_project(&text.file);
         let advice = match self.files.state_of_file(&text.file) {
             Some(FileState::Skipped(why)) => why,
@@ -279,11 +277,11 @@ impl CoveragePass<'_> {
             profile: self.options.profile,
             renders: self.options.render,
         };
-        finding_for_text(text, &self.change.head.text(&text.file), &comparison)
+        compare_text(text, &self.change.head.text(&text.file), &comparison)
     }
 
-    /// Warns of a changed template or program that declares our kinds, but from which no resource was read.
-    fn unread_declaration(&self, file: &Path, judged: &JudgedTexts) -> Option<Diagnostic> {
+    /// Finds a changed template or program that declares our kinds, but from which no resource was read.
+    fn unread_declaration(&self, file: &Path, judged: &JudgedTexts) -> Option<UncheckedPart> {
         let is_template = chart::chart_of_template(self.change.head.tree, file).is_some();
         let is_in_environment =
             self.environments.rendered.iter().any(|rendered| rendered.head.files.contains_key(file));
@@ -295,10 +293,10 @@ impl CoveragePass<'_> {
             return None;
         };
         let is_unread = judged.resources_from(file) == 0 && declares_our_kinds(&self.change.head.text(file));
-        if is_unread { Some(file_skipped(file, message.to_owned())) } else { None }
+        if is_unread { Some(UncheckedPart::file(file, message.to_owned())) } else { None }
     }
 
-    /// Warns of a chart's templates that yield no resource, because values that the check lacks may enable them.
+    /// Finds a chart's templates that yield no resource, because values that the check lacks may enable them.
     fn add_templates_without_output(&self, environment: &Environment, judged: &JudgedTexts, gaps: &mut Gaps) {
         let files = self.change.head;
         let inputs = inputs_of(environment, files);
@@ -321,13 +319,12 @@ impl CoveragePass<'_> {
                     "{} changed, and this template may use it, but yields no resource; {advice}",
                     paths::display(schema)
                 );
-                gaps.findings.push(file_skipped(template, message));
+                gaps.unchecked_parts.push(UncheckedPart::file(template, message));
             } else if environment.deployer.is_none() && declared_kinds(&text).any(|kind| kind != "Schema") {
                 let message =
                     format!("this template yields no resource, so its levels and consumers are not checked; {advice}");
                 let concern = AffectedSchemas::NamedIn(all_text(&inputs, files));
-                gaps.conditional_warnings
-                    .push(ConditionalWarning { finding: file_skipped(template, message), concern });
+                gaps.conditional_parts.push(ConditionalPart { part: UncheckedPart::file(template, message), concern });
             }
         }
     }

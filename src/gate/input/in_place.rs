@@ -2,11 +2,10 @@
 //!
 //! This is the fallback for a schema in a file that the check cannot turn into resources, such as a disabled template.
 
-use crate::api::{Level, Reason};
-use crate::codes;
+use crate::api::Level;
 use crate::compat::model::profile::Profile;
 use crate::compat::verdicts::Answer;
-use crate::gate::diagnostic::Diagnostic;
+use crate::gate::facts::unchecked::{FoundBreak, UncheckedPart};
 use crate::reconcile::history::History;
 use crate::reconcile::schema::Explained;
 use crate::reconcile::schema::evaluate::ComparisonInput;
@@ -36,8 +35,8 @@ enum InPlaceVerdict {
     NotComparable,
 }
 
-/// Returns an error for a break in a Schema resource, and otherwise a warning with the result of the comparison.
-pub fn finding_for_text(text: &UnjudgedText, file_content: &str, comparison: &InPlaceComparison<'_>) -> Diagnostic {
+/// Says what the comparison has shown.
+pub fn compare_text(text: &UnjudgedText, file_content: &str, comparison: &InPlaceComparison<'_>) -> UncheckedPart {
     let (declared_level, break_is_error) = match text.current.owner {
         // Only a text that is known to be in a Schema resource gets an error. Another may be acknowledged.
         EnclosingResource::NestedSchema(level) => (level, true),
@@ -54,7 +53,9 @@ pub fn finding_for_text(text: &UnjudgedText, file_content: &str, comparison: &In
     let verdict = compare(text, level, comparison.profile);
     let is_break = matches!(verdict, InPlaceVerdict::Incompatible(_) | InPlaceVerdict::LosesData(_));
     let result = match verdict {
-        InPlaceVerdict::Incompatible(violation) if break_is_error => return rejection(violation, level, location),
+        InPlaceVerdict::Incompatible(violation) if break_is_error => {
+            return break_of_schema(violation, level, location);
+        }
         InPlaceVerdict::Incompatible(violation) => format!("it is not {level} compatible: {}", violation.message),
         InPlaceVerdict::LosesData(loss) => format!("it loses data: {loss}"),
         InPlaceVerdict::Compatible if level == Level::None => "its level may be NONE".to_owned(),
@@ -65,8 +66,7 @@ pub fn finding_for_text(text: &UnjudgedText, file_content: &str, comparison: &In
         InPlaceVerdict::NotComparable => "it cannot be compared as it is written".to_owned(),
     };
     let message = format!("this schema text changed, but got no verdict; {result}; {}", comparison.advice);
-    let warning = Diagnostic::warning(codes::FILE_SKIPPED, message, location);
-    if is_break { warning.with_break(&result) } else { warning }
+    UncheckedPart { location, why: message, found_break: is_break.then_some(FoundBreak::Possible(result)) }
 }
 
 fn location_of(text: &UnjudgedText, file_content: &str) -> Location {
@@ -76,11 +76,9 @@ fn location_of(text: &UnjudgedText, file_content: &str) -> Location {
     Location { file: name, position: schema_file.start_position() }
 }
 
-fn rejection(violation: Explained, level: Level, location: Location) -> Diagnostic {
-    let code = violation.rule.unwrap_or_else(|| Reason::Incompatible.to_string());
-    let message =
-        format!("this Schema is in no rendering, and its text is not {level} compatible: {}", violation.message);
-    Diagnostic { hint: violation.hint, ..Diagnostic::error(code, message, location) }
+fn break_of_schema(violation: Explained, level: Level, location: Location) -> UncheckedPart {
+    let why = format!("this Schema is in no rendering, and its text is not {level} compatible: {}", violation.message);
+    UncheckedPart { location, why, found_break: Some(FoundBreak::OfSchema(violation)) }
 }
 
 fn compare(text: &UnjudgedText, level: Level, profile: &'static Profile) -> InPlaceVerdict {

@@ -2,9 +2,7 @@
 //!
 //! Start with `read`. `gaps` reports the changes that will get no verdict, and `invalid` says why a text is not valid.
 
-pub mod conditional_warning;
 mod cross_environment;
-pub mod dropped_output;
 mod environments;
 mod former;
 mod gaps;

@@ -1,21 +1,13 @@
 //! What to check, and what to compare it with.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use crate::api::Level;
 use crate::compat::model::profile::Profile;
+use crate::gate::facts::fail_on::FailOn;
+use crate::gate::facts::unit::Command;
 use crate::repository::cluster::ClusterReader;
 use crate::repository::scope::Projects;
-
-/// Whose rules give the verdicts.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Command {
-    Check,
-    /// The operator's dry run.
-    Plan,
-    /// Also its dry run, `plan --applied-ref`.
-    Apply,
-}
 
 #[derive(Clone)]
 pub struct Options {
@@ -58,14 +50,8 @@ impl Options {
         }
     }
 
-    /// What fails the command in a file. One outside every project, such as a manifest, gets the lists of all projects.
-    pub fn fail_on_for(&self, file: &Path, projects: &Projects) -> Vec<String> {
-        if !self.uses_fail_on_of_projects {
-            return self.fail_on.clone();
-        }
-        let own = projects.all().iter().find(|project| file.starts_with(project.directory()));
-        let of_projects = own.map_or(projects.all(), std::slice::from_ref).iter().flat_map(|project| &project.fail_on);
-        self.fail_on.iter().chain(of_projects).cloned().collect()
+    pub fn fail_on<'a>(&'a self, projects: &'a Projects) -> FailOn<'a> {
+        FailOn { flags: &self.fail_on, projects: self.uses_fail_on_of_projects.then_some(projects) }
     }
 
     /// Whether the input is compared with one registry or one cluster.

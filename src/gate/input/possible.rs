@@ -1,21 +1,20 @@
-//! Warns of a *possible* environment. No IO.
+//! Finds a *possible* environment. No IO.
 //!
 //! It may or may not be deployed, such as a chart's values file that no deployer names.
 
 use std::path::Path;
 
-use super::unrendered::file_skipped;
-use crate::gate::diagnostic::Diagnostic;
+use crate::gate::facts::unchecked::{POSSIBLE_ENVIRONMENT_ADVICE, UncheckedPart};
 use crate::repository::resources::resource::Resource;
 
-pub const ADVICE: &str = "list it under environments in registrar.yaml, or this file under exclude";
-
-/// Warns of a SubjectConfig or a consumer that only a possible environment has.
-pub fn unused_setting(name: &str, file: &Path, setting: &Resource) -> Diagnostic {
+/// Finds a SubjectConfig or a consumer that only a possible environment has.
+pub fn unused_setting(name: &str, file: &Path, setting: &Resource) -> UncheckedPart {
     let kind = &setting.kind;
     let resource = &setting.key.name;
-    file_skipped(
+    UncheckedPart::file(
         file,
-        format!("environment {name:?} is not checked; {ADVICE}; its {kind} {resource:?} concerns a changed Schema"),
+        format!(
+            "environment {name:?} is not checked; {POSSIBLE_ENVIRONMENT_ADVICE}; its {kind} {resource:?} concerns a changed Schema"
+        ),
     )
 }

@@ -8,15 +8,15 @@ use std::path::PathBuf;
 use std::rc::Rc;
 use std::time::Duration;
 
-use super::conditional_warning::ConditionalWarning;
 use super::environments::{EnvironmentSearch, Environments, RenderPurpose};
 use super::gaps::{CoveragePass, Gaps};
-use super::options::{Command, Options};
+use super::options::Options;
 use super::platform::PlatformManifests;
 use super::revisions::{Checkout, Revisions, open_revisions};
 use super::units::{AllUnitResources, ReviewUnit, UnitBuilder};
 use super::{cross_environment, unrendered};
-use crate::gate::diagnostic::Diagnostic;
+use crate::gate::facts::unchecked::{ConditionalPart, UncheckedPart};
+use crate::gate::facts::unit::Command;
 use crate::repository::avro_forms::AvroForms;
 use crate::repository::coverage::judged::JudgedTexts;
 use crate::repository::coverage::other_rules::OtherRules;
@@ -65,9 +65,9 @@ pub struct CheckInput {
     pub other_rules: OtherRules,
     /// The project files of the working tree.
     pub projects: Rc<Projects>,
-    pub warnings: Vec<Diagnostic>,
+    pub unchecked_parts: Vec<UncheckedPart>,
     /// Shown only if the change updates a Schema that they concern.
-    pub conditional_warnings: Vec<ConditionalWarning>,
+    pub conditional_parts: Vec<ConditionalPart>,
     pub notes: Vec<String>,
 }
 
@@ -152,7 +152,7 @@ pub fn read_input(
     }
     let setting_warnings =
         cross_environment::settings_of_possible_environments(&environments.rendered, &judged_resources, &head);
-    environments.conditional_warnings.extend(setting_warnings.into_iter().chain(text_warnings));
+    environments.conditional_parts.extend(setting_warnings.into_iter().chain(text_warnings));
 
     let scope = InputScope { working_tree_projects: Some(files.projects.clone()), ..scope };
     let loader = Loader { reader: classifier, scope, registry: options.registry_name.clone(), ..Loader::default() };
@@ -171,7 +171,7 @@ pub fn read_input(
     input.other_rules = OtherRules::gather([&files, &outside], &rendered, &loader.scope, listing, &head);
     for (path, error) in head.errors().into_iter().filter(|(path, _)| !files.has_failed(path)) {
         let message = format!("it may have levels or environments, which are not checked; correct {error}");
-        input.warnings.push(unrendered::file_skipped(&path, message));
+        input.unchecked_parts.push(UncheckedPart::file(&path, message));
     }
     if options.environment.is_none() {
         input.units.push(builder.unit_of_files(files, loader.clone())?);
@@ -381,8 +381,8 @@ impl CheckInput {
             changes: None,
             other_rules: OtherRules::default(),
             projects: loader.scope.working_tree_projects.clone().unwrap_or_default(),
-            warnings: std::mem::take(&mut environments.warnings),
-            conditional_warnings: std::mem::take(&mut environments.conditional_warnings),
+            unchecked_parts: std::mem::take(&mut environments.unchecked_parts),
+            conditional_parts: std::mem::take(&mut environments.conditional_parts),
             notes: std::mem::take(&mut environments.notes),
         }
     }

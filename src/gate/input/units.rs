@@ -22,7 +22,7 @@ use crate::repository::renderers::definition::Environment;
 use crate::repository::resources::context::{Group, related_resources};
 use crate::repository::resources::kind::Kind;
 use crate::repository::resources::place::Place;
-use crate::repository::resources::resource::Resource;
+use crate::repository::resources::resource::{Resource, Role};
 use crate::repository::tree::unread;
 
 /// The digest of a file whose content could not be read.
@@ -273,5 +273,24 @@ impl ReviewUnit {
             .iter()
             .filter(|old| self.head.schemas_of_subject(&old.subject).next().is_none())
             .map(|old| RemovedSchema { schema: old.clone(), place: self.place.clone(), successor: None })
+    }
+}
+
+/// Returns the one review unit that declares resources. Fails if there are several.
+pub fn only_unit(units: &[ReviewUnit]) -> Result<&ReviewUnit, CommandError> {
+    let is_declared = |resource: &Resource| resource.is_reported() && resource.source.role != Role::Incidental;
+    let with_resources: Vec<_> = units
+        .iter()
+        .filter(|unit| unit.head.inventory.resources.iter().any(|resource| is_declared(resource)))
+        .collect();
+    match with_resources[..] {
+        [] => units.first().ok_or_else(|| CommandError::Usage("found nothing to apply; check the paths".into())),
+        [unit] => Ok(unit),
+        _ => {
+            let name = with_resources.iter().find_map(|unit| unit.environment.as_deref()).unwrap_or_default();
+            Err(CommandError::Usage(format!(
+                "the paths have environment {name:?} and resources outside it; add --environment, or name only their paths"
+            )))
+        }
     }
 }

@@ -1,12 +1,10 @@
-//! Warns of environments that are not rendered, or only in part.
+//! Finds environments that are not rendered, or only in part.
 
 use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
-use super::conditional_warning::{AffectedSchemas, ConditionalWarning};
-use crate::codes;
 use crate::compat::diff::listed;
-use crate::gate::diagnostic::Diagnostic;
+use crate::gate::facts::unchecked::{AffectedSchemas, ConditionalPart, UncheckedPart};
 use crate::repository::environments::discovery::FoundEnvironments;
 use crate::repository::environments::relevance::ChangedRevisions;
 use crate::repository::environments::unchecked::{
@@ -15,7 +13,6 @@ use crate::repository::environments::unchecked::{
 use crate::repository::environments::unknown_values::{IRRELEVANT_TO_VERDICTS, first_used};
 use crate::repository::error::CommandError;
 use crate::repository::formats::level_words::find_levels;
-use crate::repository::formats::pinpoint::Location;
 use crate::repository::paths;
 use crate::repository::renderers::cached_tree::CachedTree;
 use crate::repository::renderers::definition::{Deployer, Environment, Settings};
@@ -23,11 +20,6 @@ use crate::repository::renderers::inputs::RenderInputs;
 use crate::repository::renderers::selection::inputs_of;
 
 pub const LISTING_ADVICE: &str = "list it under environments in registrar.yaml, and use --render";
-
-/// Builds a `FileSkipped` warning about a whole file.
-pub fn file_skipped(file: &Path, message: String) -> Diagnostic {
-    Diagnostic::warning(codes::FILE_SKIPPED, message, Location::start_of(&paths::display(file)))
-}
 
 /// Returns the file that defines an environment: its deployer, else its last values file, else its main file.
 pub fn defining_file(environment: &Environment, files: &CachedTree<'_>) -> PathBuf {
@@ -60,8 +52,8 @@ pub fn all_text(inputs: &RenderInputs, files: &CachedTree<'_>) -> String {
     inputs.files.iter().fold(String::new(), |all, file| all + &files.text(file))
 }
 
-/// Warns of each environment that the change may affect, in a command without `--render`.
-pub fn warnings_without_rendering(found: &FoundEnvironments, change: &ChangedRevisions<'_>) -> Vec<Diagnostic> {
+/// Finds each environment that the change may affect, in a command without `--render`.
+pub fn warnings_without_rendering(found: &FoundEnvironments, change: &ChangedRevisions<'_>) -> Vec<UncheckedPart> {
     let inputs: Vec<_> = found.selected.iter().map(|environment| inputs_of(environment, change.head)).collect();
     let level_files = files_with_uncertain_levels(&found.selected, &inputs, change.head);
 
@@ -109,8 +101,8 @@ fn declares_schemas(inputs: &RenderInputs, files: &CachedTree<'_>) -> bool {
     inputs.with_our_resources.iter().any(|file| files.text(file).lines().any(|line| line.trim() == "kind: Schema"))
 }
 
-/// Warns of each environment that the change may affect, but that is not known to be deployed.
-pub fn unlisted_warnings(possible: &[Environment], change: &ChangedRevisions<'_>) -> Vec<Diagnostic> {
+/// Finds each environment that the change may affect, but that is not known to be deployed.
+pub fn unlisted_warnings(possible: &[Environment], change: &ChangedRevisions<'_>) -> Vec<UncheckedPart> {
     let mut warnings = Vec::new();
     for environment in possible {
         if let Some(unchecked) = find_unchecked_change(environment, change, None) {
@@ -120,12 +112,12 @@ pub fn unlisted_warnings(possible: &[Environment], change: &ChangedRevisions<'_>
     warnings
 }
 
-/// Warns of an environment that may be deployed but does not render, so that the effect of the change is unknown.
+/// Finds an environment that may be deployed but does not render, so that the effect of the change is unknown.
 pub fn failed_possible_warning(
     environment: &Environment,
     inputs: &RenderInputs,
     change: &ChangedRevisions<'_>,
-) -> Option<Diagnostic> {
+) -> Option<UncheckedPart> {
     let own_file = environment.values.last().unwrap_or(&inputs.main_file);
     let unchecked = find_unchecked_change(environment, change, Some(own_file))?;
     // An edit of values-dev.yaml does not affect the environment of values-prod.yaml.
@@ -141,7 +133,7 @@ pub fn failed_possible_warning(
     Some(not_checked_warning(&[&environment.name], unchecked, remedy))
 }
 
-fn not_checked_warning(names: &[&str], unchecked: UncheckedChange, remedy: &str) -> Diagnostic {
+fn not_checked_warning(names: &[&str], unchecked: UncheckedChange, remedy: &str) -> UncheckedPart {
     let UncheckedChange { changed, transformation } = unchecked;
     let cause = if changed == transformation {
         "this file changed".to_owned()
@@ -154,11 +146,11 @@ fn not_checked_warning(names: &[&str], unchecked: UncheckedChange, remedy: &str)
         let quoted: Vec<_> = names.iter().map(|name| format!("{name:?}")).collect();
         format!("the environments {} are", listed(&quoted))
     };
-    file_skipped(&transformation, format!("{cause}, but {environments} not checked; {remedy}"))
+    UncheckedPart::file(&transformation, format!("{cause}, but {environments} not checked; {remedy}"))
 }
 
-/// Warns of a deployer that sets a level, and whose chart was only rendered with other values.
-pub fn unapplied_level(environment: &Environment, error: &CommandError) -> Option<ConditionalWarning> {
+/// Finds a deployer that sets a level, and whose chart was only rendered with other values.
+pub fn unapplied_level(environment: &Environment, error: &CommandError) -> Option<ConditionalPart> {
     let deployer = environment.deployer.as_ref()?;
     let Settings { values, parameters, .. } = &environment.settings;
     let sets_level = values.iter().chain(parameters).any(|text| find_levels(text).next().is_some());
@@ -166,11 +158,11 @@ pub fn unapplied_level(environment: &Environment, error: &CommandError) -> Optio
         return None;
     }
     let message = format!("the level in its values is not checked; {error}");
-    Some(ConditionalWarning { finding: file_skipped(&deployer.file, message), concern: AffectedSchemas::Any })
+    Some(ConditionalPart { part: UncheckedPart::file(&deployer.file, message), concern: AffectedSchemas::Any })
 }
 
 /// Warns if the change deletes a directory, but leaves the deployer that applies it.
-pub fn missing_directory(former: &Environment, change: &ChangedRevisions<'_>) -> Option<Diagnostic> {
+pub fn missing_directory(former: &Environment, change: &ChangedRevisions<'_>) -> Option<UncheckedPart> {
     // A generator that lists directories no longer has that Application.
     let deployer = former.deployer.as_ref().filter(|deployer| !deployer.is_generated)?;
     let directory_exists = !change.head.list(former.root()).is_empty();
@@ -180,21 +172,21 @@ pub fn missing_directory(former: &Environment, change: &ChangedRevisions<'_>) ->
     let Deployer { kind, name, .. } = deployer.as_ref();
     let root = paths::display(former.root());
     let message = format!("{kind} {name:?} applies {root}, which no longer exists; correct its path, or remove it");
-    Some(file_skipped(&deployer.file, message))
+    Some(UncheckedPart::file(&deployer.file, message))
 }
 
-/// Warns of the deployers that the check could not follow, or could reproduce only in part.
-pub fn conditional_deployer_warnings(found: &FoundEnvironments, files: &CachedTree<'_>) -> Vec<ConditionalWarning> {
+/// Finds the deployers that the check could not follow, or could reproduce only in part.
+pub fn conditional_deployer_warnings(found: &FoundEnvironments, files: &CachedTree<'_>) -> Vec<ConditionalPart> {
     let mut warnings = Vec::new();
     for (file, why) in &found.deployed.unfollowed {
         let message = format!(
             "what this deployer applies is not checked, because {why}; list that environment in registrar.yaml"
         );
-        warnings.push(ConditionalWarning { finding: file_skipped(file, message), concern: AffectedSchemas::Any });
+        warnings.push(ConditionalPart { part: UncheckedPart::file(file, message), concern: AffectedSchemas::Any });
     }
     for environment in found.selected.iter().chain(&found.outside) {
-        for finding in unapplied_patches_and_values(environment, found, files) {
-            warnings.extend(for_affected_schemas(finding, environment, files));
+        for part in unapplied_patches_and_values(environment, found, files) {
+            warnings.extend(for_affected_schemas(part, environment, files));
         }
     }
     warnings
@@ -202,13 +194,13 @@ pub fn conditional_deployer_warnings(found: &FoundEnvironments, files: &CachedTr
 
 /// Shows a finding for an environment's own Schemas, and for those that its levels and consumers may apply to.
 pub fn for_affected_schemas(
-    finding: Diagnostic,
+    part: UncheckedPart,
     environment: &Environment,
     files: &CachedTree<'_>,
-) -> Vec<ConditionalWarning> {
+) -> Vec<ConditionalPart> {
     let own = AffectedSchemas::InEnvironment(environment.name.clone());
     let concerns = [own].into_iter().chain(concern_of_settings(&inputs_of(environment, files), files));
-    concerns.map(|concern| ConditionalWarning { finding: finding.clone(), concern }).collect()
+    concerns.map(|concern| ConditionalPart { part: part.clone(), concern }).collect()
 }
 
 /// The Schemas that the levels and consumers among these inputs may apply to.
@@ -219,38 +211,38 @@ pub fn concern_of_settings(inputs: &RenderInputs, files: &CachedTree<'_>) -> Opt
     has_settings(inputs, files).then(|| AffectedSchemas::NamedIn(all_text(inputs, files)))
 }
 
-/// Warns of the patches and values that an environment gets in the cluster, but not in the check's rendering.
+/// Finds the patches and values that an environment gets in the cluster, but not in the check's rendering.
 fn unapplied_patches_and_values(
     environment: &Environment,
     found: &FoundEnvironments,
     files: &CachedTree<'_>,
-) -> Vec<Diagnostic> {
+) -> Vec<UncheckedPart> {
     let Some(deployer) = &environment.deployer else { return Vec::new() };
     let name = &environment.name;
 
     let mut warnings = Vec::new();
     for failure in found.deployed.failures.iter().filter(|failure| failure.leads_to(environment)) {
         let message = format!("its patches of the deployer of environment {name:?} are not checked; {}", failure.why);
-        warnings.push(file_skipped(&failure.file, message));
+        warnings.push(UncheckedPart::file(&failure.file, message));
     }
     if deployer.has_unapplied_patches {
         let message = format!(
             "the patches that Flux applies to environment {name:?} after rendering are not checked; use values or spec.patches instead"
         );
-        warnings.push(file_skipped(&deployer.file, message));
+        warnings.push(UncheckedPart::file(&deployer.file, message));
     }
     if !deployer.unknown_options.is_empty() {
         let options = listed(&deployer.unknown_options);
         let message = format!(
             "environment {name:?} is checked without {options}, which check cannot apply; if that affects schemas, render both revisions, and pass them with --against"
         );
-        warnings.push(file_skipped(&deployer.file, message));
+        warnings.push(UncheckedPart::file(&deployer.file, message));
     }
     if let Some(value) = first_used(environment, &inputs_of(environment, files), files, IRRELEVANT_TO_VERDICTS) {
         let message = format!(
             "only Argo CD knows {value} in environment {name:?}, so its effect on schemas and levels is not checked; set it in a values file, or in a list or git generator"
         );
-        warnings.push(file_skipped(&deployer.file, message));
+        warnings.push(UncheckedPart::file(&deployer.file, message));
     }
     if let Some(source) = deployer.missing_values.first()
         && takes_level_from_values(environment, files)
@@ -258,7 +250,7 @@ fn unapplied_patches_and_values(
         let message = format!(
             "{source} is not in this repository, and may set the level in environment {name:?}; deploy it from here, or write the level into the template"
         );
-        warnings.push(file_skipped(&deployer.file, message));
+        warnings.push(UncheckedPart::file(&deployer.file, message));
     }
     warnings
 }

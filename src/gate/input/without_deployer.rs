@@ -4,7 +4,8 @@
 //! That must not fail every change to its chart.
 
 use super::environments::{EarlierRevision, EnvironmentSearch, Environments, RenderPurpose, RenderedEnvironment};
-use super::unrendered::{file_skipped, for_affected_schemas};
+use super::unrendered::for_affected_schemas;
+use crate::gate::facts::unchecked::UncheckedPart;
 use crate::repository::environments::render::Rendering;
 use crate::repository::error::CommandError;
 use crate::repository::renderers::definition::Environment;
@@ -34,12 +35,12 @@ impl EnvironmentSearch<'_> {
         };
         result.rendered.push(RenderedEnvironment { environment, purpose: RenderPurpose::Judged, head, base: None });
 
-        let finding = file_skipped(&deployer.file, format!("this deployer's settings are not checked; {error}"));
+        let part = UncheckedPart::file(&deployer.file, format!("this deployer's settings are not checked; {error}"));
         match earlier {
             Some(Rendering::Failed(_)) => {
-                result.conditional_warnings.extend(for_affected_schemas(finding, failed, self.head))
+                result.conditional_parts.extend(for_affected_schemas(part, failed, self.head))
             }
-            _ => result.warnings.push(finding),
+            _ => result.unchecked_parts.push(part),
         }
         true
     }

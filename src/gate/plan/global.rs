@@ -4,12 +4,12 @@
 
 use std::collections::HashSet;
 
-use super::selection::Selection;
 use crate::api::SchemaRegistry;
+use crate::gate::facts::resource::ResourceFacts;
+use crate::gate::facts::selection::Selection;
+use crate::gate::facts::settings::GlobalPlan;
+use crate::gate::gather::dry_run::{plan_global_settings, plan_resources};
 use crate::gate::remote::RegistryConnection;
-use crate::gate::verdict::change::Action;
-use crate::gate::verdict::live::{plan_resources, report_global_settings};
-use crate::gate::verdict::preflight::{CheckedResources, empty_entry};
 use crate::reconcile::dry_run::manifests::Manifests;
 use crate::reconcile::dry_run::one_shot::Planned;
 use crate::reconcile::dry_run::prediction::ExpectedAction;
@@ -28,7 +28,7 @@ pub struct UnwrittenSettings {
 pub async fn withhold_unless_asked(
     has_global_flag: bool,
     selection: &Selection,
-    checked: &mut CheckedResources,
+    resources: &mut [ResourceFacts<'_>],
     manifests: &mut Manifests,
     remote: &RegistryConnection,
 ) -> Result<UnwrittenSettings, CommandError> {
@@ -36,18 +36,16 @@ pub async fn withhold_unless_asked(
     let used: HashSet<_> = declared.iter().map(key_of).collect();
     let mut written = HashSet::new();
     let mut changes = Vec::new();
-    for (resource, entry) in checked.iter_mut() {
-        if resource.registry().is_none() || entry.action != Action::Valid || !used.contains(&resource.key) {
-            continue;
-        }
-        if has_global_flag && selection.writes(resource) {
-            report_global_settings(&selection.catalog, resource, entry, remote).await?;
-            written.insert(resource.key.clone());
-        } else {
-            // Plan into a scratch entry, only to get its diff lines, such as "~ compatibility: FULL".
-            let mut unwritten = empty_entry(&selection.catalog, resource);
-            report_global_settings(&selection.catalog, resource, &mut unwritten, remote).await?;
-            changes.extend(unwritten.changes.iter().map(|change| change.trim_start_matches("~ ").to_owned()));
+    for facts in resources
+        .iter_mut()
+        .filter(|facts| facts.resource.registry().is_some() && facts.is_valid() && used.contains(&facts.resource.key))
+    {
+        let plan = plan_global_settings(facts, remote).await?;
+        if has_global_flag && selection.writes(&facts.resource) {
+            facts.settings.global = plan;
+            written.insert(facts.resource.key.clone());
+        } else if let Some(GlobalPlan::Compared { changes: unwritten, .. }) = plan {
+            changes.extend(unwritten);
         }
     }
 

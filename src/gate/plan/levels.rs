@@ -2,15 +2,15 @@
 
 use std::rc::Rc;
 
-use super::selection::Selection;
 use crate::api::SchemaRegistry;
+use crate::gate::facts::resource::ResourceFacts;
+use crate::gate::facts::selection::Selection;
+use crate::gate::gather::level_entries::LevelEntries;
+use crate::gate::gather::manifests::add_registry;
 use crate::gate::remote::RegistryConnection;
-use crate::gate::verdict::change::Action;
-use crate::gate::verdict::level_entries::LevelEntries;
-use crate::gate::verdict::manifests::add_registry;
-use crate::gate::verdict::preflight::CheckedResources;
 use crate::reconcile::bindings::registries::RegistryResource;
 use crate::reconcile::dry_run::manifests::Manifests;
+use crate::reconcile::dry_run::prediction::ExpectedAction;
 use crate::reconcile::settings::LevelChange;
 use crate::reconcile::{RegistryFailure, key_of, registry_name};
 use crate::repository::error::CommandError;
@@ -30,9 +30,9 @@ pub struct PlannedLevels {
 
 /// Adds the input's only registry resource if it has levels, because those need no Schema. Of several resources that
 /// nothing uses, it is unknown which one the flags connect to.
-pub fn add_unused_registry(checked: &CheckedResources, manifests: &mut Manifests, remote: &RegistryConnection) {
-    let reported = checked.iter().filter(|(resource, _)| resource.is_reported());
-    let all: Vec<_> = reported.filter_map(|(resource, _)| Some((&resource.key, resource.registry()?))).collect();
+pub fn add_unused_registry(resources: &[ResourceFacts<'_>], manifests: &mut Manifests, remote: &RegistryConnection) {
+    let reported = resources.iter().map(|facts| &facts.resource).filter(|resource| resource.is_reported());
+    let all: Vec<_> = reported.filter_map(|resource| Some((&resource.key, resource.registry()?))).collect();
     if let [(key, registry)] = all[..]
         && manifests.registries.is_empty()
         && !registry.spec.levels.is_empty()
@@ -47,7 +47,7 @@ pub async fn plan(
     has_global_flag: bool,
     head: &Revision,
     selection: &Selection,
-    checked: &mut CheckedResources,
+    resources: &mut [ResourceFacts<'_>],
     manifests: &mut Manifests,
     remote: &RegistryConnection,
 ) -> Result<PlannedLevels, CommandError> {
@@ -56,16 +56,20 @@ pub async fn plan(
     let entries = LevelEntries { catalog: &catalog, registries: &registries, remote };
     let mut written = Vec::new();
     let mut notes = Vec::new();
-    for (resource, entry) in checked.iter_mut() {
+    for facts in resources {
+        let resource = &facts.resource;
+        let is_denied = facts.settings.expected_of_global() == Some(ExpectedAction::Blocked);
         let has_levels = resource.registry().is_some_and(|registry| !registry.spec.levels.is_empty());
-        if !has_levels || !selection.writes(resource) || entry.action == Action::Rejected {
+        if !has_levels || !selection.writes(resource) || !facts.is_valid() || is_denied {
             continue;
         }
         let name = registry_name(&resource.key);
         if !has_global_flag {
             notes.push(format!("only --global writes spec.levels of {name}"));
         } else if registries.iter().any(|registry| key_of(registry) == resource.key) {
-            written.push((resource.clone(), entries.plan(resource, entry).await?));
+            let plan = entries.plan(resource).await?;
+            written.push((resource.clone(), plan.as_ref().map(|plan| plan.inherited.clone()).unwrap_or_default()));
+            facts.settings.levels = Some(plan);
         } else {
             notes.push(format!(
                 "spec.levels of {name} is not written; apply it by itself or with a resource that uses it, and with \

@@ -8,10 +8,10 @@ use std::collections::{HashMap, HashSet};
 
 use crate::api::{Adoption, DriftPolicy, Follow, ManagedKind, Schema, SchemaReference, SchemaSpec, SchemaStatus};
 use crate::compat::diff::{Changes, Content, listed};
+use crate::gate::gather::dry_run::plan_resources;
 use crate::gate::history::applied::{EarlierRuns, Line, VersionHistories};
 use crate::gate::history::returns::TimesLatest;
 use crate::gate::remote::RegistryConnection;
-use crate::gate::verdict::live::plan_resources;
 use crate::reconcile::dry_run::manifests::Manifests;
 use crate::reconcile::dry_run::prediction::ExpectedAction;
 use crate::reconcile::{ObjectKey, key_of};

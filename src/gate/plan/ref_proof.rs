@@ -8,8 +8,9 @@ use std::path::PathBuf;
 use futures::{StreamExt, TryStreamExt, stream};
 
 use super::errors::refuse;
-use super::selection::Selection;
 use crate::compat::diff::listed;
+use crate::gate::facts::resource::ResourceFacts;
+use crate::gate::facts::selection::Selection;
 use crate::gate::history::applied::EarlierRuns;
 use crate::gate::history::applied_ref::AppliedRef;
 use crate::gate::matching::local::local_schema;
@@ -18,10 +19,9 @@ use crate::gate::matching::registered::is_left_by_apply;
 use crate::gate::matching::search::{VersionSearch, is_soft_deleted};
 use crate::gate::progress::progress_bar;
 use crate::gate::remote::RegistryConnection;
-use crate::gate::verdict::change::Action;
-use crate::gate::verdict::preflight::CheckedResources;
 use crate::reconcile::Connection;
 use crate::reconcile::connection::CHECK_ACCESS;
+use crate::reconcile::dry_run::prediction::ExpectedAction;
 use crate::repository::error::CommandError;
 use crate::repository::past::revision::{PlacedSchema, Revision, is_same_version};
 
@@ -122,11 +122,16 @@ impl<'a> RefCheck<'a> {
     }
 
     /// Fails unless the registry has the recorded commit's text of each subject that this run still writes.
-    pub async fn prove(&self, planned: &CheckedResources, connection: &Connection) -> Result<RefProof, CommandError> {
+    pub async fn prove(
+        &self,
+        planned: &[ResourceFacts<'_>],
+        connection: &Connection,
+    ) -> Result<RefProof, CommandError> {
         let Some(commit) = self.applied_ref.commit.as_deref().filter(|_| !self.is_waived) else {
             return Ok(RefProof::default());
         };
-        let actions: HashMap<_, _> = planned.iter().map(|(resource, entry)| (resource.id, entry.action)).collect();
+        let in_sync_now = planned.iter().filter(|facts| facts.expected() == Some(ExpectedAction::Unchanged));
+        let unchanged: HashSet<_> = in_sync_now.map(|facts| facts.resource.id).collect();
         let written = self.written_by_subject();
 
         let recorded = self.earlier.recorded_revision(commit)?;
@@ -137,7 +142,7 @@ impl<'a> RefCheck<'a> {
             let is_unedited =
                 || old.snapshot().zip(new.snapshot()).is_some_and(|(old, new)| is_same_version(&old, &new));
             // The plan has found this text already.
-            if actions.get(&new.resource.id) == Some(&Action::Unchanged) && is_unedited() {
+            if unchanged.contains(&new.resource.id) && is_unedited() {
                 in_sync.push(old.subject.clone());
             } else {
                 unedited.extend(is_unedited().then_some(&old.subject));

@@ -1,38 +1,44 @@
 //! Makes the plan for one input and one registry.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::path::PathBuf;
 
-use super::new_registry::{self, DataLoss, Subjects};
+use super::new_registry::{DataLoss, Subjects};
 use super::ownership::Ownership;
 use super::permissions::Permissions;
 use super::planning::Planner;
 use super::ref_proof::{RefCheck, RefProof};
-use super::refusals::{DryRun, Facts, RunProblem, Verdicts, refusals};
+use super::releases::ledger::Ledger;
 use super::releases::{ReleasePlanner, Releases};
-use super::selection::Selection;
-use super::{Plan, Steps, global, levels, old_levels, remedies, stepwise, unnamed};
+use super::{Plan, Steps, global, levels, new_registry, old_levels, remedies, stepwise};
+use crate::gate::compare::engine::Assumptions;
+use crate::gate::compare::policies::Policies;
+use crate::gate::compare::precedents::content_of;
+use crate::gate::decide::refusals;
+use crate::gate::decide::refusals::RunProblem;
+use crate::gate::decide::unchecked;
+use crate::gate::decide::unit::{Decision, decide};
+use crate::gate::facts::pipeline::{Pipeline, ReleaseFacts, Stage};
+use crate::gate::facts::resource::ResourceFacts;
+use crate::gate::facts::selection::Selection;
+use crate::gate::facts::settings::Reset;
+use crate::gate::facts::unit::{Command, Facts, UnitEnvironment};
+use crate::gate::gather;
+use crate::gate::gather::dry_run::add_predictions;
+use crate::gate::gather::manifests::valid_manifests;
+use crate::gate::gather::resets;
+use crate::gate::gather::sources::Sources;
 use crate::gate::history::applied::EarlierRuns;
 use crate::gate::history::tags::Tags;
 use crate::gate::input::needed;
-use crate::gate::input::options::Command;
 use crate::gate::input::units::ReviewUnit;
 use crate::gate::remote::RegistryConnection;
-use crate::gate::verdict::change::Action;
-use crate::gate::verdict::manifests::valid_manifests;
-use crate::gate::verdict::offline::Assumptions;
-use crate::gate::verdict::policies::Policies;
-use crate::gate::verdict::precedents::content_of;
-use crate::gate::verdict::preflight::{CheckedResources, check_resources};
-use crate::gate::verdict::resets::Resets;
-use crate::gate::verdict::review::Review;
-use crate::gate::verdict::unchecked::unchecked_parts;
-use crate::gate::verdict::unread::withhold_verdicts;
-use crate::gate::verdict::{live, moved_files};
 use crate::policy::PolicySet;
 use crate::reconcile::dry_run::manifests::Manifests;
 use crate::reconcile::dry_run::one_shot::Planned;
+use crate::reconcile::dry_run::prediction::ExpectedAction;
 use crate::reconcile::env::GivenPolicies;
+use crate::reconcile::{ObjectKey, key_of};
 use crate::repository::error::CommandError;
 use crate::repository::formats::validate::Validator;
 use crate::repository::past::history::{HistoryDepth, never_enough};
@@ -45,7 +51,7 @@ pub struct Request<'a> {
     pub permissions: Permissions,
     /// None without `--applied-ref`.
     pub ref_check: Option<RefCheck<'a>>,
-    pub review: &'a Review<'a>,
+    pub sources: &'a Sources<'a>,
     pub unit: &'a ReviewUnit,
     pub selection: &'a Selection,
     /// None for a rendered environment, which is applied whole.
@@ -56,56 +62,37 @@ pub struct Request<'a> {
     pub tags: Option<&'a Tags>,
 }
 
-impl Request<'_> {
-    pub async fn plan(&self) -> Result<Plan, CommandError> {
-        let Request { permissions, selection, earlier, .. } = *self;
+impl<'a> Request<'a> {
+    /// `stage` says whether the plan is only shown.
+    pub async fn plan(&self, stage: Stage) -> Result<Plan<'a>, CommandError> {
+        let Request { permissions, selection, earlier, sources, .. } = *self;
         let head = &self.unit.head;
         let catalog = &selection.catalog;
-        let mut remote = self.review.connect_for(head).await?;
+        let mut remote = sources.connect_for(head).await?;
         let resets = self.plan_resets(&mut remote).await?;
 
-        let mut checked = check_resources(&mut Validator::new(), catalog, &catalog.resources);
-        let mut manifests = valid_manifests(catalog, &checked, &remote);
-        levels::add_unused_registry(&checked, &mut manifests, &remote);
+        let mut resources =
+            ResourceFacts::of_all(&mut Validator::new(), catalog, &catalog.resources, /* is_for_operator */ false);
+        let mut manifests = valid_manifests(catalog, &resources, &remote);
+        levels::add_unused_registry(&resources, &mut manifests, &remote);
         for registry in manifests.registries.iter_mut().filter(|_| permissions.is_disposable) {
             registry.spec.disposable = Some(true);
         }
         let withheld =
-            global::withhold_unless_asked(permissions.global, selection, &mut checked, &mut manifests, &remote).await?;
-        let levels = levels::plan(permissions.global, head, selection, &mut checked, &mut manifests, &remote).await?;
+            global::withhold_unless_asked(permissions.global, selection, &mut resources, &mut manifests, &remote)
+                .await?;
+        let levels = levels::plan(permissions.global, head, selection, &mut resources, &mut manifests, &remote).await?;
 
         let (mut planned, ownership, releases) = self.dry_run(&mut manifests, &withheld, &remote).await?;
         withheld.add_rejections(&manifests, &mut planned, &remote).await?;
         remedies::reword_adoption_problems(&mut planned.predictions, |reason| earlier.remedy(reason));
-        live::report_predictions(catalog, &mut checked, &planned.predictions);
+        add_predictions(&mut resources, &planned.predictions);
         // This comes first, because lost versions may be the cause of the other problems.
         let proof = match &self.ref_check {
-            Some(ref_check) => ref_check.prove(&checked, &remote.session.connection).await?,
+            Some(ref_check) => ref_check.prove(&resources, &remote.session.connection).await?,
             None => RefProof::default(),
         };
-        self.add_guards(&mut checked, &mut planned, &ownership)?;
-        stepwise::name_first_commits(
-            selection.schemas(head),
-            earlier,
-            self.review.options.profile,
-            remote.session.connection.capabilities().make_latest,
-            &ownership,
-            &mut checked,
-        )?;
-        // The violations may name their versions.
-        for (resource, entry) in checked.iter_mut().filter(|(_, entry)| entry.action == Action::Rejected) {
-            releases.report.list_steps(resource, entry);
-        }
-        withhold_verdicts(&self.review.input.other_rules.unreadable, head, &mut checked);
-
-        let mut notes = Vec::from_iter(withheld.note());
-        notes.extend_from_slice(&levels.notes);
-        notes.extend(unnamed::note(selection, &checked));
-        notes.extend(earlier.note_on_resets());
-        let gap = self.tags.and_then(|tags| tags.gap.as_ref()).filter(|_| releases.gap.is_none());
-        notes.extend(gap.map(|why| format!("some releases may not have been looked up, because {why}")));
-        let mut result = self.result(&checked, &resets, &notes, /* is_written */ false);
-        self.add_releases(releases.ledger.as_ref(), &mut result);
+        self.add_history(&mut resources, &ownership, &releases, &remote)?;
 
         let mut warnings: Vec<_> = ownership.warnings.iter().map(|(_, warning)| warning.clone()).collect();
         warnings.extend(proof.warnings());
@@ -114,46 +101,73 @@ impl Request<'_> {
         if let Some(why) = unknown_releases.take_if(|_| permissions.is_disposable) {
             warnings.push(RunProblem::UnknownReleases(why).to_string());
         }
-        let mut run = DryRun {
-            checked: &checked,
-            result: &result,
-            fail_on: &self.review.options.fail_on,
-            unknown_releases,
-            unchecked_parts: Vec::new(),
-            data_loss: None,
-        };
-        let refusals_of = |run: &DryRun<'_>| {
-            refusals(&Facts { verdicts: Verdicts::OfApply(run), ..Facts::of_files(head, selection) })
-        };
-        // These facts cost further requests, and matter only to a run that would write.
-        if refusals_of(&run).is_empty() {
-            run.unchecked_parts = unchecked_parts(self.review, std::slice::from_ref(&result))?;
-            if !permissions.new_registry {
-                match self.data_loss(&checked, &ownership, &proof, &remote).await? {
-                    DataLoss::NoSign => {}
-                    DataLoss::Possible(why) => run.data_loss = Some(why),
-                    DataLoss::AssumedBehind(warning) => warnings.push(warning),
+
+        // Without a readable history, nothing is known to be old or changed.
+        let applied = earlier.applied_revision().ok().flatten();
+        let mut facts =
+            self.facts(Pipeline { applied, unknown_releases, ..self.pipeline(stage, releases.ledger.as_ref()) });
+        (facts.resources, facts.resets) = (resources, resets);
+        facts.notes = [&self.unit.notes[..], &sources.input.notes].concat();
+        facts.notes.extend(withheld.note().into_iter().chain(levels.notes.clone()).chain(earlier.note_on_resets()));
+        let gap = self.tags.and_then(|tags| tags.gap.as_ref()).filter(|_| releases.gap.is_none());
+        facts.notes.extend(gap.map(|why| format!("some releases may not have been looked up, because {why}")));
+
+        let mut decision = decide(&facts);
+        let unneeded: HashSet<_> = decision.unneeded_parts.iter().map(|resource| resource.key.clone()).collect();
+        planned.schemas.retain(|schema| !unneeded.contains(&key_of(schema)));
+        let mut refusals = std::mem::take(&mut decision.refusals);
+        if refusals.is_empty() {
+            let unchecked = unchecked::findings(&gather::unchecked::facts(sources)?, std::slice::from_ref(&decision));
+            let data_loss = match self.data_loss(&facts, &decision, &ownership, &proof, &remote).await? {
+                DataLoss::NoSign => None,
+                DataLoss::Possible(why) => Some(why),
+                DataLoss::AssumedBehind(warning) => {
+                    warnings.push(warning);
+                    None
                 }
-            }
+            };
+            refusals = refusals::before_writing(&unchecked, data_loss);
         }
-        let refusals = refusals_of(&run);
+
         self.require_read()?;
-        let steps = Steps { remote, resets, levels, releases, manifests, planned };
-        Ok(Plan { refusals, warnings, result, checked, notes, steps })
+        Ok(Plan { facts, decision, refusals, warnings, steps: Steps { remote, levels, releases, manifests, planned } })
+    }
+
+    /// The facts about the run itself, without its resources.
+    pub fn facts(&self, pipeline: Pipeline<'a>) -> Facts<'a> {
+        let mut facts = self.sources.facts_about(&self.unit.head);
+        facts.environment =
+            self.unit.environment.as_deref().map(|name| UnitEnvironment { name, is_guessed_from_copies: false });
+        facts.pipeline = Some(pipeline);
+        facts
+    }
+
+    /// What is known of a run without reading git history.
+    pub fn pipeline(&self, stage: Stage, ledger: Option<&Ledger>) -> Pipeline<'a> {
+        let releases = self.release_facts(ledger);
+        Pipeline { selection: self.selection, applied: None, stage, releases, unknown_releases: None }
+    }
+
+    pub fn release_facts(&self, ledger: Option<&Ledger>) -> Option<ReleaseFacts> {
+        let table = ledger?.table();
+        let projects = self.unit.head.inventory.projects.all();
+        let ignored =
+            self.tags.zip(self.earlier.git_history()).map(|(tags, ancestry)| tags.ignored(projects, &ancestry.head));
+        Some(ReleaseFacts { table, ignored_tags: ignored.unwrap_or_default() })
     }
 
     /// Fails if git has not delivered something on which the writes may depend.
     pub fn require_read(&self) -> Result<(), CommandError> {
-        let options = self.review.options;
+        let options = self.sources.options;
         // A directory may stand in for git, and a disposable registry needs no history.
         let needs_git = self.tags.is_some() || options.against.is_none();
         if !needs_git || (self.permissions.is_disposable && self.earlier.git_history().is_none()) {
             return Ok(());
         }
-        needed::require_read(&self.review.input.projects, &options.paths, None)
+        needed::require_read(&self.sources.input.projects, &options.paths, None)
     }
 
-    async fn plan_resets(&self, remote: &mut RegistryConnection) -> Result<Resets, CommandError> {
+    async fn plan_resets(&self, remote: &mut RegistryConnection) -> Result<Vec<Reset>, CommandError> {
         let head = &self.unit.head;
         let mut removed = self.earlier.removed_settings(&remote.levels)?;
         let is_in_input = |resource: &Resource| head.inventory.resources.iter().any(|own| own.id == resource.id);
@@ -161,23 +175,34 @@ impl Request<'_> {
         if !self.permissions.global {
             removed.iter_mut().for_each(RemovedSetting::withhold_global);
         }
-        Ok(Resets::plan(removed, head, remote, Command::Apply).await?)
+        Ok(resets::plan(removed, head, remote, Command::Apply).await?)
     }
 
-    /// Applies the rules that the operator does not have.
-    fn add_guards(
+    /// Adds what git history says about the plan of each resource.
+    fn add_history(
         &self,
-        checked: &mut CheckedResources,
-        planned: &mut Planned,
+        resources: &mut [ResourceFacts<'_>],
         ownership: &Ownership,
+        releases: &Releases,
+        remote: &RegistryConnection,
     ) -> Result<(), CommandError> {
         let head = &self.unit.head;
-        self.reject_moved_files(checked)?;
-        remedies::add_levels_to_offers(head, checked, /* is_live */ true);
-        unnamed::leave_out_inlined_records(checked, planned);
+        self.add_earlier_places(resources)?;
         if !self.permissions.adopt {
-            old_levels::reject(checked, head, self.earlier)?;
-            old_levels::reject_beside_foreign_versions(checked, head, ownership, self.earlier)?;
+            old_levels::find(resources, head, ownership, self.earlier)?;
+        }
+        let (profile, can_make_latest) =
+            (self.sources.options.profile, remote.session.connection.capabilities().make_latest);
+        stepwise::find_first_steps(
+            self.selection.schemas(head),
+            self.earlier,
+            profile,
+            can_make_latest,
+            ownership,
+            resources,
+        )?;
+        for facts in resources.iter_mut().filter(|facts| facts.resource.schema().is_some()) {
+            facts.history.release_steps = releases.new_versions.get(&facts.resource.key).cloned().unwrap_or_default();
         }
         Ok(())
     }
@@ -190,8 +215,8 @@ impl Request<'_> {
         remote: &RegistryConnection,
     ) -> Result<(Planned, Ownership, Releases), CommandError> {
         let schemas = self.selection.schemas(&self.unit.head);
-        let policies = Policies::new(DeclaredPolicies::new(&self.unit.head, Some(self.review.disk)), None);
-        let of_flag = PolicySet::of_flag(&self.review.options.fail_on);
+        let policies = Policies::new(DeclaredPolicies::new(&self.unit.head, Some(self.sources.disk)), None);
+        let of_flag = PolicySet::of_flag(&self.sources.options.fail_on);
         for placed in &schemas {
             let scope = policies.scope_with(placed, None, of_flag.clone())?;
             let given = GivenPolicies { content: content_of(placed, &scope), scope, previous_version_in_git: None };
@@ -202,7 +227,7 @@ impl Request<'_> {
         let (mut planned, ownership) = planner.plan(manifests).await?;
         let Some(tags) = self.tags else { return Ok((planned, ownership, Releases::default())) };
         let working_tree = &self.unit.head;
-        let assumptions = Assumptions { level: None, profile: self.review.options.profile, may_be_registered: false };
+        let assumptions = Assumptions { level: None, profile: self.sources.options.profile, may_be_registered: false };
         let named_paths = self.named_paths;
         let of_releases = ReleasePlanner {
             planner: &planner,
@@ -217,23 +242,30 @@ impl Request<'_> {
         Ok((planned, ownership, releases))
     }
 
-    /// Rejects each new subject that only comes from moving a file away from its rule.
-    fn reject_moved_files(&self, checked: &mut CheckedResources) -> Result<(), CommandError> {
-        let head = &self.unit.head;
-        let created = checked.iter_mut().filter(|(_, entry)| entry.action == Action::Create);
-        let mut created: HashMap<_, _> = created.map(|(resource, entry)| (resource.id, entry)).collect();
-        let mut schemas = self.selection.schemas(head);
-        schemas.retain(|placed| created.contains_key(&placed.resource.id) && moved_files::may_have_left_a_rule(placed));
+    /// Reads the past of each new subject that may only come from moving a file away from its rule.
+    fn add_earlier_places(&self, resources: &mut [ResourceFacts<'_>]) -> Result<(), CommandError> {
+        let may_have_moved = |facts: &&mut ResourceFacts<'_>| {
+            let source = &facts.resource.source;
+            facts.expected() == Some(ExpectedAction::Create)
+                && source
+                    .project
+                    .as_ref()
+                    .zip(source.plain.as_ref())
+                    .is_some_and(|(project, file)| project.may_lack_its_rule(file))
+        };
+        let mut moved: HashMap<_, _> =
+            resources.iter_mut().filter(may_have_moved).map(|facts| (facts.resource.id, facts)).collect();
+        let mut schemas = self.selection.schemas(&self.unit.head);
+        schemas.retain(|placed| moved.contains_key(&placed.resource.id));
         if schemas.is_empty() {
             return Ok(());
         }
         for (placed, versions) in
             schemas.iter().zip(self.earlier.last_applied(&schemas, HistoryDepth::File, never_enough)?)
         {
-            let Some(entry) = created.get_mut(&placed.resource.id) else { continue };
-            for old in versions.iter().flat_map(|version| [&version.placed, &version.as_first_committed]) {
-                moved_files::reject_if_it_left_its_rule(old, placed, head, entry);
-            }
+            let Some(facts) = moved.get_mut(&placed.resource.id) else { continue };
+            facts.history.earlier_places =
+                versions.into_iter().flat_map(|it| [it.placed, it.as_first_committed]).collect();
         }
         Ok(())
     }
@@ -241,12 +273,21 @@ impl Request<'_> {
     /// Finds out whether the subjects that the plan creates may have been lost instead of being new.
     async fn data_loss(
         &self,
-        checked: &CheckedResources,
+        facts: &Facts<'_>,
+        decision: &Decision,
         ownership: &Ownership,
         proof: &RefProof,
         remote: &RegistryConnection,
     ) -> Result<DataLoss, CommandError> {
-        let actions: HashMap<_, _> = checked.iter().map(|(resource, entry)| (resource.id, entry.action)).collect();
+        if self.permissions.new_registry {
+            return Ok(DataLoss::NoSign);
+        }
+        let unneeded: HashSet<_> = decision.unneeded_parts.iter().map(|resource| resource.id).collect();
+        let schemas = || {
+            facts.resources.iter().filter(|it| it.resource.schema().is_some() && !unneeded.contains(&it.resource.id))
+        };
+        let is_created = |it: &ResourceFacts<'_>| it.expected() == Some(ExpectedAction::Create);
+        let created: HashMap<_, _> = schemas().map(|it| (it.resource.id, is_created(it))).collect();
         let mut subjects = Subjects {
             missing: Vec::new(),
             // These include the soft-deleted subjects, whose ids the registry has kept.
@@ -254,14 +295,10 @@ impl Request<'_> {
             registered: Vec::new(),
             has_recorded_commit: !proof.found.is_empty(),
         };
-        for (resource, entry) in checked {
-            if resource.schema().is_some() && entry.action != Action::Create {
-                subjects.present.extend(entry.subject.as_deref());
-            }
-        }
+        subjects.present.extend(schemas().filter(|it| !is_created(it)).filter_map(|it| it.subject.as_deref()));
         for placed in &self.unit.head.schemas {
-            match (actions.get(&placed.resource.id), ownership.records.get(&placed.resource.key)) {
-                (Some(Action::Create), _) => subjects.missing.push(placed),
+            match (created.get(&placed.resource.id), ownership.records.get(&placed.resource.key)) {
+                (Some(true), _) => subjects.missing.push(placed),
                 // The registry's latest version is an earlier text from git.
                 (Some(_), Some(record)) => subjects.registered.push((placed, record.registered.clone())),
                 // No other client wrote the latest version, so it is the current text.

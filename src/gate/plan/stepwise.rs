@@ -1,4 +1,4 @@
-//! Names the commit to apply first, if a rejected change would pass step by step.
+//! Finds the commit to apply first, if a rejected change would pass step by step.
 //!
 //! For example, one commit adds a field with a default, and a later one drops the default.
 
@@ -6,9 +6,11 @@ use std::collections::HashMap;
 
 use super::ownership::Ownership;
 use crate::compat::model::profile::Profile;
+use crate::gate::compare::engine::{Assumptions, passes_after};
+use crate::gate::facts::pipeline::FirstStep;
+use crate::gate::facts::resource::{ResourceFacts, estimated_violations};
 use crate::gate::history::applied::EarlierRuns;
-use crate::gate::verdict::offline::{Assumptions, passes_after};
-use crate::gate::verdict::preflight::CheckedResources;
+use crate::reconcile::dry_run::prediction::Prediction;
 use crate::repository::error::CommandError;
 use crate::repository::past::lineage::Version;
 use crate::repository::past::revision::{PlacedSchema, has_same_declaration};
@@ -16,16 +18,18 @@ use crate::repository::past::revision::{PlacedSchema, has_same_declaration};
 /// The search compares every pair of texts.
 const MAX_STEPS: usize = 50;
 
-pub fn name_first_commits(
+pub fn find_first_steps(
     mut schemas: Vec<&PlacedSchema>,
     earlier: &EarlierRuns<'_>,
     profile: &'static Profile,
     can_make_latest: bool,
     ownership: &Ownership,
-    checked: &mut CheckedResources,
+    resources: &mut [ResourceFacts<'_>],
 ) -> Result<(), CommandError> {
-    let rejected = checked.iter_mut().filter(|(_, entry)| entry.is_incompatible);
-    let mut rejected: HashMap<_, _> = rejected.map(|(resource, entry)| (resource.id, entry)).collect();
+    let has_violations =
+        |prediction: &Prediction| !prediction.violations.is_empty() || !estimated_violations(prediction).is_empty();
+    let rejected = resources.iter_mut().filter(|facts| facts.prediction.as_deref().is_some_and(has_violations));
+    let mut rejected: HashMap<_, _> = rejected.map(|facts| (facts.resource.id, facts)).collect();
     schemas.retain(|placed| {
         rejected.contains_key(&placed.resource.id) && ownership.records.contains_key(&placed.resource.key)
     });
@@ -43,29 +47,28 @@ pub fn name_first_commits(
         None => versions.len() >= MAX_STEPS,
     };
     for (placed, line) in schemas.iter().zip(earlier.versions(&main_line, &schemas, is_enough)?) {
-        let Some(entry) = rejected.get_mut(&placed.resource.id) else { continue };
+        let Some(facts) = rejected.get_mut(&placed.resource.id) else { continue };
         let age = age_of_registered(placed, &line);
-        let assumptions = Assumptions { level: entry.broken_level, profile, may_be_registered: false };
+        let level = facts.prediction.as_ref().and_then(|prediction| prediction.broken_level);
+        let assumptions = Assumptions { level, profile, may_be_registered: false };
         let Some(age) = age else { continue };
         let mut skipped = line[..age].to_vec();
         // Applying a revert would change nothing in such a registry.
         skipped.retain(|own| {
             can_make_latest || !line[age..].iter().any(|old| has_same_declaration(&old.snapshot, &own.snapshot))
         });
-        if let Some(advice) = advice(placed, &skipped, &line[age], assumptions) {
-            entry.set_first_step(advice);
-        }
+        facts.history.first_step = first_step(placed, &skipped, &line[age], assumptions);
     }
     Ok(())
 }
 
 /// `skipped` has the versions after the `registered` one, newest first.
-fn advice(
+fn first_step(
     head: &PlacedSchema,
     mut skipped: &[Version],
     registered: &Version,
     assumptions: Assumptions,
-) -> Option<String> {
+) -> Option<FirstStep> {
     let text = head.snapshot()?;
     let mut accepted = vec![registered.clone()];
     let mut first = None;
@@ -84,7 +87,5 @@ fn advice(
         accepted.push(version.clone());
         skipped = &skipped[..age];
     }
-    let (commit, has_override) = first?;
-    let which = if has_override { ", which has an override," } else { "" };
-    Some(format!("the commits pass one after the other, so apply commit {commit:.8}{which} first"))
+    first.map(|(commit, has_override)| FirstStep { commit: commit.to_owned(), has_override })
 }

@@ -2,7 +2,8 @@
 
 use std::path::PathBuf;
 
-use super::selection::Selection;
+use crate::gate::facts::selection::Selection;
+use crate::gate::facts::unchecked::UnrenderedFile;
 use crate::repository::environments::discovery::DiscoveryOptions;
 use crate::repository::environments::unchecked::transforming_files;
 use crate::repository::inventory::{FileState, Inventory};
@@ -10,14 +11,6 @@ use crate::repository::paths;
 use crate::repository::renderers::cached_tree::CachedTree;
 use crate::repository::renderers::selection::inputs_of;
 use crate::repository::tree::Tree;
-
-#[derive(Clone, Debug, PartialEq, thiserror::Error)]
-pub enum UnrenderedFile {
-    #[error("{file}: {why}")]
-    TemplateOrPatch { file: String, why: &'static str },
-    #[error("{0} changes the resources when they are deployed")]
-    ChangesResources(String),
-}
 
 /// The templates and patches in the input, or else the files that change it on deployment.
 pub fn find(

@@ -1,72 +1,13 @@
-//! Combines the reports of several environments, so that each result and each finding appears once. No IO.
+//! Combines the entries of several environments, so that each result and each finding appears once. No IO.
 
+use std::collections::HashMap;
 use std::collections::hash_map::Entry as Slot;
-use std::collections::{BTreeMap, HashMap, HashSet};
 
-use super::Report;
-use crate::gate::diagnostic::Diagnostic;
-use crate::gate::input::options::Options;
-use crate::gate::verdict::change::{Action, Change};
-use crate::gate::verdict::file_entry::{FileEntry, Status};
-use crate::gate::verdict::preflight::CheckedResources;
-use crate::gate::verdict::result::UnitResult;
+use super::entry::Entry;
+use crate::gate::decide::verdict::Action;
 use crate::repository::resources::kind::Kind;
 
-impl Report {
-    /// Combines the results of a command's units.
-    pub fn of_units(results: Vec<UnitResult>, options: &Options) -> Report {
-        let combined = combine_reports(results.into_iter().map(Report::of_unit).collect());
-        Report { fail_on: options.fail_on.clone(), is_verbose: options.verbose, ..combined }
-    }
-
-    fn of_unit(UnitResult { environment, checked, removed, files, notes, releases }: UnitResult) -> Report {
-        let entries = |all: CheckedResources| all.into_iter().map(|(_, entry)| entry).collect();
-        let mut report = Report {
-            entries: entries(checked),
-            removed: entries(removed),
-            files,
-            notes,
-            releases,
-            ..Report::default()
-        };
-        if let Some(name) = &environment {
-            label_with_environment(&mut report, name);
-        }
-        report
-    }
-}
-
-/// Marks everything in a report as found in this environment.
-fn label_with_environment(report: &mut Report, environment: &str) {
-    for entry in report.entries.iter_mut().chain(&mut report.removed) {
-        entry.environments = vec![environment.to_owned()];
-        for finding in &mut entry.findings {
-            finding.environments = vec![environment.to_owned()];
-        }
-    }
-}
-
-fn combine_reports(mut reports: Vec<Report>) -> Report {
-    if reports.len() == 1 {
-        return reports.remove(0);
-    }
-    let mut all = Report::default();
-    for report in reports {
-        all.entries.extend(report.entries);
-        all.removed.extend(report.removed);
-        all.files.extend(report.files);
-        all.releases = all.releases.or(report.releases);
-        extend_without_repeats(&mut all.notes, report.notes);
-    }
-    Report {
-        entries: merge_entries(all.entries),
-        removed: merge_entries(all.removed),
-        files: merge_file_entries(all.files),
-        ..all
-    }
-}
-
-fn extend_without_repeats(list: &mut Vec<String>, more: Vec<String>) {
+pub fn extend_without_repeats(list: &mut Vec<String>, more: Vec<String>) {
     for item in more {
         if !list.contains(&item) {
             list.push(item);
@@ -75,8 +16,8 @@ fn extend_without_repeats(list: &mut Vec<String>, more: Vec<String>) {
 }
 
 /// Merges the entries of a resource that has the same result in several environments.
-fn merge_entries(separate: Vec<Change>) -> Vec<Change> {
-    let mut merged: Vec<Change> = Vec::new();
+pub fn merge_entries(separate: Vec<Entry>) -> Vec<Entry> {
+    let mut merged: Vec<Entry> = Vec::new();
     let mut positions: HashMap<_, Vec<usize>> = HashMap::new();
     for entry in separate {
         let same_origin = positions.entry((entry.file.clone(), entry.kind.clone(), entry.subject.clone())).or_default();
@@ -97,7 +38,7 @@ fn merge_entries(separate: Vec<Change>) -> Vec<Change> {
 }
 
 /// Whether two entries of one file are the same resource in other environments, with the same result.
-fn is_same_entry_apart_from_environment(known: &Change, new: &Change) -> bool {
+fn is_same_entry_apart_from_environment(known: &Entry, new: &Entry) -> bool {
     // An overlay may add a name prefix. A subject has one Schema and one SubjectConfig, so those match by subject.
     let is_same_resource = known.name == new.name || matches!(new.kind, Kind::Schema | Kind::SubjectConfig);
     // Entries arrive one environment after another, so only the last one of `known` can be the same.
@@ -110,11 +51,11 @@ fn is_same_entry_apart_from_environment(known: &Change, new: &Change) -> bool {
         && offered_override(known) == offered_override(new)
 }
 
-fn offered_override(entry: &Change) -> Option<&str> {
+fn offered_override(entry: &Entry) -> Option<&str> {
     entry.offer.as_ref().map(|offer| offer.block.as_str())
 }
 
-fn merge_into(known: &mut Change, new: Change) {
+fn merge_into(known: &mut Entry, new: Entry) {
     if known.namespace != new.namespace {
         known.namespace.clear();
     }
@@ -138,7 +79,7 @@ struct FindingKey {
 }
 
 /// Keeps the first of equal findings about one subject, with the environments of all.
-fn drop_repeated_findings(entries: &mut [Change]) {
+fn drop_repeated_findings(entries: &mut [Entry]) {
     let mut first_occurrences = HashMap::new();
     for index in 0..entries.len() {
         for finding in std::mem::take(&mut entries[index].findings) {
@@ -162,36 +103,4 @@ fn drop_repeated_findings(entries: &mut [Change]) {
             }
         }
     }
-}
-
-/// Merges the entries of each file into the one whose status ranks highest.
-fn merge_file_entries(separate: Vec<FileEntry>) -> Vec<FileEntry> {
-    let mut by_file: BTreeMap<String, FileEntry> = BTreeMap::new();
-    for new in separate {
-        let merged = match by_file.remove(&new.file) {
-            Some(known) if rank(known.status) >= rank(new.status) => with_findings(known, new.findings),
-            Some(known) => with_findings(new, known.findings),
-            None => new,
-        };
-        by_file.insert(merged.file.clone(), merged);
-    }
-    by_file.into_values().collect()
-}
-
-fn rank(status: Status) -> u8 {
-    match status {
-        Status::Skipped => 0,
-        Status::Removed => 1,
-        Status::Unchanged => 2,
-        Status::New => 3,
-        Status::Checked => 4,
-    }
-}
-
-/// Adds the findings that `file` does not have yet.
-fn with_findings(mut file: FileEntry, mut findings: Vec<Diagnostic>) -> FileEntry {
-    let known: HashSet<_> = file.findings.iter().map(|known| (&known.code, &known.message)).collect();
-    findings.retain(|new| !known.contains(&(&new.code, &new.message)));
-    file.findings.extend(findings);
-    file
 }

@@ -1,51 +1,64 @@
-//! The result for one resource in the JSON report. Its keys are stable, and more may be added.
-
-use serde::Serialize;
+//! A verdict as the report shows it: once for all environments that have it.
 
 use crate::api::BrokenConsumer;
-use crate::gate::diagnostic::Diagnostic;
-use crate::gate::verdict::change::{Action, AppliedState, Change, OverrideOffer};
+use crate::gate::counterexample::SearchBudget;
+use crate::gate::decide::diagnostic::{Diagnostic, environments_suffix};
+use crate::gate::decide::verdict::Verdict;
 
-#[derive(Serialize)]
-#[serde(rename_all = "camelCase")]
-pub struct ReportEntry<'a> {
-    kind: &'a str,
-    namespace: &'a str,
-    name: &'a str,
-    file: &'a str,
-    subject: Option<&'a str>,
-    #[serde(skip_serializing_if = "<[_]>::is_empty")]
-    environments: &'a [String],
-    action: Action,
-    summary: &'a str,
-    changes: &'a [String],
-    findings: &'a [Diagnostic],
-    counterexamples: &'a [String],
-    #[serde(rename = "override")]
-    offer: Option<&'a OverrideOffer>,
-    #[serde(skip_serializing_if = "<[_]>::is_empty")]
-    broken_consumers: &'a [BrokenConsumer],
-    #[serde(flatten)]
-    applied: Option<AppliedState>,
+/// It reads as its verdict, apart from the fields that combine those of several environments.
+pub struct Entry {
+    verdict: Verdict,
+    pub environments: Vec<String>,
+    /// Empty if the environments have different ones.
+    pub namespace: String,
+    /// A finding that several entries of a subject share stands only in the first.
+    pub findings: Vec<Diagnostic>,
+    /// Descriptions of sample records that demonstrate a break.
+    pub counterexamples: Vec<String>,
+    pub broken_consumers: Vec<BrokenConsumer>,
 }
 
-impl<'a> ReportEntry<'a> {
-    pub fn of(change: &'a Change) -> ReportEntry<'a> {
-        ReportEntry {
-            kind: change.kind.as_str(),
-            namespace: &change.namespace,
-            name: &change.name,
-            file: &change.file,
-            subject: change.subject.as_deref(),
-            environments: &change.environments,
-            action: change.action,
-            summary: &change.summary,
-            changes: &change.changes,
-            findings: &change.findings,
-            counterexamples: &change.counterexamples,
-            offer: change.offer.as_ref(),
-            broken_consumers: &change.broken_consumers,
-            applied: change.applied,
+impl std::ops::Deref for Entry {
+    type Target = Verdict;
+
+    fn deref(&self) -> &Verdict {
+        &self.verdict
+    }
+}
+
+impl Entry {
+    pub fn of(verdict: Verdict, environment: Option<&String>, searches: &mut SearchBudget) -> Entry {
+        let environments = Vec::from_iter(environment.cloned());
+        let mut findings = verdict.findings.clone();
+        findings.iter_mut().for_each(|finding| finding.environments.clone_from(&environments));
+        Entry {
+            environments,
+            namespace: verdict.namespace.clone(),
+            findings,
+            counterexamples: verdict.examples.iter().filter_map(|wanted| searches.find(wanted)).collect(),
+            broken_consumers: verdict.broken_consumers.clone(),
+            verdict,
         }
+    }
+
+    pub fn title(&self) -> String {
+        self.title_with_environments(&self.environments)
+    }
+
+    /// Its file, title and summary. The title is left out if it would only repeat the file's name.
+    pub fn heading(&self) -> String {
+        let is_named_by_file =
+            self.is_plain && self.environments.is_empty() && self.subject.as_ref() == Some(&self.file);
+        let title = if is_named_by_file { String::new() } else { self.title() };
+        let parts: Vec<_> = [&*self.file, &title, &self.summary].into_iter().filter(|part| !part.is_empty()).collect();
+        parts.join(": ")
+    }
+
+    pub fn name_with_environments(&self) -> String {
+        self.name_in(&self.namespace) + &environments_suffix(&self.environments)
+    }
+
+    pub fn title_with_environments(&self, environments: &[String]) -> String {
+        format!("{} {}{}", self.kind, self.name_in(&self.namespace), environments_suffix(environments))
     }
 }

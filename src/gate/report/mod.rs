@@ -1,28 +1,31 @@
-//! The report as data. It is built last, and no decision reads it. `entry` has the JSON form of a resource's result.
+//! The report as data. It is built last, and no decision reads it. `json` has the JSON form of a resource's result.
 
 mod combine;
 pub mod coverage;
 pub mod entry;
-pub mod fail_on;
-mod finish;
+pub mod json;
 
 use std::collections::HashSet;
 
 use self::coverage::Coverage;
+use self::entry::Entry;
 use crate::api::Reason;
-use crate::gate::diagnostic::{Diagnostic, Severity};
+use crate::gate::counterexample::SearchBudget;
+use crate::gate::decide::diagnostic::{Diagnostic, Severity};
+use crate::gate::decide::files::entry::{FileEntry, Status};
+use crate::gate::decide::unit::Decision;
+use crate::gate::decide::verdict::Action;
+use crate::gate::facts::fail_on::FailOn;
 use crate::gate::release_table::ReleaseTable;
-use crate::gate::verdict::change::{Action, Change};
-use crate::gate::verdict::file_entry::{FileEntry, Status};
 use crate::repository::error::CommandError;
 use crate::repository::resources::kind::Kind;
 
 /// The result of `check`, `plan` or `apply`.
 #[derive(Default)]
 pub struct Report {
-    pub entries: Vec<Change>,
+    pub entries: Vec<Entry>,
     /// The resources that only the base has.
-    pub removed: Vec<Change>,
+    pub removed: Vec<Entry>,
     pub files: Vec<FileEntry>,
     /// None unless `plan` or `apply` has looked the releases up.
     pub releases: Option<ReleaseTable>,
@@ -44,8 +47,32 @@ pub struct Report {
 }
 
 impl Report {
+    /// Combines the decisions on a command's units. `unchecked` has the findings about the rest of the input.
+    pub fn of(decisions: Vec<Decision>, unchecked: Vec<Diagnostic>, fail_on: FailOn<'_>, is_verbose: bool) -> Report {
+        let mut report = Report { fail_on: fail_on.flags.to_vec(), is_verbose, ..Report::default() };
+        let has_several = decisions.len() > 1;
+        let mut files = Vec::new();
+        for decision in decisions {
+            let mut searches = SearchBudget::default();
+            let mut entry = |verdict| Entry::of(verdict, decision.environment.as_ref(), &mut searches);
+            report.entries.extend(decision.verdicts.into_iter().map(|(_, verdict)| entry(verdict)));
+            report.removed.extend(decision.removed.into_iter().map(entry));
+            report.releases = report.releases.or(decision.releases);
+            combine::extend_without_repeats(&mut report.notes, decision.notes);
+            files.push(decision.files);
+        }
+        if has_several {
+            report.entries = combine::merge_entries(report.entries);
+            report.removed = combine::merge_entries(report.removed);
+        }
+        report.files = crate::gate::decide::files::of_command(files, unchecked, fail_on);
+        let of_overrides = report.entries.iter().filter_map(warning_of_transitive_override).collect();
+        combine::extend_without_repeats(&mut report.warnings, of_overrides);
+        report
+    }
+
     /// The entries, and then the removed resources.
-    pub fn all_entries(&self) -> impl Iterator<Item = &Change> {
+    pub fn all_entries(&self) -> impl Iterator<Item = &Entry> {
         self.entries.iter().chain(&self.removed)
     }
 
@@ -93,7 +120,7 @@ impl Report {
     }
 
     /// Each finding, with the resource that it concerns.
-    pub fn findings(&self) -> impl Iterator<Item = (Option<&Change>, &Diagnostic)> {
+    pub fn findings(&self) -> impl Iterator<Item = (Option<&Entry>, &Diagnostic)> {
         let of_resources =
             self.all_entries().flat_map(|entry| entry.findings.iter().map(move |finding| (Some(entry), finding)));
         of_resources.chain(self.files.iter().flat_map(|file| &file.findings).map(|finding| (None, finding)))
@@ -131,10 +158,20 @@ impl Report {
 }
 
 /// A finding's text for a format that shows it away from its resource.
-pub fn finding_with_resource_name(entry: Option<&Change>, finding: &Diagnostic) -> String {
+pub fn finding_with_resource_name(entry: Option<&Entry>, finding: &Diagnostic) -> String {
     let message = finding.message_with_hint();
     match entry {
         Some(entry) => format!("{}: {message}", entry.title_with_environments(&finding.environments)),
         None => message,
     }
+}
+
+fn warning_of_transitive_override(entry: &Entry) -> Option<String> {
+    let level = entry.broken_level.filter(|level| level.is_transitive() && entry.writes_a_version())?;
+    Some(format!(
+        "after this override, {level} rejects each later change of {:?} for the same difference; give each its own \
+         override, declare {} for that subject, or delete the older versions once no record needs them",
+        entry.subject.as_ref()?,
+        level.of_latest()
+    ))
 }

@@ -22,6 +22,7 @@ const EXTENSIONS: &str = "yaml yml json gotmpl tpl tmpl j2 jsonnet libsonnet cue
 const UNRELATED_KINDS: &str = "Deployment StatefulSet DaemonSet Pod Job CronJob CustomResourceDefinition KafkaConnector \
     Connector Schema KafkaSchema SubjectConfig SchemaRegistry ClusterSchemaRegistry";
 
+#[derive(Clone)]
 pub struct UnreadLevel {
     pub level: Level,
     pub location: Location,

@@ -45,6 +45,12 @@ pub struct SuspectCommit {
     pub predates_project: bool,
 }
 
+impl EarlierSubject {
+    pub fn why_unknown(&self) -> Option<&str> {
+        if let EarlierSubject::Unknown(why) = self { Some(why) } else { None }
+    }
+}
+
 impl SchemaPast {
     pub fn without_relatives(past: EarlierSubject) -> SchemaPast {
         let (other_latest_versions, predecessors, others, suspects) = Default::default();

@@ -16,7 +16,8 @@ const REPOSITORY_LAYERS: &str = "paths formats tree renderers avro_forms project
     environments cluster past coverage";
 
 /// The same within `gate`.
-const GATE_LAYERS: &str = "progress remote counterexample diagnostic release_table compare input matching history verdict plan report check apply lookup default_base";
+const GATE_LAYERS: &str = "release_table compare facts decide progress remote counterexample input matching history \
+    gather plan report check apply lookup default_base";
 
 /// Modules of one folder that import each other, directly or indirectly.
 struct Cycle {
@@ -279,8 +280,35 @@ fn modules_with(folder: &str, text: &str) -> Vec<&'static str> {
 
 /// A function pointer would let a lower layer call a higher one without importing it.
 #[test]
-fn the_only_function_pointers_of_the_gate_are_a_table_of_private_rules() {
-    assert_eq!(modules_with("gate", "fn("), ["gate::compare::rules"]);
+fn the_only_function_pointers_of_the_gate_are_its_tables_of_rules() {
+    let tables = ["gate::compare::rules", "gate::decide::exceptions", "gate::decide::findings"];
+    assert_eq!(modules_with("gate", "fn("), tables);
+}
+
+#[test]
+fn deciding_needs_no_git_file_or_client() {
+    let is_pure = |name: &str| ["gate::compare", "gate::facts", "gate::decide"].iter().any(|it| name.starts_with(it));
+    let readers = "repository::tree repository::renderers repository::cluster repository::past::base \
+        repository::past::history repository::past::ancestry repository::past::loader reconcile::connection \
+        reconcile::env reconcile::dry_run::one_shot registry::client";
+    for (name, targets) in imports(modules()).into_iter().filter(|(name, _)| is_pure(name)) {
+        let is_reader = |target: &&str| readers.split(' ').any(|reader| target.starts_with(reader));
+        assert_eq!(targets.into_iter().find(is_reader), None, "{name}");
+        let is_io =
+            |path: &&String| ["std::fs", "std::process", "std::env", "tokio"].iter().any(|it| path.starts_with(it));
+        assert_eq!(modules()[name].paths.iter().find(is_io), None, "{name}");
+    }
+    assert_eq!(modules_with("gate::decide", ".await"), [""; 0]);
+}
+
+/// Private fields keep other modules from building a verdict or a finding.
+#[test]
+fn nothing_changes_a_verdict() {
+    for text in ["&mut Verdict", "&mut Assessment", "&mut Diagnostic", ".action = ", ".severity = ", "findings.retain"]
+    {
+        let allowed: &[&str] = if text == "findings.retain" { &["gate::decide::files"] } else { &[] };
+        assert_eq!(modules_with("gate", text), allowed, "{text}");
+    }
 }
 
 #[test]
@@ -292,18 +320,18 @@ fn one_function_walks_the_commits_of_a_subject() {
 
 #[test]
 fn one_file_warns_of_what_apply_would_refuse() {
-    assert_eq!(modules_with("", "APPLY_WOULD_REFUSE"), ["codes::table", "gate::plan::warnings"]);
+    assert_eq!(modules_with("", "APPLY_WOULD_REFUSE"), ["codes::table", "gate::decide::refusal_warnings"]);
 }
 
 /// `plan` takes a verdict from the operator's view or from the pipeline's, and never compares their findings.
 #[test]
 fn plan_merges_no_reports_by_their_codes() {
-    for module in ["gate::plan::warnings", "gate::check"] {
+    for module in ["gate::decide::refusal_warnings", "gate::check"] {
         assert!(modules_with(module, ".code").is_empty(), "{module}");
     }
 }
 
-/// A field that only passes data from one step to the next belongs to `Change`.
+/// A field that only the output for people needs belongs to `Verdict`.
 #[test]
 fn report_entry_has_only_the_keys_of_the_json() {
     let [module] = modules_with("gate", "struct ReportEntry")[..] else { panic!("one module defines it") };

@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use super::report::{Declaration, STARTER_POLICY};
 use crate::api::{Requirement, SchemaPolicy};
-use crate::gate::verdict::policies::Policies;
+use crate::gate::compare::policies::Policies;
 use crate::policy::{self, PolicyOrigin, PolicySet};
 use crate::repository::error::CommandError;
 use crate::repository::formats::validate::Validator;

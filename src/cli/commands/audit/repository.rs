@@ -3,8 +3,8 @@
 use super::input::Input;
 use super::report::Audit;
 use crate::gate::compare::locations::location_in_text;
+use crate::gate::compare::policies::{as_version, past_of};
 use crate::gate::input::needed;
-use crate::gate::verdict::policies::{as_version, past_of};
 use crate::policy;
 use crate::registry::archive::model::matches_any;
 use crate::repository::error::CommandError;

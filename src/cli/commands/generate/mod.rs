@@ -13,12 +13,12 @@ use crate::compat::diff::listed;
 use crate::compat::model::profile::CONFLUENT_8_3;
 use crate::gate::compare::invalid::{self, SchemaErrorCause};
 use crate::gate::compare::locations::location_in_text;
-use crate::gate::diagnostic::Severity;
-use crate::gate::plan::unnamed;
-use crate::gate::verdict::change::{Action, Change};
-use crate::gate::verdict::file_outcomes;
-use crate::gate::verdict::judge::validate;
-use crate::gate::verdict::preflight::CheckedResources;
+use crate::gate::decide::diagnostic::Severity;
+use crate::gate::decide::files::project::unused_entries;
+use crate::gate::decide::unit::decide;
+use crate::gate::decide::unnamed;
+use crate::gate::decide::verdict::{Action, Verdict};
+use crate::gate::gather::offline::validated;
 use crate::repository::error::CommandError;
 use crate::repository::inventory::{FileState, Inventory};
 use crate::repository::past::revision::Revision;
@@ -97,7 +97,7 @@ fn generate_manifests(
             "found no Avro, Protobuf or JSON Schema file; name a directory, or run schema-registrar init".into(),
         ));
     }
-    let mut checked = validate(&revision);
+    let mut checked = decide(&validated(&revision)).verdicts;
     skip_own_file_references(&mut checked, &revision, project);
     let findings =
         checked.iter().flat_map(|(_, entry)| &entry.findings).filter(|finding| finding.severity == Severity::Error);
@@ -114,7 +114,7 @@ fn generate_manifests(
     if !errors.is_empty() {
         return Err(CommandError::Several(errors));
     }
-    let unused = if is_whole { file_outcomes::unused_entries(project, &revision, &[]) } else { Vec::new() };
+    let unused = if is_whole { unused_entries(project, &revision, &[]) } else { Vec::new() };
     let remote = checked
         .iter()
         .flat_map(|(_, entry)| &entry.findings)
@@ -168,7 +168,7 @@ fn notes_on_parts(revision: &Revision, project: &Project) -> Vec<String> {
 
 /// Leaves out each new file that names itself in a `$ref`, and the files that reference it. Other tools accept such a
 /// file, so it does not stop the rest from being generated.
-fn skip_own_file_references(checked: &mut CheckedResources, revision: &Revision, project: &Project) {
+fn skip_own_file_references(checked: &mut Vec<(Rc<Resource>, Verdict)>, revision: &Revision, project: &Project) {
     let catalogs = revision.catalogs_by_resource();
     let has_output = |name: &str| project.output.iter().any(|output| output.join(format!("{name}.yaml")).exists());
     let mut causes = HashMap::new();
@@ -183,7 +183,7 @@ fn skip_own_file_references(checked: &mut CheckedResources, revision: &Revision,
     if causes.is_empty() {
         return;
     }
-    let affected = |(resource, entry): &(Rc<Resource>, Change)| {
+    let affected = |(resource, entry): &(Rc<Resource>, Verdict)| {
         let inputs = catalogs[&resource.id].dependency_closure(resource);
         let cause = inputs.iter().find_map(|input| causes.get(&input.id));
         cause.map(|cause| (resource.id, entry.name.clone(), format!("{}: skipped: {cause}", entry.file)))

@@ -7,7 +7,6 @@ pub mod ledger;
 mod order;
 mod outcomes;
 mod overrides;
-mod report;
 mod search;
 pub mod steps;
 pub mod texts;
@@ -18,7 +17,6 @@ use std::path::PathBuf;
 
 use self::ledger::{Ledger, Outcome, Write};
 use self::outcomes::SubjectPlans;
-use self::report::ReleaseReport;
 use self::search::{Attempt, Search, StepResults};
 use self::steps::{Step, StepBuilder};
 use self::texts::TextReader;
@@ -28,14 +26,14 @@ use super::ownership::Ownership;
 use super::planning::{Planner, prediction_of};
 use crate::api::{Adoption, ManagedKind, Schema};
 use crate::compat::diff::listed;
+use crate::gate::compare::engine::Assumptions;
 use crate::gate::history::commits::CommitGraph;
 use crate::gate::history::tags::{Place, Tags};
 use crate::gate::release_table::Omission;
-use crate::gate::verdict::offline::Assumptions;
 use crate::reconcile::dry_run::manifests::Manifests;
 use crate::reconcile::dry_run::one_shot::Planned;
 use crate::reconcile::dry_run::prediction::{ExpectedAction, Prediction};
-use crate::reconcile::key_of;
+use crate::reconcile::{ObjectKey, key_of};
 use crate::repository::error::CommandError;
 use crate::repository::past::revision::{PlacedSchema, Revision};
 use crate::repository::tree::git;
@@ -47,7 +45,8 @@ pub struct Releases {
     pub rounds: Vec<Vec<Step>>,
     /// The input of the run without its Schemas.
     pub settings: Manifests,
-    pub report: ReleaseReport,
+    /// For each Schema, the name of each step and the version that it would become.
+    pub new_versions: HashMap<ObjectKey, Vec<(String, i64)>>,
     /// Why a new version might skip a release, and what to do.
     pub gap: Option<String>,
     /// None without the key, without git history, or if the registry has given no verdict.
@@ -217,7 +216,13 @@ impl ReleasePlanner<'_> {
                 include_steps(prediction, &attempt, timeline);
             }
         }
-        releases.report = ReleaseReport::of(&attempt);
+        for (step, passed) in attempt.passed.values().flatten().filter(|(step, _)| !step.is_head()) {
+            releases
+                .new_versions
+                .entry(step.key())
+                .or_default()
+                .extend(passed.new_version().map(|it| (step.name.clone(), it)));
+        }
         releases.rounds = attempt.rounds.iter().map(|round| round.iter().copied().cloned().collect()).collect();
         Ok(attempt.results())
     }

@@ -9,9 +9,9 @@ use super::order::{Candidate, HEAD, Role};
 use super::timeline::Timeline;
 use crate::api::Override;
 use crate::compat::verdicts::Answer;
+use crate::gate::compare::engine::{Assumptions, compare};
+use crate::gate::compare::fingerprints::{fingerprints_of_change, override_names_change};
 use crate::gate::history::commits::CommitGraph;
-use crate::gate::verdict::offer::{fingerprints_of_change, override_names_change};
-use crate::gate::verdict::offline::{Assumptions, compare};
 use crate::reconcile::schema::evaluate::ComparisonInput;
 
 /// By text, and then by the text that it replaces.

@@ -10,10 +10,11 @@ use super::order::Role;
 use super::steps::{Progress, Step, StepId};
 use crate::api::{LastApplied, ManagedKind, Reason, Schema};
 use crate::compat::advice::Code;
+use crate::gate::facts::resource::estimated_violations;
+use crate::gate::gather::dry_run::plan_resources;
 use crate::gate::plan::global::UnwrittenSettings;
 use crate::gate::plan::planning::{Planner, prediction_of};
 use crate::gate::release_table::Omission;
-use crate::gate::verdict::live::plan_resources;
 use crate::reconcile::apply::AppliedRecord;
 use crate::reconcile::connection::assumed_versions::{AssumedVersion, AssumedVersions};
 use crate::reconcile::connection::version_cache::PLANNED_ID;
@@ -269,12 +270,7 @@ pub fn rejection(prediction: &Prediction) -> Option<String> {
         let cause = violation.or(prediction.adoption_problem.as_ref().map(|problem| &problem.cause));
         return Some(cause.unwrap_or(&prediction.verdict.message).clone());
     }
-    if !prediction.is_unverified || prediction.is_overridden {
-        return None;
-    }
-    // The registry cannot check it in advance, so the closest known rules decide.
-    let work = prediction.compared.as_ref()?;
-    work.evaluate().violations.into_iter().next().map(|violation| violation.message)
+    estimated_violations(prediction).into_iter().next().map(|violation| violation.message)
 }
 
 impl Passed {

@@ -8,9 +8,9 @@ use futures::{StreamExt, TryStreamExt, stream};
 
 use super::steps::referenced_schema;
 use crate::api::ReferenceStatus;
+use crate::gate::facts::selection::Selection;
 use crate::gate::history::tags::{MatchingTag, Place};
 use crate::gate::matching::registered::{live_versions, newest_match};
-use crate::gate::plan::selection::Selection;
 use crate::reconcile::schema::contract;
 use crate::reconcile::schema::references::pinned_version;
 use crate::reconcile::{Connection, is_paused};
@@ -21,7 +21,8 @@ use crate::repository::past::lineage::Version;
 use crate::repository::past::revision::{PlacedSchema, Revision};
 use crate::repository::past::series::{CommitSeries, Difference, unreadable_parts};
 use crate::repository::resources::catalog::Snapshot;
-use crate::repository::tree::unread::{self, Unread};
+use crate::repository::tree::unread;
+use crate::repository::tree::unread::Unread;
 use crate::schema::Subject;
 
 /// The number of texts that are looked up at once.

@@ -128,9 +128,10 @@ async fn registrar_yaml_resets_the_level_of_a_plain_file() {
         setting.workspace.write("registrar.yaml", format!("resetRemovedSettings: true\n{level}\n"));
         setting.workspace.commit();
 
-        setting.apply("", 0, "").await;
+        let output = setting.apply("", 0, "").await;
 
         assert_eq!(setting.level_in_force(), expected);
+        assert_eq!(output.contains("keeps the level FULL"), (level, expected) == ("", "FULL"), "{output}");
     }
 }
 

@@ -1,0 +1,368 @@
+//! Predicts what a registry would say about a Schema's text, from its versions in the base.
+
+use std::sync::Arc;
+
+use super::consumers::ConsumerImpact;
+use super::engine::{Assumptions, Compatibility, EngineResult, SchemaReview, compare, passes_after};
+use super::fingerprints::{Fingerprints, fingerprints_of_change};
+use super::invalid::{SchemaError, SchemaErrorCause};
+use super::reverts::AcceptedTexts;
+use super::rules::{EarlierVersions, Outcome, OverrideEffect, Situation};
+use super::{consumers, drafts, invalid, reverts, rules};
+use crate::api::{AdviceStatus, Level};
+use crate::compat::advice::Loss;
+use crate::compat::verdicts::Answer;
+use crate::reconcile::common::input_error::InputError;
+use crate::reconcile::common::messages::advice_status;
+use crate::reconcile::dry_run::prediction::ExpectedAction;
+use crate::reconcile::schema::evaluate::ComparisonInput;
+use crate::reconcile::schema::report::advice::{acknowledges, is_accepted};
+use crate::reconcile::schema::{Evaluation, Explained};
+use crate::repository::past::lineage::Version;
+use crate::repository::past::revision::{PlacedSchema, is_same_version};
+use crate::repository::past::schema_past::{EarlierSubject, SchemaPast};
+use crate::repository::resources::catalog::Snapshot;
+
+pub struct TextComparison {
+    /// None if the text is only validated, for lack of a base.
+    pub expected: Option<ExpectedAction>,
+    /// Whether the base declares the Schema under this subject, which implies that the registry has it.
+    pub is_registered: bool,
+    pub text: Text,
+}
+
+pub enum Text {
+    Unresolved(InputError),
+    Invalid(SchemaError),
+    /// It is the latest one of the base.
+    Same,
+    Changed(Box<ChangedText>),
+}
+
+pub struct ChangedText {
+    pub outcome: Outcome,
+    /// The input of the engine's last run.
+    pub work: Arc<ComparisonInput>,
+    /// The latest version and this one.
+    pub old: Option<Snapshot>,
+    pub new: Snapshot,
+    /// A `$ref` to a URL, which the registry may have fetched.
+    pub remote_reference: Option<SchemaError>,
+    /// The name of a reference whose text only the registry has.
+    pub external_reference: Option<String>,
+    /// The texts in git history that were left out.
+    pub drafts: Vec<Draft>,
+    pub violations: Vec<Explained>,
+    /// Empty unless they are the reason for the outcome.
+    pub losses: Vec<Loss>,
+    /// Without that which is acknowledged, or is one of the losses.
+    pub advice: Vec<AdviceStatus>,
+    /// What an override has to name. None unless the change is incompatible.
+    pub fingerprints: Option<Fingerprints>,
+    pub revert: Option<Revert>,
+    /// How a passing change breaks a text that was reverted.
+    pub conflict_with_reverted: Option<String>,
+    pub consumers: ConsumerImpact,
+}
+
+/// An old text that the base's latest text breaks too, so that both cannot be registered.
+pub struct Draft {
+    pub violation: String,
+    /// Whether an override has permitted that break after a revert.
+    pub is_overridden: bool,
+}
+
+/// The return to a text that was accepted before.
+pub struct Revert {
+    /// The revision that had it.
+    pub label: String,
+    /// Whether every commit since then was rejected.
+    pub undoes_rejected_commits: bool,
+    /// What may have kept that text out of the registry.
+    pub doubt: Option<&'static str>,
+}
+
+impl TextComparison {
+    pub fn of(placed: &PlacedSchema, past: Option<&SchemaPast>, assumptions: Assumptions) -> Option<TextComparison> {
+        let schema = placed.resource.schema()?;
+        let (is_registered, text) = match placed.catalog.snapshot(&placed.resource, schema) {
+            Ok(snapshot) => {
+                let review = SchemaReview { placed, schema, snapshot, past, assumptions };
+                (review.is_registered(), review.text())
+            }
+            Err(error) => (false, Text::Unresolved(error)),
+        };
+        Some(TextComparison { expected: text.expected(is_registered), is_registered, text })
+    }
+
+    pub fn changed(&self) -> Option<&ChangedText> {
+        if let Text::Changed(changed) = &self.text { Some(changed) } else { None }
+    }
+
+    /// Whether its level, a loss or a consumer stops it.
+    pub fn is_incompatible(&self) -> bool {
+        self.expected == Some(ExpectedAction::Incompatible)
+    }
+
+    /// Whether it is known to break nothing.
+    pub fn fits(&self) -> bool {
+        !matches!(self.expected, Some(ExpectedAction::Incompatible | ExpectedAction::Unknown))
+    }
+
+    pub fn loses_data(&self) -> bool {
+        self.changed().is_some_and(|changed| changed.outcome == Outcome::LosesData)
+    }
+
+    /// The level that the change breaks, whether or not an override permits that.
+    pub fn broken_level(&self) -> Option<Level> {
+        let changed = self.changed()?;
+        matches!(changed.outcome, Outcome::Incompatible | Outcome::Overridden).then_some(changed.work.level)
+    }
+}
+
+impl Text {
+    fn expected(&self, is_registered: bool) -> Option<ExpectedAction> {
+        let changed = match self {
+            Text::Unresolved(_) | Text::Invalid(_) => return Some(ExpectedAction::Invalid),
+            Text::Same if is_registered => return Some(ExpectedAction::Unchanged),
+            Text::Same => return Some(ExpectedAction::Create),
+            Text::Changed(changed) => changed,
+        };
+        Some(match changed.outcome {
+            Outcome::OverrideDenied => ExpectedAction::Blocked,
+            Outcome::Incompatible | Outcome::LosesData => ExpectedAction::Incompatible,
+            _ if changed.consumers.blocks() => ExpectedAction::Incompatible,
+            Outcome::NotChecked(_) => ExpectedAction::Unknown,
+            _ if changed.consumers.may_block() => ExpectedAction::Unknown,
+            Outcome::OnlyValidated => return None,
+            _ if is_registered => ExpectedAction::Update,
+            _ => ExpectedAction::Create,
+        })
+    }
+}
+
+impl SchemaReview<'_> {
+    fn text(&self) -> Text {
+        if self.is_unchanged() {
+            return Text::Same;
+        }
+        let external_reference = self.needed_external_reference();
+        let has_all_references = external_reference.is_none();
+        let may_be_registered = self.assumptions.may_be_registered || self.is_in_history();
+        let error = invalid::find_first_error(&self.snapshot, self.assumptions.profile, has_all_references)
+            .or_else(|| (!may_be_registered).then(|| invalid::find_unusable(&self.snapshot, has_all_references))?);
+        match error {
+            Some(error) if !may_be_registered || error.cause != SchemaErrorCause::RemoteReference => {
+                Text::Invalid(error)
+            }
+            remote_reference => Text::Changed(Box::new(self.changed_text(remote_reference, external_reference))),
+        }
+    }
+
+    fn changed_text(&self, remote_reference: Option<SchemaError>, external_reference: Option<String>) -> ChangedText {
+        let with_drafts = self.evaluate_against_base(self.earlier_versions());
+        let (drafts, other_versions) = self.split_off_drafts(&with_drafts);
+        let EngineResult { latest, work, evaluation } =
+            if drafts.is_empty() { with_drafts } else { self.evaluate_against_base(&other_versions) };
+
+        let permission = self.override_effect(latest, &work);
+        let accepted = self.accepted_texts(evaluation.answer);
+        let reverted_to = accepted.as_ref().and_then(|accepted| accepted.readable_revert(&self.snapshot));
+        let losses = self.losses(&evaluation);
+        let outcome = rules::outcome(&Situation {
+            earlier: self.what_the_base_has(),
+            level: work.level,
+            answer: evaluation.answer,
+            lacks_a_reference: external_reference.is_some(),
+            permission,
+            is_accepted_revert: reverted_to.is_some(),
+            loses_data: !losses.is_empty(),
+        });
+
+        let revert = accepted.as_ref().zip(reverted_to).map(|(accepted, earlier)| Revert {
+            label: earlier.label.clone(),
+            undoes_rejected_commits: accepted.ends_with(&self.snapshot),
+            doubt: accepted.doubt_about(earlier, outcome == Outcome::EarlierVersion),
+        });
+        let reverted = accepted.as_ref().filter(|_| outcome == Outcome::Compatible && revert.is_none());
+        let losses = if outcome == Outcome::LosesData { losses } else { Vec::new() };
+        // The advice on a change does not apply if no version is registered.
+        let gets_advice = !matches!(outcome, Outcome::EarlierVersion | Outcome::OverrideDenied)
+            && revert.as_ref().is_none_or(|revert| !revert.undoes_rejected_commits);
+        let consumers = self.consumer_impact(latest, outcome, permission);
+        let is_incompatible = matches!(outcome, Outcome::Incompatible | Outcome::LosesData) || consumers.blocks();
+        let replaced = latest.filter(|_| is_incompatible && !self.lacks_fingerprints());
+        ChangedText {
+            outcome,
+            old: latest.map(|old| old.snapshot.clone()),
+            new: self.snapshot.clone(),
+            remote_reference,
+            external_reference,
+            drafts,
+            advice: if gets_advice { self.open_advice(&evaluation, &losses) } else { Vec::new() },
+            violations: if outcome == Outcome::Incompatible { evaluation.violations } else { Vec::new() },
+            losses,
+            fingerprints: replaced.and_then(|old| fingerprints_of_change(&self.snapshot, &old.snapshot, &work)),
+            revert,
+            conflict_with_reverted: reverted.and_then(|accepted| self.conflict_with_reverted(accepted.reverted()?)),
+            consumers,
+            work: Arc::new(work),
+        }
+    }
+
+    /// Whether an earlier commit had this text.
+    fn is_in_history(&self) -> bool {
+        self.earlier_versions().iter().any(|old| is_same_version(&old.snapshot, &self.snapshot))
+    }
+
+    /// The first reference without a text here that the comparison needs, for this text or an earlier one.
+    fn needed_external_reference(&self) -> Option<String> {
+        let catalog = &self.placed.catalog;
+        catalog.external_references(&self.snapshot).next()?;
+        let of_earlier = |old: &Version| old.placed.catalog.external_reference(&old.snapshot);
+        catalog.external_reference(&self.snapshot).or_else(|| self.earlier_versions().iter().find_map(of_earlier))
+    }
+
+    fn what_the_base_has(&self) -> EarlierVersions {
+        let Some(SchemaPast { past, predecessors, .. }) = self.past else { return EarlierVersions::NoBase };
+        match past {
+            EarlierSubject::Versions(_) => EarlierVersions::Version,
+            EarlierSubject::Unknown(_) => EarlierVersions::Unknown,
+            EarlierSubject::Absent if predecessors.is_empty() => EarlierVersions::Nothing,
+            EarlierSubject::Absent => EarlierVersions::InvalidText,
+        }
+    }
+
+    /// Evaluates against each possible latest version, and stops at the first that the change does not pass.
+    ///
+    /// There are several if the base declares the subject more than once.
+    fn evaluate_against_base<'v>(&'v self, versions: &'v [Version]) -> EngineResult<'v> {
+        let mut result = self.evaluate_levels(versions, self.levels_to_pass());
+        let Some(past) = self.past else { return result };
+        for alternative in &past.other_latest_versions {
+            if result.evaluation.answer != Answer::Compatible || !self.losses_after(&[], &result.evaluation).is_empty()
+            {
+                break;
+            }
+            result = self.evaluate_levels(std::slice::from_ref(alternative), self.levels_to_pass());
+        }
+        result
+    }
+
+    /// Like [`losses_after`](Self::losses_after) for the texts in git history, not all of which were registered.
+    fn losses(&self, evaluation: &Evaluation) -> Vec<Loss> {
+        let open = self.losses_after(&[], evaluation);
+        if !open.is_empty() && self.is_in_history() && self.replay_history().has(&self.snapshot) {
+            Vec::new()
+        } else {
+            open
+        }
+    }
+
+    fn open_advice(&self, evaluation: &Evaluation, losses: &[Loss]) -> Vec<AdviceStatus> {
+        let acknowledged = &self.schema.spec.acknowledge;
+        let open = evaluation
+            .advice
+            .iter()
+            .filter(|advice| !is_accepted(advice, acknowledged) && !losses.iter().any(|loss| loss.is_from(advice)));
+        open.map(advice_status).filter(|advice| !acknowledged.iter().any(|known| acknowledges(known, advice))).collect()
+    }
+
+    fn consumer_impact(
+        &self,
+        latest: Option<&Version>,
+        outcome: Outcome,
+        permission: OverrideEffect,
+    ) -> ConsumerImpact {
+        let latest = latest.filter(|old| self.placed.has_subject_of(&old.snapshot));
+        let mut impact = ConsumerImpact::default();
+        if matches!(outcome, Outcome::OverrideDenied | Outcome::NotChecked(_) | Outcome::OnlyValidated) {
+            return impact;
+        }
+        if let Some(old) = latest {
+            let verdicts = consumers::judge_change(self.placed, self.predecessor(), &old.snapshot, &self.snapshot);
+            // `Denied` only forbids lowering another namespace's level. Bypassing a consumer lowers no level.
+            impact = verdicts.impact(matches!(permission, OverrideEffect::Granted | OverrideEffect::Denied));
+        }
+        let passes =
+            !matches!(outcome, Outcome::Incompatible | Outcome::LosesData) && !impact.blocks() && !impact.may_block();
+        if passes && let Some(verdicts) = consumers::judge_without_latest(self.placed, latest.is_some(), &self.snapshot)
+        {
+            // An override names the version that it replaces, which is unknown here.
+            impact.unchecked.extend(verdicts.impact(/* is_overridden */ false).unchecked);
+        }
+        impact
+    }
+
+    /// Replays git history, if the change is a revert, or passes although it conflicts with a reverted text.
+    fn accepted_texts(&self, answer: Answer) -> Option<AcceptedTexts> {
+        let history = self.earlier_versions();
+        let conflicts_with = |undone: &Version| {
+            matches!(self.compatibility_with(std::slice::from_ref(undone), None), Compatibility::Incompatible { .. })
+        };
+        let is_needed = || {
+            self.is_in_history()
+                || (answer == Answer::Compatible && reverts::undone_versions(history).iter().any(conflicts_with))
+        };
+        (self.may_involve_revert() && is_needed()).then(|| self.replay_history())
+    }
+
+    fn replay_history(&self) -> AcceptedTexts {
+        AcceptedTexts::of(self.earlier_versions(), &self.snapshot, |version, before| {
+            // A later commit may have changed the override, the level or the consumer that kept the text out.
+            version.revisions().any(|placed| passes_after(placed, &version.snapshot, before, self.assumptions))
+        })
+    }
+
+    /// The first violation against a reverted text, or the first loss that the revert did not have itself.
+    fn conflict_with_reverted(&self, reverted: &Version) -> Option<String> {
+        let versions = std::slice::from_ref(reverted);
+        let evaluation = self.evaluate_levels(versions, self.levels_to_pass()).evaluation;
+        if evaluation.answer == Answer::Incompatible {
+            return evaluation.violations.into_iter().next().map(|violation| violation.message);
+        }
+        let (_, of_revert) =
+            compare(self.placed, &self.earlier_versions().last()?.snapshot, reverted, self.assumptions)?;
+        let mut losses = self.losses_after(versions, &evaluation).into_iter();
+        losses.find(|loss| !loss.is_among(of_revert.losses.iter())).map(|loss| loss.message)
+    }
+
+    /// Finds the [drafts] that a rejected change breaks. Also returns the other versions.
+    fn split_off_drafts(&self, result: &EngineResult<'_>) -> (Vec<Draft>, Vec<Version>) {
+        let (level, versions) = (result.work.level, self.earlier_versions());
+        if result.evaluation.answer == Answer::Incompatible
+            && level.is_transitive()
+            && let Some((latest, older)) = versions.split_last()
+            && let Some(base) = SchemaReview::of_text(&latest.placed, &latest.snapshot, self.assumptions)
+        {
+            let (mut found, mut kept) = (Vec::new(), Vec::new());
+            for (position, old) in older.iter().enumerate() {
+                let is_enforced = drafts::was_enforced_since(versions, position, level, self.placed);
+                if (is_enforced || drafts::was_reverted_and_overridden(versions, position))
+                    && let Some(violation) = self.violation_shared_with(&base, old, level)
+                {
+                    found.push(Draft { violation, is_overridden: !is_enforced });
+                } else {
+                    kept.push(old.clone());
+                }
+            }
+            kept.push(latest.clone());
+            return (found, kept);
+        }
+        Default::default()
+    }
+
+    /// The first violation against `old`, if `base` has all of them too.
+    fn violation_shared_with(&self, base: &SchemaReview<'_>, old: &Version, level: Level) -> Option<String> {
+        let violations = |review: &SchemaReview<'_>| {
+            review.evaluate_levels(std::slice::from_ref(old), vec![level]).evaluation.violations
+        };
+        let own = violations(self);
+        let first = own.first()?;
+        let of_base = violations(base);
+        // Compare messages, which name the field. Paths such as /fields/2 shift when an unrelated field is added.
+        let are_all_old =
+            own.iter().all(|new| of_base.iter().any(|known| known.rule == new.rule && known.message == new.message));
+        are_all_old.then(|| first.message.clone())
+    }
+}

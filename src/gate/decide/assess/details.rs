@@ -1,0 +1,220 @@
+//! Turns the violations, losses and advice of a comparison into findings, each with its place and its fix.
+
+use std::collections::HashMap;
+use std::sync::Arc;
+
+use crate::api::{AdviceStatus, Level, Reason, SchemaType};
+use crate::compat::advice::{Code, Loss};
+use crate::compat::assess::Assessed;
+use crate::compat::assess::Versions;
+use crate::compat::explain::locate::{Side, locate_all};
+use crate::compat::formats;
+use crate::compat::hint::diff::of_fix;
+use crate::compat::model::direction::Direction;
+use crate::compat::model::levels::directions;
+use crate::compat::model::profile::CONFLUENT_7_9;
+use crate::compat::source::path::offset_of_path;
+use crate::gate::compare::locations::{location_in_text, location_of_reason};
+use crate::gate::decide::diagnostic::Diagnostic;
+use crate::gate::decide::verdict::WantedExample;
+use crate::gate::facts::resource::ResourceFacts;
+use crate::reconcile::consumer::impact_messages;
+use crate::reconcile::history::references::borrowed;
+use crate::reconcile::schema::Explained;
+use crate::reconcile::schema::evaluate::ComparisonInput;
+use crate::reconcile::schema::report::advice::{acknowledges, is_about_lookups};
+use crate::reconcile::schema::report::losses::MAX_ACKNOWLEDGED;
+use crate::reconcile::schema::report::policies::is_own_code;
+use crate::repository::formats::pinpoint::Location;
+use crate::repository::formats::plain::offset_of_enclosing_type;
+use crate::schema::Version;
+
+/// The limit on the findings of one kind for one resource.
+pub const MAX_LISTED: usize = 50;
+
+#[derive(Clone, Copy)]
+pub struct Details<'a> {
+    pub facts: &'a ResourceFacts<'a>,
+    /// The input of the comparison, if there was one.
+    pub work: Option<&'a Arc<ComparisonInput>>,
+}
+
+/// The suffix of a summary whose findings are not all listed.
+pub fn cut_off(count: usize, noun: &str) -> String {
+    if count > MAX_LISTED { format!(" (the first {MAX_LISTED} of {count} {noun})") } else { String::new() }
+}
+
+pub fn summary_of_losses(losses: &[Loss]) -> String {
+    format!("loses data ({}){}", Reason::LosesData, cut_off(losses.len(), "losses"))
+}
+
+/// Whether an override is the way past these losses. Their acknowledgements are, unless they are too many.
+pub fn need_an_override(losses: &[Loss]) -> bool {
+    losses.is_empty() || losses.len() > MAX_ACKNOWLEDGED
+}
+
+/// Whether an advice code is about consumers, policies or producers. Status lists only the first few of those, so the
+/// command line reports them from the complete findings.
+pub fn has_own_report(code: &str) -> bool {
+    impact_messages::CODES.contains(&code) || is_own_code(code) || is_about_lookups(code)
+}
+
+impl Details<'_> {
+    pub fn at(&self, offset: Option<usize>) -> Location {
+        location_in_text(&self.facts.catalog, &self.facts.resource, offset)
+    }
+
+    /// An error at the part of the resource that its reason is about.
+    pub fn error(&self, reason: Reason, message: impl ToString) -> Diagnostic {
+        Diagnostic::error(
+            reason,
+            message,
+            location_of_reason(&self.facts.catalog, &self.facts.resource, reason.as_str()),
+        )
+    }
+
+    pub fn is_acknowledged(&self, advice: &AdviceStatus) -> bool {
+        let mut known = self.facts.resource.schema().into_iter().flat_map(|schema| &schema.spec.acknowledge);
+        known.any(|known| acknowledges(known, advice))
+    }
+
+    /// An error for each violation, and at most one example for each direction.
+    pub fn violations(&self, all: &[Explained]) -> (Vec<Diagnostic>, Vec<WantedExample>) {
+        let (mut errors, mut examples) = (Vec::new(), Vec::<WantedExample>::new());
+        let mut fixes = if all.is_empty() { HashMap::new() } else { self.fixes_by_hint() };
+        for violation in all.iter().take(MAX_LISTED) {
+            let located = self.work.and_then(|work| locate_violation(work, violation));
+            if let Some(LocatedViolation { direction, .. }) = located
+                && examples.iter().all(|example| example.direction != Some(direction))
+            {
+                examples.extend(self.example(violation.version, Some(direction)));
+            }
+            let Explained { rule, message, hint, path, .. } = violation.clone();
+            let fix = fixes.remove(&(hint.clone(), path.unwrap_or_default())).unwrap_or_default();
+            let code = rule.unwrap_or_else(|| Reason::Incompatible.to_string());
+            let error = Diagnostic::error(code, message, self.at(located.and_then(|located| located.offset)));
+            errors.push(Diagnostic { hint, fix, is_violation: true, ..error });
+        }
+        (errors, examples)
+    }
+
+    /// The diff of each fix, by its hint and the violation's path. A status has only the hints.
+    fn fixes_by_hint(&self) -> HashMap<(Option<String>, String), Vec<String>> {
+        // The text of an IDL file is not the one that was compared.
+        let Some(work) = self.work.filter(|_| !self.facts.resource.document.is_from_idl()) else {
+            return HashMap::new();
+        };
+        let fix = |Assessed { violation, hint, fixed_text, .. }| {
+            let lines = of_fix(work.schema_type, work.history.text(violation.version)?, &work.text, &fixed_text?);
+            Some(((hint, violation.difference.path), lines))
+        };
+        work.assess_with(work.profile).findings.into_iter().filter_map(fix).collect()
+    }
+
+    /// An error for each loss. Its hint has the edit, and then the line that accepts the loss.
+    pub fn losses(&self, all: &[Loss]) -> Vec<Diagnostic> {
+        let has_new_shared_type =
+            || self.work.is_some_and(|work| !work.history.changed_references(&work.references).is_empty());
+        let error = |loss: &Loss| {
+            let is_shared = is_about_a_type(loss.code.as_str(), &loss.path) && has_new_shared_type();
+            let subject = if is_shared { Some("*") } else { self.facts.subject.as_deref() };
+            let line = self.acknowledgement(subject, &loss.acknowledgement());
+            let hint = Vec::from_iter(loss.remedy.clone().into_iter().chain(line)).join("; ");
+            let error = Diagnostic::error(loss.code, &loss.message, self.at(self.offset_in_text(&loss.position)));
+            Diagnostic { loss: Some(loss.path.clone()), ..error.with_hint(hint) }
+        };
+        all.iter().take(MAX_LISTED).map(error).collect()
+    }
+
+    /// A warning for each advice.
+    pub fn advice(&self, all: &[AdviceStatus]) -> Vec<Diagnostic> {
+        let warning = |AdviceStatus { code, message, path }: &AdviceStatus| {
+            let location = self.at(path.as_ref().and_then(|path| self.offset_in_text(path)));
+            let path = path.as_ref().map(|path| format!(", path: {path:?}")).unwrap_or_default();
+            let fields = format!("code: {code}{path}, reason: intended");
+            let acknowledgement = self.acknowledgement(self.facts.subject.as_deref(), &fields);
+            Diagnostic { acknowledgement, ..Diagnostic::warning(code, message, location) }
+        };
+        all.iter().take(MAX_LISTED).map(warning).collect()
+    }
+
+    /// The example for a field that is renamed without an alias. The advice counts only if there is no loss.
+    pub fn lost_value(&self, losses: &[Loss], advice: &[AdviceStatus]) -> Option<WantedExample> {
+        let is_renamed = losses.iter().any(|loss| loss.code == Code::RenameWithoutAlias)
+            || (losses.is_empty() && advice.iter().any(|advice| advice.code == Code::RenameWithoutAlias.as_str()));
+        if is_renamed { self.example(None, None) } else { None }
+    }
+
+    /// An Avro union is written as a JSON array.
+    pub fn is_union(&self) -> bool {
+        self.work.is_some_and(|work| work.text.trim_start().starts_with('['))
+    }
+
+    fn acknowledgement(&self, subject: Option<&str>, fields: &str) -> Option<String> {
+        Some(match self.facts.resource.source.plain.is_some() {
+            true => format!(
+                "if this is intended, add {{subject: {:?}, {fields}}} to the list \"acknowledge\" in registrar.yaml",
+                subject?
+            ),
+            false => format!("if this is intended, add {{{fields}}} to the list spec.acknowledge"),
+        })
+    }
+
+    /// Finds an element of the schema by its path. None if the text cannot be resolved, or lacks the element.
+    fn offset_in_text(&self, path: &str) -> Option<usize> {
+        let schema = self.facts.resource.schema()?;
+        let text = self.facts.catalog.schema_text(&self.facts.resource, schema).ok()?;
+        offset_of_path(schema.spec.schema_type, &text, path)
+    }
+
+    /// None unless the candidate and the given or latest version are Avro.
+    fn example(&self, version: Option<Version>, direction: Option<Direction>) -> Option<WantedExample> {
+        let work = self.work?;
+        let stored = work.history.stored(version.or(work.history.numbers().pop())?)?;
+        let is_avro = work.schema_type == SchemaType::Avro && stored.schema_type == SchemaType::Avro;
+        is_avro.then(|| WantedExample { work: work.clone(), version: stored.version, direction })
+    }
+}
+
+/// Whether the path of a loss names a field of a named type, so that it means the same in each subject.
+pub fn is_about_a_type(code: &str, path: &str) -> bool {
+    code != Code::KeySchemaChanged.as_str() && !path.starts_with('$')
+}
+
+/// The direction in which a violation occurs, and its place.
+struct LocatedViolation {
+    direction: Direction,
+    /// The byte offset in the candidate. None if it has no place there.
+    offset: Option<usize>,
+}
+
+/// Repeats the comparison to find a violation's direction and place. If that fails, it is reported without them.
+fn locate_violation(work: &ComparisonInput, violation: &Explained) -> Option<LocatedViolation> {
+    let version = violation.version?;
+    // If the registry's rules for this format are unknown, Confluent's serve to find the place.
+    let profile = if work.profile.judges(work.schema_type) { work.profile } else { &CONFLUENT_7_9 };
+    let old = work.history.parse(version, profile)?.schema.ok()?;
+    let new = formats::read(work.schema_type, &work.text, &borrowed(&work.references), work.reading, profile).ok()?;
+    let rule = violation.rule.as_deref();
+    let path = violation.path.as_deref().unwrap_or_default();
+
+    // Try the level's own directions first, and then both.
+    for &direction in directions(work.level).iter().chain(directions(Level::Full)) {
+        let (reader, writer) = if direction == Direction::Backward { (&new, &old) } else { (&old, &new) };
+        let Ok(findings) = formats::differences(reader, writer, profile, work.history.policy) else { continue };
+        let matching = findings.iter().find(|finding| Some(finding.rule.name()) == rule && finding.path == path);
+        let Some(finding) = matching else { continue };
+
+        let old_text = work.history.text(version)?;
+        let place = locate_all(work.schema_type, old_text, &work.text, &[(direction, finding)]).pop().flatten();
+        let offset = place.and_then(|place| match place.side {
+            Side::New => Some(place.span.start),
+            Side::Old if work.schema_type == SchemaType::Avro => {
+                offset_of_enclosing_type(old_text, place.span.start, &work.text)
+            }
+            Side::Old => None,
+        });
+        return Some(LocatedViolation { direction, offset });
+    }
+    None
+}

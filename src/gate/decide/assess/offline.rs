@@ -1,0 +1,194 @@
+//! Assesses a Schema by its comparison with the base.
+
+use super::details::{Details, cut_off, need_an_override, summary_of_losses};
+use super::policies::PolicyResult;
+use super::{affected, corrections};
+use crate::api::{Level, Reason};
+use crate::codes;
+use crate::gate::compare::diff;
+use crate::gate::compare::invalid::SchemaError;
+use crate::gate::compare::rules::{NoVerdictReason, Outcome};
+use crate::gate::compare::text::{ChangedText, Draft, Revert, Text, TextComparison};
+use crate::gate::decide::assessment::Assessment;
+use crate::gate::decide::diagnostic::Diagnostic;
+use crate::gate::decide::verdict::{Action, WantedExample};
+use crate::gate::facts::resource::ResourceFacts;
+use crate::gate::facts::unit::Facts;
+use crate::reconcile::schema::overrides::FOREIGN_LEVEL;
+use crate::repository::formats::pinpoint::Location;
+use crate::repository::past::levels;
+use crate::repository::past::schema_past::SchemaPast;
+
+pub fn assess(unit: &Facts<'_>, facts: &ResourceFacts<'_>, comparison: &TextComparison) -> Assessment {
+    let past = unit.past_of(&facts.resource);
+    let changed = comparison.changed();
+    let details = Details { facts, work: changed.map(|changed| &changed.work) };
+    let is_incompatible = comparison.is_incompatible();
+    let summary = summary(comparison, past);
+    let policies =
+        facts.policies.as_ref().map(|it| PolicyResult { review: &it.review, needs_registry: it.needs_registry });
+    let block = policies.and_then(|policies| policies.block(is_incompatible.then_some(&summary)));
+    let is_blocked_by_policy = block.is_some();
+    let (action, summary) = block.unwrap_or((comparison.expected.map_or(Action::Valid, Action::of), summary));
+
+    let (of_text, examples) = match &comparison.text {
+        Text::Unresolved(error) => (vec![details.error(error.reason(), error)], Vec::new()),
+        Text::Invalid(error) => {
+            (vec![Diagnostic::error(Reason::InvalidSchema, &error.message, details.at(error.offset))], Vec::new())
+        }
+        Text::Same => Default::default(),
+        Text::Changed(changed) => findings_and_examples(details, changed, past),
+    };
+    let versions = changed.and_then(|changed| Some((changed.old.as_ref()?, &changed.new)));
+    let can_be_overridden = |changed: &&ChangedText| changed.consumers.blocks() || need_an_override(&changed.losses);
+    Assessment {
+        action,
+        summary,
+        findings: of_text
+            .into_iter()
+            .chain(policies.into_iter().flat_map(|policies| policies.findings(details)))
+            .collect(),
+        changes: versions.and_then(|(old, new)| diff::between_snapshots(old, new)).unwrap_or_default(),
+        has_same_text: versions.is_some_and(|(old, new)| old.has_same_text(new) && !old.has_same_references(new)),
+        examples,
+        override_for: changed.filter(can_be_overridden).and_then(|changed| changed.fingerprints.clone()),
+        broken_consumers: changed.map(|changed| affected::broken(&changed.consumers.affected)).unwrap_or_default(),
+        is_incompatible,
+        is_blocked_by_policy,
+        broken_level: comparison.broken_level(),
+        is_level_assumed: changed.is_some_and(|changed| is_level_assumed(unit, facts, changed)),
+        is_union: details.is_union(),
+        correction: corrections::find(unit, facts, action, is_incompatible),
+        ..Assessment::default()
+    }
+}
+
+fn summary(comparison: &TextComparison, past: Option<&SchemaPast>) -> String {
+    // Says what a new subject was compared with.
+    let passing = |result: &str| match past.filter(|_| !comparison.is_registered) {
+        None => result.to_owned(),
+        Some(past) => match (past.predecessors.first(), past.versions().last()) {
+            (Some(old), _) => format!("new; compared with {}: {result}", old.resource.document.file_name()),
+            (None, latest) => format!("added again; compared with {}: {result}", latest.map_or("", |it| &it.label)),
+        },
+    };
+    let ChangedText { outcome, work, violations, losses, consumers, .. } = match &comparison.text {
+        Text::Changed(changed) => &**changed,
+        Text::Same if !comparison.is_registered => return passing("the same text"),
+        Text::Same | Text::Unresolved(_) | Text::Invalid(_) => return String::new(),
+    };
+    let level = work.level;
+    let of_text = match outcome {
+        Outcome::OnlyValidated | Outcome::OverrideDenied => String::new(),
+        Outcome::New => "new".to_owned(),
+        Outcome::Repaired => "new; its text in the base is not valid".to_owned(),
+        Outcome::AcceptedAtNone => passing("changed; the level is NONE"),
+        Outcome::Compatible => passing(&format!("{level} compatible")),
+        Outcome::EarlierVersion => passing("returns to an earlier version"),
+        Outcome::Overridden => passing(&format!("not {level} compatible, but permitted by spec.override")),
+        Outcome::Incompatible => format!("not {level} compatible{}", cut_off(violations.len(), "violations")),
+        Outcome::LosesData => summary_of_losses(losses),
+        Outcome::NotChecked(_) => format!("not checked at {level}"),
+    };
+    let is_a_rejection = matches!(outcome, Outcome::Incompatible | Outcome::LosesData);
+    of_text + &affected::summary(&consumers.affected, is_a_rejection, consumers.is_overridden)
+}
+
+fn findings_and_examples(
+    details: Details<'_>,
+    changed: &ChangedText,
+    past: Option<&SchemaPast>,
+) -> (Vec<Diagnostic>, Vec<WantedExample>) {
+    let (violations, mut examples) = details.violations(&changed.violations);
+    examples.extend(details.lost_value(&changed.losses, &changed.advice));
+
+    let mut findings = Vec::new();
+    if let Some(SchemaError { message, offset, .. }) = &changed.remote_reference {
+        findings.push(Diagnostic::warning(codes::REMOTE_REFERENCE, message, details.at(*offset)));
+    }
+    findings.extend(changed.drafts.iter().map(|draft| draft_in_history(draft, details.at(None))));
+    findings.extend(error_without_violations(details, changed, past));
+    findings.extend(violations);
+    findings.extend(details.losses(&changed.losses));
+    if let Some(conflict) = &changed.conflict_with_reverted {
+        let message = format!(
+            "{conflict}; that version was reverted in git, but its data may exist, so make this change compatible with it too"
+        );
+        findings.push(Diagnostic::warning(codes::BREAKS_REVERTED_VERSION, message, details.at(None)));
+    }
+    findings.extend(earlier_version(details, changed));
+    findings.extend(affected::findings(details, &changed.consumers.affected, changed.consumers.blocks()));
+    findings.extend(affected::unchecked(details, &changed.consumers.unchecked));
+    findings.extend(details.advice(&changed.advice));
+    (findings, examples)
+}
+
+fn draft_in_history(Draft { violation, is_overridden }: &Draft, location: Location) -> Diagnostic {
+    let explanation = if *is_overridden {
+        "that text was reverted, and an override has since permitted this; if the registry still has it as a version, it \
+         rejects this change, so check with --registry"
+    } else {
+        "the base has this violation too, so one of those two texts was never registered; to be sure, check with --registry"
+    };
+    let warning = Diagnostic::warning(codes::DRAFT_IN_HISTORY, format!("{violation}; {explanation}"), location);
+    Diagnostic { is_tentative: *is_overridden, ..warning }
+}
+
+fn error_without_violations(
+    details: Details<'_>,
+    changed: &ChangedText,
+    past: Option<&SchemaPast>,
+) -> Option<Diagnostic> {
+    let ask_registry = |cause: &str| format!("{cause}; check it with --registry");
+    let message = match changed.outcome {
+        Outcome::OverrideDenied => {
+            let location = details.facts.resource.document.locate_field("/spec/override");
+            return Some(Diagnostic::error(Reason::AccessDenied, FOREIGN_LEVEL, location));
+        }
+        Outcome::NotChecked(NoVerdictReason::IncompleteBase) => past?.past.why_unknown()?.to_owned(),
+        Outcome::NotChecked(NoVerdictReason::ExternalReference) => ask_registry(&format!(
+            "only the registry has the text of reference {:?}",
+            changed.external_reference.as_ref()?
+        )),
+        Outcome::NotChecked(NoVerdictReason::OverrideFingerprints) => {
+            ask_registry("the fingerprints in spec.override depend on referenced version numbers")
+        }
+        Outcome::NotChecked(NoVerdictReason::UnknownRules) => {
+            ask_registry(&format!("the rules of {} give no verdict for this change", changed.work.profile.name))
+        }
+        _ => return None,
+    };
+    Some(Diagnostic::error(codes::NOT_CHECKED, message, details.at(None)))
+}
+
+/// Warns of a revert that leaves a newer version as the latest, or whose text may never have been registered.
+fn earlier_version(details: Details<'_>, changed: &ChangedText) -> Option<Diagnostic> {
+    let Revert { label, undoes_rejected_commits, doubt } =
+        changed.revert.as_ref().filter(|_| changed.outcome != Outcome::OverrideDenied)?;
+    let doubt = doubt.map(|cause| {
+        format!("; {cause} may have rejected that text, and git cannot know whether it is registered, so check with --registry")
+    });
+    if changed.outcome == Outcome::EarlierVersion && !undoes_rejected_commits {
+        let message = format!(
+            "this returns to the version in {label}, but going back is not {} compatible; the newer version stays the \
+             latest, and the next edit must be compatible with it{}",
+            changed.work.level,
+            doubt.unwrap_or_default()
+        );
+        return Some(Diagnostic::warning(codes::EARLIER_VERSION, message, details.at(None)));
+    }
+    Some(Diagnostic::tentative(
+        codes::EARLIER_VERSION,
+        format!("this returns to the text in {label}{}", doubt?),
+        details.at(None),
+    ))
+}
+
+fn is_level_assumed(unit: &Facts<'_>, facts: &ResourceFacts<'_>, changed: &ChangedText) -> bool {
+    let predecessor = unit.past_of(&facts.resource).and_then(|past| past.predecessors.first());
+    changed.work.level == Level::Backward
+        && matches!(changed.outcome, Outcome::Compatible | Outcome::Incompatible | Outcome::LosesData)
+        && unit
+            .placed(&facts.resource)
+            .is_some_and(|placed| levels::is_level_assumed(placed, predecessor, unit.assumptions.level))
+}

@@ -1,0 +1,74 @@
+//! What validation, and then the base or the registry, say about one resource by itself.
+
+use super::diagnostic::Diagnostic;
+use super::verdict::{Action, WantedExample};
+use crate::api::{BrokenConsumer, Level};
+use crate::gate::compare::fingerprints::Fingerprints;
+use crate::gate::facts::resource::Loosening;
+use crate::reconcile::producer::obstacle::LookupProblem;
+
+#[derive(Default)]
+pub struct Assessment {
+    pub action: Action,
+    pub summary: String,
+    /// The findings of validation.
+    pub problems: Vec<Diagnostic>,
+    /// The findings of the comparison.
+    pub findings: Vec<Diagnostic>,
+    /// The structural diff.
+    pub changes: Vec<String>,
+    pub has_same_text: bool,
+    pub examples: Vec<WantedExample>,
+    /// The change that an override would have to name, if one could help.
+    pub override_for: Option<Fingerprints>,
+    pub broken_consumers: Vec<BrokenConsumer>,
+    /// Whether its level, a loss or a consumer rejects it.
+    pub is_incompatible: bool,
+    pub is_blocked_by_policy: bool,
+    pub broken_level: Option<Level>,
+    pub is_level_assumed: bool,
+    pub is_union: bool,
+    pub loosenings: Vec<Loosening>,
+    /// Why producers may not find their version, if a registry has shown that.
+    pub obstacles: Option<Vec<LookupProblem>>,
+    pub correction: Option<Correction>,
+    /// Whether it is a valid consumer that would not be Ready.
+    pub is_unready: bool,
+    /// Whether it is a consumer that only a registry could check completely.
+    pub needs_registry: bool,
+}
+
+/// What follows if the registry has rejected a commit of the base.
+pub enum Correction {
+    /// The change would then pass. This hint says how to acknowledge that commit.
+    Passes(String),
+    /// The change would then have these violations.
+    Breaks(Vec<Diagnostic>),
+}
+
+impl Assessment {
+    pub fn all_findings(&self) -> impl Iterator<Item = &Diagnostic> {
+        self.problems.iter().chain(&self.findings)
+    }
+
+    pub fn has_finding(&self, code: &str) -> bool {
+        self.all_findings().any(|finding| finding.code == code)
+    }
+
+    pub fn loses_data(&self) -> bool {
+        self.findings.iter().any(|finding| finding.loss.is_some())
+    }
+
+    /// Whether it fails by itself, and not in a comparison with an earlier version.
+    pub fn is_invalid(&self) -> bool {
+        self.action.stops() && !self.is_incompatible
+    }
+
+    /// The hint for a commit that may be acknowledged, unless a loss of this change has to be acknowledged first.
+    pub fn offered_correction(&self) -> Option<&String> {
+        match &self.correction {
+            Some(Correction::Passes(hint)) if !self.loses_data() => Some(hint),
+            _ => None,
+        }
+    }
+}

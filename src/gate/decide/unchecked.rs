@@ -1,0 +1,121 @@
+//! Reports the parts of the input that no verdict covers.
+
+use std::path::Path;
+
+use super::diagnostic::Diagnostic;
+use super::unit::{Decision, decide};
+use super::verdict::{Action, Verdict};
+use crate::api::Reason;
+use crate::codes;
+use crate::gate::facts::unchecked::{
+    AffectedSchemas, FoundBreak, POSSIBLE_ENVIRONMENT_ADVICE, UncheckedInput, UncheckedPart,
+};
+use crate::reconcile::schema::Explained;
+use crate::repository::formats::pinpoint::Location;
+use crate::repository::paths;
+use crate::repository::resources::kind::Kind;
+use crate::repository::resources::resource::Resource;
+
+/// The warnings that count as problems, because the change loses a level or a subject.
+const LOSSES: [&str; 3] = [codes::LEVEL_LOOSENED, codes::SUBJECT_DELETED, codes::SUBJECT_CHANGED];
+
+/// The most specific findings come last, because a later one replaces an earlier `FileSkipped` for the same place.
+pub fn findings(input: &UncheckedInput<'_>, judged: &[Decision]) -> Vec<Diagnostic> {
+    let concerned =
+        input.conditional_parts.iter().filter(|it| judged.iter().any(|decision| is_concerned(&it.concern, decision)));
+    let mut findings: Vec<_> = concerned.map(|it| &it.part).chain(input.unrendered).map(finding).collect();
+    if judged.iter().any(|decision| decision.count_with_action(Action::Update) > 0) {
+        findings.extend(input.unrendered_patches.iter().map(|kustomization| unrendered_patches(kustomization)));
+    }
+    findings.extend(
+        input.possible_environments.iter().filter_map(|(unit, file)| possible_environment(&decide(unit), file, judged)),
+    );
+    findings.extend(input.unread.iter().map(finding));
+    findings.extend(input.dropped_output.iter().map(|(resource, manifest)| dropped_output(resource, manifest)));
+    findings
+}
+
+fn finding(UncheckedPart { location, why, found_break }: &UncheckedPart) -> Diagnostic {
+    let warning = |message: &str| Diagnostic::warning(codes::FILE_SKIPPED, message, location.clone());
+    match found_break {
+        None => warning(why),
+        Some(FoundBreak::Possible(violation)) => warning(why).with_break(violation),
+        Some(FoundBreak::Reverted) => {
+            warning(&format!("{why}; this is a revert, which passes if the earlier text is registered"))
+        }
+        Some(FoundBreak::OfSchema(Explained { rule, hint, .. })) => {
+            let code = rule.as_deref().unwrap_or(Reason::Incompatible.as_str());
+            Diagnostic { hint: hint.clone(), ..Diagnostic::error(code, why, location.clone()) }
+        }
+    }
+}
+
+/// Whether a unit updates one of these Schemas.
+fn is_concerned(schemas: &AffectedSchemas, decision: &Decision) -> bool {
+    let mut updated = decision.all().filter(|verdict| verdict.kind == Kind::Schema && verdict.action == Action::Update);
+    updated.any(|verdict| match schemas {
+        AffectedSchemas::Any => true,
+        AffectedSchemas::PlainFiles => verdict.is_plain,
+        AffectedSchemas::InEnvironment(name) => decision.environment.as_ref() == Some(name),
+        AffectedSchemas::NamedIn(text) => {
+            verdict.subject.as_ref().is_some_and(|subject| text.contains(topic_of(subject)))
+        }
+    })
+}
+
+/// Strips a subject's context and suffix: `:.shop:orders-value` becomes `orders`.
+fn topic_of(subject: &str) -> &str {
+    let topic = subject.strip_suffix("-value").or(subject.strip_suffix("-key")).unwrap_or(subject);
+    topic.rsplit(':').next().unwrap_or(topic)
+}
+
+fn unrendered_patches(kustomization: &Resource) -> Diagnostic {
+    let message = "Flux applies these patches, but they are not checked; use --render and a path in this repository, or list this file under exclude in registrar.yaml";
+    Diagnostic::warning(codes::FILE_SKIPPED, message, kustomization.document.locate_field("/spec/patches"))
+}
+
+/// The folder of such manifests looks like an environment of its own, because it has a kustomization.
+fn dropped_output(resource: &Resource, manifest: &Path) -> Diagnostic {
+    let message = format!(
+        "this change takes this Schema out of its environments, so it will be pruned and get no more versions; \
+         include {} again, or delete {}",
+        paths::display(paths::parent(manifest)),
+        resource.document.file_name()
+    );
+    Diagnostic::warning(codes::NOT_DEPLOYED, message, Location::start_of(&paths::display(manifest)))
+}
+
+/// Warns of the first problem of an environment that may not be deployed, unless the `judged` ones share it. `file`
+/// defines that environment. A break fails `check` until it is acknowledged.
+fn possible_environment(own: &Decision, file: &Path, judged: &[Decision]) -> Option<Diagnostic> {
+    let (verdict, problem) =
+        own.all().find_map(|it| Some((it, first_problem(it).filter(|_| !is_reported_in(judged, it))?)))?;
+    let summary = if verdict.summary.is_empty() { String::new() } else { format!(" ({})", verdict.summary) };
+    let why = format!(
+        "environment {:?} is not checked; {POSSIBLE_ENVIRONMENT_ADVICE}; {} {:?} has a problem there{summary}: {problem}",
+        own.environment.as_deref().unwrap_or_default(),
+        verdict.kind,
+        verdict.name
+    );
+    let found_break = verdict.is_incompatible.then(|| FoundBreak::Possible(problem.to_owned()));
+    Some(finding(&UncheckedPart { found_break, ..UncheckedPart::file(file, why) }))
+}
+
+fn first_problem(verdict: &Verdict) -> Option<&str> {
+    let finding = match verdict.action {
+        Action::Rejected | Action::Unknown => verdict.findings.first()?,
+        _ => verdict.findings.iter().find(|finding| LOSSES.contains(&finding.code.as_str()))?,
+    };
+    Some(&finding.message)
+}
+
+/// Whether `judged` already shows a problem with the same change to the same file.
+fn is_reported_in(judged: &[Decision], verdict: &Verdict) -> bool {
+    judged.iter().flat_map(Decision::all).any(|other| {
+        other.kind == verdict.kind
+            && other.file == verdict.file
+            && other.action == verdict.action
+            && other.changes == verdict.changes
+            && first_problem(other).is_some()
+    })
+}
