@@ -25,13 +25,13 @@ pub const MAX_VERSIONS: usize = 1000;
 
 /// The limit on text read for one subject, newest versions first.
 pub const MAX_BYTES: usize = 16 << 20;
-/// The limit on text cached between reconciles.
+/// The limit on text that the operator caches between reconciles.
 const CACHED_BYTES: usize = 256 << 10;
 
 /// The limit on text that is parsed at once. The parsed form is many times larger.
 const MAX_PARSED_BYTES: usize = 4 << 20;
 
-/// Versions cached between reconciles.
+/// The versions of one subject that have been read.
 #[derive(Debug, Default)]
 pub struct Texts {
     versions: BTreeMap<Version, Stored>,
@@ -73,6 +73,20 @@ impl Texts {
 
     pub fn is_empty(&self) -> bool {
         self.versions.is_empty()
+    }
+
+    fn bytes(&self) -> usize {
+        self.versions.values().map(|known| known.text.len()).sum()
+    }
+
+    /// Drops the oldest versions, until the rest is small enough to keep between reconciles.
+    pub fn trim(&mut self) {
+        let mut bytes = self.bytes();
+        while bytes > CACHED_BYTES
+            && let Some((_, oldest)) = self.versions.pop_first()
+        {
+            bytes -= oldest.text.len();
+        }
     }
 
     pub fn forget(&mut self) {
@@ -126,10 +140,6 @@ pub async fn read_listed(
         versions.push((*version, resolved));
     }
     versions.reverse();
-
-    if bytes > CACHED_BYTES {
-        texts.forget();
-    }
     Ok(History { versions, ..History::default() }.compared_under(&settings, selection.metadata))
 }
 
@@ -149,8 +159,7 @@ pub async fn stored(
         Ok(None) | Err(_) => return Ok(None),
     };
 
-    let cached_bytes: usize = texts.versions.values().map(|known| known.text.len()).sum();
-    if cached_bytes < CACHED_BYTES {
+    if texts.bytes() < MAX_BYTES {
         texts.versions.insert(version, stored.clone());
     }
     Ok(Some(stored))
@@ -384,6 +393,16 @@ mod tests {
         assert_eq!(kept(stored(2, 20)), [(1, 10), (2, 20)]);
         assert_eq!(kept(stored(2, 21)), [(2, 21)], "version 2 is another schema now");
         assert_eq!(kept(stored(1, 30)), [(1, 30)], "the subject was made anew");
+    }
+
+    #[test]
+    fn only_the_newest_versions_of_a_large_history_stay_cached() {
+        let mut texts = Texts::default();
+        for number in 1..=5 {
+            texts.keep(&Stored { text: " ".repeat(CACHED_BYTES / 2).into(), ..stored(number, number) });
+        }
+        texts.trim();
+        assert_eq!(Vec::from_iter(texts.versions.keys().map(|version| version.number())), [4, 5]);
     }
 
     #[test]

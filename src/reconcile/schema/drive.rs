@@ -112,6 +112,9 @@ pub async fn drive(
     // Versions stay cached only while a change is pending.
     if observed.judged.is_none() && observed.provenance.takeover.is_none() {
         state.texts.forget();
+    } else if env.run.watches_resources {
+        // A change can stay pending for days. A command needs all versions again for its write.
+        state.texts.trim();
     }
 
     if matches!(plan, Plan::Planned(_)) && !env.run.carries_out_plans {

@@ -1,6 +1,6 @@
-//! A new Schema needs few registry requests, and sharing the data-loss check does not let a later write skip it.
+//! A new or edited Schema needs few registry requests, and sharing the data-loss check does not let a later write skip it.
 
-use serde_json::json;
+use serde_json::{Value, json};
 use test_support::fake::{Fake, Flavour};
 
 use crate::behaviour::references::record;
@@ -50,5 +50,30 @@ async fn a_write_right_after_another_has_its_own_data_loss_check() {
 
     stage.until_schema_is("third", "False", "RegistryIdentityChanged").await;
     assert_eq!(fake.count(REGISTER), 2);
+    stage.end_without_vetting().await;
+}
+
+#[tokio::test]
+async fn edit_of_a_subject_with_a_large_history_reads_each_version_once() {
+    const VERSIONS: i64 = 20;
+    // Together they exceed what the operator keeps between reconciles.
+    let text = |version: i64| {
+        let mut schema: Value = record("Order", &[], version as usize).parse().expect("JSON");
+        schema["doc"] = json!("x".repeat(30_000));
+        schema.to_string()
+    };
+    let (stage, fake) = Stage::with_fake("large-history", Flavour::Confluent).await;
+    stage.connect_and_wait(json!({})).await;
+    let path = format!("/subjects/{}/versions", stage.subject("orders"));
+    for version in 1..=VERSIONS {
+        assert_eq!(fake.behind("POST", &path, json!({"schema": text(version)})).status, 200);
+    }
+    stage.register("orders", &text(VERSIONS), VERSIONS).await;
+    fake.clear_log();
+
+    stage.register("orders", &text(VERSIONS + 1), VERSIONS + 1).await;
+
+    // The latest is read under that name, and by its number in the data-loss check.
+    assert_eq!(fake.count("GET /subjects/{}/versions/{}"), VERSIONS as usize);
     stage.end_without_vetting().await;
 }
