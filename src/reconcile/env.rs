@@ -9,6 +9,7 @@ use kube::{Resource, ResourceExt};
 use tokio::sync::Semaphore;
 
 use super::bindings::registries::{Bindings, RegistryResource};
+use super::connection::import_lookups::ImportLookups;
 use super::connection::late_writes::LateWrites;
 use super::connection::pool::Connections;
 use super::connection::registry_id::{Address, RegistryId, ReportedIdentity};
@@ -61,6 +62,7 @@ pub struct Env {
     pub(crate) index: Mutex<Index>,
     pub subject_locks: SubjectLocks,
     pub late_writes: LateWrites,
+    pub(crate) import_lookups: ImportLookups,
     pub(crate) started: tokio::time::Instant,
     /// Read-locked while an override has lowered a level. Shutdown takes the write lock, and so waits for the restore.
     pub lowered: tokio::sync::RwLock<()>,
@@ -87,6 +89,7 @@ impl Env {
             index: Mutex::default(),
             subject_locks: SubjectLocks::default(),
             late_writes: LateWrites::default(),
+            import_lookups: ImportLookups::default(),
             started: tokio::time::Instant::now(),
             lowered: Default::default(),
             parsers: Semaphore::new(PARSERS),

@@ -11,6 +11,7 @@ pub mod findings;
 pub mod governance;
 pub mod id_check;
 pub mod id_messages;
+pub(crate) mod import_lookups;
 pub mod late_writes;
 pub mod ledger;
 mod parent_configs;

@@ -119,6 +119,7 @@ impl Writer {
         let client = self.client_for(Action::Register { id: None, version: None });
         let result = client.register_submission(subject, submission, placement).await;
         self.log.end(if let Ok(Register::Accepted { id }) = &result { Some(*id) } else { None });
+        self.env.import_lookups.forget(Some(subject));
         self.connection.record(&result);
         Ok(result.map_err(unknown_if_forwarded))
     }
@@ -201,6 +202,7 @@ impl Writer {
         subject: Option<&Subject>,
         result: Result<WriteResult, RegistryError>,
     ) -> Result<WriteResult> {
+        self.env.import_lookups.forget(subject);
         self.connection.record(&result);
         let written = match result.map_err(unknown_if_forwarded) {
             Err(RegistryError::OutcomeUnknown { why, .. }) => WriteResult::Unanswered(why.to_string()),

@@ -5,6 +5,7 @@ use std::collections::HashMap;
 use super::obstacle::LookupProblem;
 use super::requests::{Request, Requests};
 use crate::api::{ReferenceStatus, SchemaType};
+use crate::reconcile::connection::import_lookups::{ImportLookup, ImportLookups};
 use crate::reconcile::history::references;
 use crate::reconcile::schema::references_of;
 use crate::reconcile::{Connection, RegistryFailure, Session};
@@ -45,12 +46,21 @@ pub async fn requests_for(session: &Session, stored: Stored) -> LookupResult<Req
     session.blocking(move || Requests::of(&stored, &referenced)).await.ok_or(NoAnswerReason::NotAskable)
 }
 
-/// Sends the requests in order, and stops at the first that finds nothing.
-pub async fn send(connection: &Connection, requests: &Requests, normalize: bool) -> LookupResult<Answer> {
+/// Sends the requests in order, and stops at the first that finds nothing. An import is skipped if `known` has its answer.
+pub(crate) async fn send(
+    connection: &Connection,
+    requests: &Requests,
+    normalize: bool,
+    known: Option<&ImportLookups>,
+) -> LookupResult<Answer> {
     let mut found: HashMap<&str, Version> = HashMap::new();
     for request in requests.in_order() {
         let references = references_to_send(request, &found)?;
-        if let Some(version) = look_up(connection, &request.expected, &references, None, normalize).await? {
+        let version = match known.filter(|_| request.name != requests.own.name) {
+            Some(known) => look_up_once(connection, &request.expected, &references, normalize, known).await?,
+            None => look_up(connection, &request.expected, &references, None, normalize).await?,
+        };
+        if let Some(version) = version {
             found.insert(&request.name, version);
         } else if let Some(obstacle) = request.differing_reference(|import| found.get(import).copied()) {
             return Ok(Answer::StoppedAtImport(obstacle));
@@ -77,6 +87,23 @@ pub async fn finds_with_own_contract(connection: &Connection, stored: &Stored, n
     let subject = Subject::parse(&stored.subject).map_err(|_| NoAnswerReason::NotAskable)?;
     let contract = connection.contract(&subject, stored.version).await?;
     Ok(look_up(connection, stored, &references_of(stored), Some(&contract), normalize).await?.is_some())
+}
+
+async fn look_up_once(
+    connection: &Connection,
+    import: &Stored,
+    references: &[ReferenceStatus],
+    normalize: bool,
+    known: &ImportLookups,
+) -> LookupResult<Option<Version>> {
+    let subject = Subject::parse(&import.subject).map_err(|_| NoAnswerReason::NotAskable)?;
+    let lookup = ImportLookup {
+        registry: connection.registry.clone(),
+        text: import.text.clone(),
+        references: references.iter().map(|reference| reference.version).collect(),
+        normalize,
+    };
+    known.get_or_ask(&subject, lookup, Box::pin(look_up(connection, import, references, None, normalize))).await
 }
 
 async fn look_up(

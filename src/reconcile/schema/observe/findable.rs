@@ -216,7 +216,10 @@ impl Producer<'_> {
         if !self.target.may_send {
             return Err(NoAnswerReason::NotAskable);
         }
-        lookup::send(&self.target.session.connection, &self.requests, normalize).await
+        let session = &self.target.session;
+        // The operator runs for too long to rely on an earlier answer.
+        let known = (!session.env.run.watches_resources).then_some(&session.env.import_lookups);
+        lookup::send(&session.connection, &self.requests, normalize, known).await
     }
 
     async fn effective_settings(&self) -> LookupResult<Settings> {

@@ -242,7 +242,9 @@ async fn lookup_version(target: &Target, import: Stored) -> Result<Option<i64>> 
     }
     let ask = async {
         let requests = lookup::requests_for(&target.session, import).await?;
-        lookup::send(&target.session.connection, &requests, target.candidate.normalize == Some(true)).await
+        // The answer decides which version is referenced, so none is reused.
+        let known = None;
+        lookup::send(&target.session.connection, &requests, target.candidate.normalize == Some(true), known).await
     };
     match ask.await {
         Ok(Answer::Found(found)) if found < version => Ok(Some(found.number())),
