@@ -14,9 +14,14 @@ use crate::schema::Subject;
 /// The newest [`MAX_VERSIONS`] versions of a subject, oldest first.
 pub async fn live_versions(subject: &Subject, connection: &Connection) -> Result<Vec<Stored>> {
     let numbers = connection.versions(subject).await?;
+    // A dry run has asked for the newest under this name, and shares its answer.
+    let mut latest = if numbers.is_empty() { None } else { connection.latest(subject).await? };
     let mut versions = Vec::new();
     for number in &numbers[numbers.len().saturating_sub(MAX_VERSIONS)..] {
-        versions.extend(connection.version(subject, *number).await?);
+        match latest.take_if(|latest| latest.version == *number) {
+            Some(latest) => versions.push(latest),
+            None => versions.extend(connection.version(subject, *number).await?),
+        }
     }
     Ok(versions)
 }

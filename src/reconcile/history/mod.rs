@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 use references::{NamedReference, borrowed, version_of};
 
 use super::connection::version_cache::PLANNED_ID;
-use super::{Connection, Result, Session};
+use super::{Connection, Result};
 use crate::compat::assess::Versions;
 use crate::compat::formats::{self, Parsed, Unreadable};
 use crate::compat::model::profile::{Policy, Profile};
@@ -94,38 +94,20 @@ impl Texts {
     }
 }
 
-/// The inputs, besides the current settings, that select which versions a candidate is compared with.
-#[derive(Clone, Copy, Default)]
-pub struct Selection<'a> {
-    /// The candidate's metadata, which may name its compatibility group.
-    pub metadata: Option<&'a serde_json::Value>,
-    /// The settings that a dry run would write first.
-    pub planned: Option<&'a Settings>,
+/// Reads the given versions, which are listed oldest first, and applies the subject's settings.
+pub async fn read_listed(connection: &Connection, subject: &Subject, live: &[Version]) -> Result<History> {
+    let settings = connection.effective_settings(subject).await?;
+    let history = read_versions(connection, subject, live, &mut Texts::default()).await?;
+    Ok(history.compared_under(&settings, None))
 }
 
-/// Reads the live versions of a subject.
-pub async fn read(
-    session: &Session,
+/// Like [`read_listed`], but reads only the versions that `texts` lacks, and leaves the settings to the caller.
+pub(crate) async fn read_versions(
+    connection: &Connection,
     subject: &Subject,
-    selection: Selection<'_>,
-    texts: &mut Texts,
-) -> Result<History> {
-    let live = session.connection.versions(subject).await?;
-    read_listed(session, subject, selection, &live, texts).await
-}
-
-/// Reads the given versions, which are listed oldest first.
-pub async fn read_listed(
-    session: &Session,
-    subject: &Subject,
-    selection: Selection<'_>,
     live: &[Version],
     texts: &mut Texts,
 ) -> Result<History> {
-    let connection = &session.connection;
-    let mut settings = connection.effective_settings(subject).await?;
-    settings.extend(selection.planned.cloned().unwrap_or_default());
-
     texts.versions.retain(|version, _| live.contains(version));
     let mut bytes = 0;
     let mut versions = Vec::with_capacity(live.len());
@@ -140,7 +122,7 @@ pub async fn read_listed(
         versions.push((*version, resolved));
     }
     versions.reverse();
-    Ok(History { versions, ..History::default() }.compared_under(&settings, selection.metadata))
+    Ok(History { versions, ..History::default() })
 }
 
 /// One version, from the cache or the registry. None if it is gone or may not be read.

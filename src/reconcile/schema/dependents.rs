@@ -6,7 +6,7 @@ use super::observe::referents::share_registry;
 use super::state::{DependentKey, DependentVerdicts};
 use super::{Observed, Target, evaluate};
 use crate::api::{BrokenDependent, Schema};
-use crate::reconcile::history::{self, Texts, references};
+use crate::reconcile::history::{self, references};
 use crate::reconcile::{Result, key_of, one_line, subject_of};
 use crate::schema::Version;
 
@@ -70,18 +70,12 @@ fn cache_key(dependent: &Schema, schema: &Schema, observed: &Observed, target: &
 /// Returns the dependent's first violation. None if it has none, or if it or one of its references is gone.
 async fn evaluate(cache_key: &DependentKey, target: &Target) -> Result<Option<String>> {
     let session = &target.session;
-    let history = if cache_key.level.is_transitive() {
-        history::read(session, &cache_key.subject, Default::default(), &mut Texts::default()).await?
+    let live = if cache_key.level.is_transitive() {
+        session.connection.versions(&cache_key.subject).await?
     } else {
-        history::read_listed(
-            session,
-            &cache_key.subject,
-            Default::default(),
-            &[cache_key.version],
-            &mut Texts::default(),
-        )
-        .await?
+        vec![cache_key.version]
     };
+    let history = history::read_listed(&session.connection, &cache_key.subject, &live).await?;
     let Some(dependent) = history.stored(cache_key.version).cloned() else { return Ok(None) };
     let candidate = target.as_stored();
     let referenced =

@@ -264,6 +264,11 @@ async fn evaluate_in_sync(
     state: &mut SchemaState,
 ) -> Option<Vec<Update>> {
     let latest = observed.latest()?.version;
+    // After its write, a command would only look for a deleted predecessor, but it has just compared with a live one.
+    let has_predecessor = observed.judged.iter().flat_map(|judged| &judged.compared).any(|version| *version < latest);
+    if has_predecessor && !target.session.env.run.stores_statuses {
+        return None;
+    }
     let has_verdicts = before.compatibility.as_ref().is_some_and(|reported| {
         reported.level == observed.known_level() && (latest == Version::FIRST || reported.levels.is_some())
     });

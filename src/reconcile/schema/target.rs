@@ -9,7 +9,7 @@ use crate::api::{ReferenceStatus, SchemaType};
 use crate::reconcile::connection::subject_lock::SubjectGuard;
 use crate::reconcile::connection::version_cache::PLANNED_ID;
 use crate::reconcile::history::references::{self, NamedReference, Unresolved};
-use crate::reconcile::history::{self, History, Selection, Texts};
+use crate::reconcile::history::{self, History, Texts};
 use crate::reconcile::{Result, Session};
 use crate::registry::contract::Contract;
 use crate::registry::settings::{Settings, next_property};
@@ -39,6 +39,10 @@ pub struct Target {
     pub planned: Settings,
     /// The subject's own config, as it was read with its level. None once this reconcile may have changed it.
     pub own_config: std::sync::Mutex<Option<Settings>>,
+    /// The result of [`Target::effective_settings`].
+    pub known_settings: std::sync::Mutex<Option<Settings>>,
+    /// The live versions, if a command has listed them since it last read the latest one.
+    pub known_versions: std::sync::Mutex<Option<Vec<Version>>>,
     /// The candidate's direct references.
     pub references: Vec<ReferenceStatus>,
     /// The canonical form of the candidate and its references.
@@ -95,8 +99,25 @@ impl Target {
         })
     }
 
+    /// The settings in force for the subject. They are read once, and again after this reconcile has written its level.
+    pub async fn effective_settings(&self) -> Result<Settings> {
+        if let Some(known) = lock(&self.known_settings).clone() {
+            return Ok(known);
+        }
+        let Session { env, server, connection, .. } = &self.session;
+        // A dry run shares the probe's read of the global config. A write rests on a read of its own subject.
+        let is_probed = !env.run.carries_out_plans && self.subject.context().is_none() && server.global.level.is_some();
+        let settings = if is_probed {
+            self.own_or_parent_settings().await?
+        } else {
+            connection.effective_settings(&self.subject).await?
+        };
+        *lock(&self.known_settings) = Some(settings.clone());
+        Ok(settings)
+    }
+
     /// The settings in force for the subject. One without a config needs no request of its own.
-    async fn effective_settings(&self) -> Result<Settings> {
+    async fn own_or_parent_settings(&self) -> Result<Settings> {
         let connection = &self.session.connection;
         let inherits = connection.has_settings() && lock(&self.own_config).as_ref().is_some_and(Settings::is_empty);
         if inherits && let Some(parent) = self.session.parent_config(&self.subject).await? {
@@ -108,7 +129,7 @@ impl Target {
     /// The field names that the next version would reserve. None if `validateFields` is off, or if neither the latest
     /// nor the next version reserves any.
     pub async fn reserved_fields(&self, observed: &Observed, planned: &Settings) -> Result<Option<String>> {
-        let mut settings = self.effective_settings().await?;
+        let mut settings = self.own_or_parent_settings().await?;
         settings.extend(planned.clone());
         if settings.get("validateFields") != Some(&true.into()) {
             return Ok(None);
@@ -190,8 +211,15 @@ impl Target {
 
     /// The versions that the candidate is compared with.
     pub async fn history(&self, texts: &mut Texts) -> Result<History> {
-        let selection = Selection { metadata: self.contract.get("metadata"), planned: Some(&self.planned) };
-        history::read(&self.session, &self.subject, selection, texts).await
+        let known = lock(&self.known_versions).clone();
+        let live = match known {
+            Some(known) => known,
+            None => self.versions().await?,
+        };
+        let mut settings = self.effective_settings().await?;
+        settings.extend(self.planned.clone());
+        let history = history::read_versions(&self.session.connection, &self.subject, &live, texts).await?;
+        Ok(history.compared_under(&settings, self.contract.get("metadata")))
     }
 
     pub fn submission(&self) -> Submission<'_> {

@@ -9,7 +9,7 @@ use crate::compat::model::profile::Profile;
 use crate::compat::verdicts::evaluate_history;
 use crate::compat::{advice, formats};
 use crate::reconcile::common::messages::{advice_status, versions};
-use crate::reconcile::history::{self, History, Texts};
+use crate::reconcile::history::{self, History};
 use crate::reconcile::{Session, one_line};
 use crate::schema::Version;
 
@@ -42,8 +42,7 @@ pub async fn audit(observed: &Observed, plan: &Plan, before: &SubjectConfigStatu
     {
         return Audit::Done(previous.clone());
     }
-    let Ok(history) = history::read_listed(session, subject, Default::default(), &live, &mut Texts::default()).await
-    else {
+    let Ok(history) = history::read_listed(&session.connection, subject, &live).await else {
         return Audit::NotRead;
     };
     let profile = session.profile().profile;

@@ -99,14 +99,8 @@ async fn from_registry(arguments: &HistoryArguments) -> Result<SubjectHistory, C
     if all.is_empty() {
         warn_if_subjects_may_be_hidden(&session.connection);
     }
-    let history = history::read_listed(
-        &session,
-        &subject,
-        Default::default(),
-        &all[all.len().saturating_sub(arguments.last.into())..],
-        &mut Default::default(),
-    )
-    .await?;
+    let newest = &all[all.len().saturating_sub(arguments.last.into())..];
+    let history = history::read_listed(&session.connection, &subject, newest).await?;
     let detected = session.profile().profile;
     Ok(SubjectHistory { history, descriptions: Vec::new(), total: all.len(), detected })
 }

@@ -40,7 +40,7 @@ impl Application<'_, '_> {
 
         // Unlike register, Confluent's check does not inherit metadata, so it would compare with the wrong
         // compatibility group and miss reserved fields.
-        let settings = match target.session.connection.effective_settings(&target.subject).await {
+        let settings = match target.effective_settings().await {
             // An account may have the right to check schemas without the right to read settings.
             Err(failure) if failure.reason == Reason::RegistryUnauthorized => Settings::new(),
             result => result?,

@@ -41,6 +41,10 @@ impl Application<'_, '_> {
         if let Err(failure) = self.run(plan, &mut updates).await {
             updates.push(Update::Answer(Answer::Away(failure)));
         }
+        // A subject with a level of its own no longer inherits the other settings.
+        if matches!(plan, Plan::SetLevel(_) | Plan::Override(_)) {
+            *lock(&self.target.known_settings) = None;
+        }
         updates
     }
 

@@ -223,7 +223,7 @@ impl Producer<'_> {
     }
 
     async fn effective_settings(&self) -> LookupResult<Settings> {
-        Ok(self.target.session.connection.effective_settings(&self.target.subject).await?)
+        Ok(self.target.effective_settings().await?)
     }
 
     fn format(&self) -> SchemaType {

@@ -12,6 +12,7 @@ use crate::reconcile::schema::state::{MatchingVersions, SearchKey};
 use crate::reconcile::schema::{Applied, SchemaState, Target, form_in};
 use crate::registry::Stored;
 use crate::schema::Version;
+use crate::sync::lock;
 
 /// Searches the versions before the latest for the spec. Lookups miss versions with other metadata or comments.
 pub async fn find_in_history(
@@ -27,6 +28,10 @@ pub async fn find_in_history(
 
     let compares_content = baseline.observed.accepts_earlier_versions();
     let versions = target.versions().await?;
+    // A command has the texts from its plan. The operator may search for long, and so lists the versions again.
+    if !target.session.env.run.watches_resources {
+        *lock(&target.known_versions) = Some(versions.clone());
+    }
     let key = SearchKey { spec: target.form.fingerprint(), latest_id: latest.id, versions, compares_content };
     if let Some((cached_key, found)) = &state.search
         && *cached_key == key

@@ -89,6 +89,8 @@ pub async fn observe(
         references: Vec::new(),
         form,
         own_config: Default::default(),
+        known_settings: Default::default(),
+        known_versions: Default::default(),
         spelling: Default::default(),
         compared: Default::default(),
         may_send: !times_out,

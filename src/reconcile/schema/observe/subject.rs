@@ -20,6 +20,7 @@ use crate::reconcile::unanswered::Content;
 use crate::registry::{LevelInForce, LevelSource, Placement, Stored};
 use crate::schema::spelling::is_spelled_alike;
 use crate::schema::{CanonicalForm, Fingerprint, Version};
+use crate::sync::lock;
 
 /// The placeholder for a level that may not be read.
 const UNKNOWN_LEVEL: LevelInForce =
@@ -35,6 +36,7 @@ pub async fn read(
 ) -> Result<Update> {
     let Target { session, subject, .. } = target;
     let connection = &session.connection;
+    *lock(&target.known_versions) = None;
     let stored = connection.latest(subject).await?;
     let form = match &stored {
         Some(stored) => form_in(target, stored).await,
