@@ -5,6 +5,7 @@
 pub mod fake;
 pub mod harness;
 pub mod tables;
+pub mod workloads;
 
 /// The root of the repository.
 pub const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
