@@ -188,7 +188,7 @@ $(DENY):
 	micromamba create --yes --quiet --override-channels --channel=conda-forge --prefix $(DENY_ROOT) cargo-deny=$(DENY_VERSION) || \
 		env -u CARGO_TARGET_DIR cargo install cargo-deny --version $(DENY_VERSION) --locked --debug --root $(DENY_ROOT)
 
-## bench: the compatibility engine, `check`, the keys that read git history, and the convergence of 1,000 Schemas and their `apply` against a plain HTTP loop; with REGISTRY_URL only the last two, on that registry, or with ONLY=apply the last; with RESTORE_URL too, backup and restore instead
+## bench: the compatibility engine, `check`, the keys that read git history, the growth of `apply`, and the convergence of 1,000 Schemas and their `apply` against a plain HTTP loop; with REGISTRY_URL only the last two, on that registry, or with ONLY=apply the last; with RESTORE_URL too, backup and restore instead
 bench:
 ifneq ($(RESTORE_URL),)
 	cargo bench --locked --bench backup
@@ -197,6 +197,7 @@ ifeq ($(REGISTRY_URL),)
 	cargo bench --locked --bench engine
 	cargo bench --locked --bench check
 	cargo bench --locked --bench history
+	cargo bench --locked --bench apply
 endif
 	cargo bench --locked --bench converge
 endif
