@@ -19,8 +19,8 @@ use serde_json::Value as Json;
 use crate::compat::assess::Versions;
 use crate::compat::model::direction::Direction;
 use crate::gate::decide::verdict::WantedExample;
-use crate::reconcile::common::conditions::one_line;
-use crate::reconcile::history::references::borrowed;
+use crate::reconcile::interface::borrowed;
+use crate::reconcile::one_line;
 use crate::schema::Reference;
 
 const MAX_SEARCHES: usize = 10;

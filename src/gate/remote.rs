@@ -5,7 +5,7 @@ use std::sync::Arc;
 use futures::future::LocalBoxFuture;
 
 use crate::reconcile::Session;
-use crate::reconcile::other_levels::RepositoryLevels;
+use crate::reconcile::interface::RepositoryLevels;
 use crate::registry::answers::Answers;
 use crate::registry::credentials::Secrets;
 use crate::repository::error::CommandError;

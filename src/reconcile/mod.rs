@@ -13,6 +13,7 @@ pub mod guarded;
 pub mod history;
 pub mod index;
 pub mod installation;
+pub(crate) mod interface;
 pub(crate) mod levels;
 pub(crate) mod other_levels;
 pub(crate) mod producer;

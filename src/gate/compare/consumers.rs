@@ -2,9 +2,7 @@
 
 use crate::api::Enforcement;
 use crate::compat::consumer::problems;
-use crate::reconcile::consumer::impact;
-use crate::reconcile::consumer::impact::{AffectedConsumer, Consumer, ParsedChange, Predecessors};
-use crate::reconcile::consumer::source::ConsumerSchema;
+use crate::reconcile::interface::{AffectedConsumer, Consumer, ConsumerSchema, ParsedChange, Predecessors, impact};
 use crate::repository::past::revision::PlacedSchema;
 use crate::repository::resources::catalog::Snapshot;
 use crate::repository::resources::consumers::NoReader;

@@ -3,9 +3,7 @@
 use crate::api::SchemaType;
 use crate::compat::assess::Versions;
 use crate::compat::diff::Content;
-use crate::reconcile::history::History;
-use crate::reconcile::history::references::{NamedReference, borrowed};
-use crate::reconcile::schema::evaluate::ComparisonInput;
+use crate::reconcile::interface::{ComparisonInput, History, NamedReference, borrowed};
 use crate::repository::references::inline::inline_texts;
 use crate::repository::resources::catalog::Snapshot;
 use crate::schema::{CanonicalForm, Version};

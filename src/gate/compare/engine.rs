@@ -9,12 +9,9 @@ use crate::api::{Level, ReadyWhen, Schema, SchemaType};
 use crate::compat::advice::{AddedNumbers, Loss};
 use crate::compat::model::profile::Profile;
 use crate::compat::verdicts::Answer;
-use crate::reconcile::bindings::registries::may_override;
-use crate::reconcile::common::naming::is_key;
-use crate::reconcile::consumer::impact::AffectedConsumer;
-use crate::reconcile::history::{History, next_group};
-use crate::reconcile::schema::evaluate::ComparisonInput;
-use crate::reconcile::schema::{Evaluation, contract};
+use crate::reconcile::interface::{
+    AffectedConsumer, ComparisonInput, Evaluation, History, contract, is_key, may_override, next_group,
+};
 use crate::registry::Comparison;
 use crate::repository::past::levels;
 use crate::repository::past::lineage::Version;

@@ -5,9 +5,7 @@
 
 use crate::api::Override;
 use crate::compat::assess::Versions;
-use crate::reconcile::history::references::borrowed;
-use crate::reconcile::schema::contract;
-use crate::reconcile::schema::evaluate::ComparisonInput;
+use crate::reconcile::interface::{ComparisonInput, borrowed, contract};
 use crate::repository::resources::catalog::Snapshot;
 use crate::schema::{CanonicalForm, Fingerprint};
 

@@ -7,7 +7,7 @@ use std::collections::HashMap;
 use super::policies::{as_version, past_of};
 use crate::policy;
 use crate::policy::{PolicyScope, Precedent};
-use crate::reconcile::history::references::borrowed;
+use crate::reconcile::interface::borrowed;
 use crate::repository::past::revision::{PlacedSchema, is_same_version};
 use crate::repository::past::schema_past::SchemaPast;
 use crate::repository::resources::catalog::Snapshot;

@@ -3,7 +3,7 @@
 //! A reverted version stays in the registry, and may stay its latest one.
 
 use crate::api::Enforcement;
-use crate::reconcile::consumer::source::ConsumerSchema;
+use crate::reconcile::interface::ConsumerSchema;
 use crate::repository::past::levels::read_only_mode;
 use crate::repository::past::lineage::Version;
 use crate::repository::past::revision::{PlacedSchema, is_same_version};

@@ -12,12 +12,10 @@ use super::{consumers, drafts, invalid, reverts, rules};
 use crate::api::{AdviceStatus, Level};
 use crate::compat::advice::Loss;
 use crate::compat::verdicts::Answer;
-use crate::reconcile::common::input_error::InputError;
-use crate::reconcile::common::messages::advice_status;
-use crate::reconcile::dry_run::prediction::ExpectedAction;
-use crate::reconcile::schema::evaluate::ComparisonInput;
-use crate::reconcile::schema::report::advice::{acknowledges, is_accepted};
-use crate::reconcile::schema::{Evaluation, Explained};
+use crate::reconcile::InputError;
+use crate::reconcile::interface::{
+    ComparisonInput, Evaluation, ExpectedAction, Explained, acknowledges, advice_status, is_accepted,
+};
 use crate::repository::past::lineage::Version;
 use crate::repository::past::revision::{PlacedSchema, is_same_version};
 use crate::repository::past::schema_past::{EarlierSubject, SchemaPast};

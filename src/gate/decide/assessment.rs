@@ -5,7 +5,7 @@ use super::verdict::{Action, WantedExample};
 use crate::api::{BrokenConsumer, Level};
 use crate::gate::compare::fingerprints::Fingerprints;
 use crate::gate::facts::resource::Loosening;
-use crate::reconcile::producer::obstacle::LookupProblem;
+use crate::reconcile::interface::LookupProblem;
 
 #[derive(Default)]
 pub struct Assessment {

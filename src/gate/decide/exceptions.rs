@@ -13,7 +13,7 @@ use crate::api::Reason;
 use crate::codes;
 use crate::gate::facts::pipeline::{NewerState, OutdatedLevel};
 use crate::gate::facts::unit::Command;
-use crate::reconcile::settings::LevelChange;
+use crate::reconcile::interface::LevelChange;
 use crate::repository::formats::validate::Validator;
 use crate::repository::resources::resource::{ResourceId, Role};
 

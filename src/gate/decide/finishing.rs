@@ -13,7 +13,7 @@ use crate::codes;
 use crate::gate::compare::suspects::rejected_commit;
 use crate::gate::facts::fail_on::FailOn;
 use crate::gate::facts::unit::Facts;
-use crate::reconcile::schema::report::advice::{is_about_a_gap, is_about_lookups};
+use crate::reconcile::interface::{is_about_a_gap, is_about_lookups};
 use crate::repository::past::levels::config_resources;
 use crate::repository::past::revision::{PlacedSchema, Revision, has_same_declaration};
 use crate::repository::paths;

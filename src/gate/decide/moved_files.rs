@@ -8,7 +8,7 @@ use super::producers::is_referenced;
 use super::verdict::Action;
 use crate::api::Reason;
 use crate::codes;
-use crate::reconcile::producer::running_builds::is_import_path;
+use crate::reconcile::interface::is_import_path;
 use crate::repository::past::revision::{PlacedSchema, Revision};
 use crate::repository::paths;
 use crate::repository::project::Place;

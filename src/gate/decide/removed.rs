@@ -8,7 +8,7 @@ use crate::api::DeletionPolicy;
 use crate::codes;
 use crate::gate::facts::removals::Removal;
 use crate::gate::facts::unit::Facts;
-use crate::reconcile::bindings::entries::MatchedEntry;
+use crate::reconcile::interface::MatchedEntry;
 use crate::repository::past::levels;
 use crate::repository::past::revision::Revision;
 use crate::repository::resources::resource::{Resource, Role};

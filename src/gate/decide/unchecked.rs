@@ -10,7 +10,7 @@ use crate::codes;
 use crate::gate::facts::unchecked::{
     AffectedSchemas, FoundBreak, POSSIBLE_ENVIRONMENT_ADVICE, UncheckedInput, UncheckedPart,
 };
-use crate::reconcile::schema::Explained;
+use crate::reconcile::interface::Explained;
 use crate::repository::formats::pinpoint::Location;
 use crate::repository::paths;
 use crate::repository::resources::kind::Kind;

@@ -7,7 +7,7 @@ use std::collections::HashSet;
 
 use crate::gate::facts::validation::newer_fields;
 use crate::matching::has_word;
-use crate::reconcile::other_levels::UnreadableFile;
+use crate::reconcile::interface::UnreadableFile;
 use crate::repository::formats::validate::Validator;
 use crate::repository::past::levels::config_resources;
 use crate::repository::past::revision::PlacedSchema;

@@ -9,9 +9,7 @@ use super::diagnostic::Diagnostic;
 use super::verdict::{Action, AppliedState};
 use crate::api::{Level, ManagedKind, SchemaRegistry};
 use crate::gate::facts::pipeline::{SubjectInPlan, Writes};
-use crate::reconcile::apply::JobOutcome;
-use crate::reconcile::producer::obstacle::LookupProblem;
-use crate::reconcile::schema::report::advice::is_about_a_gap;
+use crate::reconcile::interface::{JobOutcome, LookupProblem, is_about_a_gap};
 
 /// None before the writes, and for a resource that is never written.
 pub fn of(case: &Case<'_>) -> Option<Written> {

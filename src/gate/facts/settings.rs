@@ -2,8 +2,7 @@
 
 use crate::api::AdviceStatus;
 use crate::reconcile::RegistryFailure;
-use crate::reconcile::dry_run::prediction::{ExpectedAction, Prediction};
-use crate::reconcile::settings::LevelChange;
+use crate::reconcile::interface::{ExpectedAction, LevelChange, Prediction};
 use crate::registry::settings::Settings;
 use crate::repository::past::removed_settings::RemovedSetting;
 

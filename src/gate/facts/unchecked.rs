@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use super::unit::Facts;
-use crate::reconcile::schema::Explained;
+use crate::reconcile::interface::Explained;
 use crate::repository::formats::pinpoint::Location;
 use crate::repository::paths;
 use crate::repository::resources::resource::Resource;

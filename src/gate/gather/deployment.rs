@@ -9,7 +9,7 @@ use crate::gate::facts::resource::{Deployment, ResourceFacts};
 use crate::gate::facts::stale_output::stale_resources;
 use crate::gate::facts::unit::Facts;
 use crate::gate::input::units::ReviewUnit;
-use crate::reconcile::dry_run::prediction::ExpectedAction;
+use crate::reconcile::interface::ExpectedAction;
 use crate::repository::coverage::levels::UnreadLevel;
 use crate::repository::coverage::overlays::OverlayLevel;
 use crate::repository::error::CommandError;

@@ -4,12 +4,7 @@ use crate::gate::facts::resource::ResourceFacts;
 use crate::gate::facts::settings::GlobalPlan;
 use crate::gate::progress::progress_bar;
 use crate::gate::remote::RegistryConnection;
-use crate::reconcile::dry_run::manifests::Manifests;
-use crate::reconcile::dry_run::one_shot;
-use crate::reconcile::dry_run::one_shot::{Planned, Predictions};
-use crate::reconcile::dry_run::prediction::Prediction;
-use crate::reconcile::settings::global;
-use crate::reconcile::settings::tracker::Tracker;
+use crate::reconcile::interface::{Manifests, Planned, Prediction, Predictions, Tracker, global, one_shot};
 use crate::repository::error::CommandError;
 
 /// Runs the operator's dry run. `assumes_ownership` lets a Schema without a status own its subject's latest version.

@@ -3,11 +3,7 @@
 use crate::api::{Reason, SchemaRegistry};
 use crate::gate::facts::settings::LevelsPlan;
 use crate::gate::remote::RegistryConnection;
-use crate::reconcile::dry_run::loaded::connect_only;
-use crate::reconcile::levels::plan::SubjectOutcome;
-use crate::reconcile::levels::summary::Summary;
-use crate::reconcile::levels::sweep::Sweep;
-use crate::reconcile::settings::LevelChange;
+use crate::reconcile::interface::{LevelChange, SubjectOutcome, Summary, Sweep, connect_only};
 use crate::reconcile::{RegistryFailure, RunSettings, key_of};
 use crate::repository::coverage::other_rules::declarations_for;
 use crate::repository::error::CommandError;

@@ -20,12 +20,9 @@ use crate::gate::facts::validation::denied_setting;
 use crate::gate::history::pasts::whole_past;
 use crate::gate::remote::RegistryConnection;
 use crate::reconcile::ObjectKey;
-use crate::reconcile::connection::CHECK_ACCESS;
-use crate::reconcile::connection::registry_id::RegistryId;
-use crate::reconcile::dry_run::manifests::Manifests;
-use crate::reconcile::dry_run::one_shot::{Planned, Predictions};
-use crate::reconcile::dry_run::prediction::{ExpectedAction, Prediction};
-use crate::reconcile::env::GivenPolicies;
+use crate::reconcile::interface::{
+    CHECK_ACCESS, ExpectedAction, GivenPolicies, Manifests, Planned, Prediction, Predictions, RegistryId,
+};
 use crate::repository::error::CommandError;
 use crate::repository::past::base::Base;
 use crate::repository::resources::catalog::Catalog;

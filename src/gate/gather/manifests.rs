@@ -11,7 +11,7 @@ use crate::api::{
 };
 use crate::gate::facts::resource::ResourceFacts;
 use crate::gate::remote::RegistryConnection;
-use crate::reconcile::dry_run::manifests::Manifests;
+use crate::reconcile::interface::Manifests;
 use crate::reconcile::{ObjectKey, key_of};
 use crate::repository::resources::catalog::Catalog;
 use crate::repository::resources::kind::Kind;

@@ -6,10 +6,8 @@ use super::manifests::add_registry;
 use crate::gate::facts::settings::{Reset, ResetEffect};
 use crate::gate::facts::unit::Command;
 use crate::gate::remote::RegistryConnection;
-use crate::reconcile::dry_run::loaded::connect_only;
-use crate::reconcile::levels::removed::{reset, reset_entries};
-use crate::reconcile::settings::{Removal, only_level};
-use crate::reconcile::{Connection, Env, ObjectKey, RegistryFailure, RunSettings, settings};
+use crate::reconcile::interface::{Removal, Resets, connect_only, only_level, reset, reset_entries};
+use crate::reconcile::{Connection, Env, ObjectKey, RegistryFailure, RunSettings};
 use crate::registry::admin::{MODE, SettingsScope};
 use crate::repository::coverage::other_rules::declarations_for;
 use crate::repository::past::removed_settings::{RemovedFrom, RemovedSetting};
@@ -28,10 +26,10 @@ pub async fn plan(
         let mut planned = ResetEffect::default();
         match carry_out(setting, head, remote, RunSettings::DRY_RUN, command, &mut planned).await {
             Ok(()) => *effect = planned,
-            Err(failure) if setting.record.resets == settings::Resets::All && command == Command::Apply => {
+            Err(failure) if setting.record.resets == Resets::All && command == Command::Apply => {
                 return Err(failure);
             }
-            Err(failure) if setting.record.resets != settings::Resets::Nothing && !failure.is_denial() => {
+            Err(failure) if setting.record.resets != Resets::Nothing && !failure.is_denial() => {
                 return Err(failure);
             }
             // An account that may not read settings has not written them.
@@ -108,7 +106,7 @@ async fn carry_out(
     command: Command,
     effect: &mut ResetEffect,
 ) -> Result<(), RegistryFailure> {
-    let resets_all = setting.record.resets == settings::Resets::All;
+    let resets_all = setting.record.resets == Resets::All;
     let (connection, env) = connect(&setting.registry, resets_all, head, remote, run).await?;
 
     effect.is_certain = true;

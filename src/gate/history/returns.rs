@@ -8,7 +8,7 @@
 use crate::api::SchemaSpec;
 use crate::gate::matching::registered::live_versions;
 use crate::reconcile::Connection;
-use crate::reconcile::schema::references::pinned_version;
+use crate::reconcile::interface::pinned_version;
 use crate::registry::StoredReference;
 use crate::registry::contract::Contract;
 use crate::repository::error::CommandError;

@@ -10,7 +10,7 @@ use super::read::{CheckInput, read_input};
 use super::revisions::Checkout;
 use crate::api::SchemaType;
 use crate::gate::remote::{Connect, block_on};
-use crate::reconcile::history::references;
+use crate::reconcile::interface::references;
 use crate::reconcile::{Connection, RegistryFailure};
 use crate::registry::Stored;
 use crate::repository::avro_forms::{AvroForms, RegisteredForms, content_of};

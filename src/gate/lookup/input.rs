@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use crate::compat::diff::listed;
 use crate::gate::matching::local::{LocalSchema, local_schema, with_inlined_types};
-use crate::reconcile::common::naming::in_context;
+use crate::reconcile::interface::in_context;
 use crate::repository::error::CommandError;
 use crate::repository::formats::file_names::is_schema_name;
 use crate::repository::inventory::classify::NOT_A_SCHEMA;

@@ -8,12 +8,10 @@ use super::local::{LocalSchema, with_inlined_types};
 use super::outcome::{Likeness, Mismatch};
 use crate::api::{Reason, ReferenceStatus, SchemaReference, SchemaType};
 use crate::compat::diff::{Changes, Content};
-use crate::reconcile::common::naming::record_name;
-use crate::reconcile::history::references::{self, NamedReference, Unresolved};
-use crate::reconcile::schema::contract::{self, Difference};
-use crate::reconcile::schema::observe::equality::ContractMatch;
-use crate::reconcile::schema::references::pinned_version;
-use crate::reconcile::schema::references_of;
+use crate::reconcile::interface::{
+    ContractMatch, Difference, NamedReference, Unresolved, contract, pinned_version, record_name, references,
+    references_of,
+};
 use crate::reconcile::{Connection, RegistryFailure, Result};
 use crate::registry::contract::Contract;
 use crate::registry::products::Contracts;

@@ -4,7 +4,7 @@ use super::comparison::{Match, VersionMatcher};
 use super::local::local_schema;
 use super::outcome::Mismatch;
 use crate::api::Follow;
-use crate::reconcile::history::MAX_VERSIONS;
+use crate::reconcile::interface::MAX_VERSIONS;
 use crate::reconcile::{Connection, Result};
 use crate::registry::Stored;
 use crate::repository::inventory::Inventory;

@@ -10,9 +10,7 @@ use crate::gate::facts::selection::Selection;
 use crate::gate::facts::settings::GlobalPlan;
 use crate::gate::gather::dry_run::{plan_global_settings, plan_resources};
 use crate::gate::remote::RegistryConnection;
-use crate::reconcile::dry_run::manifests::Manifests;
-use crate::reconcile::dry_run::one_shot::Planned;
-use crate::reconcile::dry_run::prediction::ExpectedAction;
+use crate::reconcile::interface::{ExpectedAction, Manifests, Planned};
 use crate::reconcile::key_of;
 use crate::repository::error::CommandError;
 

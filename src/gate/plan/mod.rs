@@ -24,8 +24,7 @@ use crate::gate::decide::refusals::Refusal;
 use crate::gate::decide::unit::Decision;
 use crate::gate::facts::unit::Facts;
 use crate::gate::remote::RegistryConnection;
-use crate::reconcile::dry_run::manifests::Manifests;
-use crate::reconcile::dry_run::one_shot::Planned;
+use crate::reconcile::interface::{Manifests, Planned};
 
 pub struct Plan<'a> {
     pub facts: Facts<'a>,

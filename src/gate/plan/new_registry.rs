@@ -9,7 +9,7 @@ use super::catch_up::{self, RegistryPosition};
 use crate::api::Reason;
 use crate::gate::history::applied::{EarlierRuns, EarlierSubjects};
 use crate::gate::remote::RegistryConnection;
-use crate::reconcile::connection::CHECK_ACCESS;
+use crate::reconcile::interface::CHECK_ACCESS;
 use crate::registry::archive::model::id_space;
 use crate::repository::error::CommandError;
 use crate::repository::past::revision::PlacedSchema;

@@ -8,7 +8,7 @@ use crate::api::Level;
 use crate::gate::facts::pipeline::{NewerState, OutdatedLevel};
 use crate::gate::facts::resource::ResourceFacts;
 use crate::gate::history::applied::EarlierRuns;
-use crate::reconcile::dry_run::prediction::ExpectedAction;
+use crate::reconcile::interface::ExpectedAction;
 use crate::repository::error::CommandError;
 use crate::repository::past::ancestry::Ancestry;
 use crate::repository::past::levels::declared_in;

@@ -20,8 +20,7 @@ use crate::gate::matching::search::{VersionSearch, is_soft_deleted};
 use crate::gate::progress::progress_bar;
 use crate::gate::remote::RegistryConnection;
 use crate::reconcile::Connection;
-use crate::reconcile::connection::CHECK_ACCESS;
-use crate::reconcile::dry_run::prediction::ExpectedAction;
+use crate::reconcile::interface::{CHECK_ACCESS, ExpectedAction};
 use crate::repository::error::CommandError;
 use crate::repository::past::revision::{PlacedSchema, Revision, is_same_version};
 

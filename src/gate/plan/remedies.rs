@@ -1,8 +1,7 @@
 //! Adapts the operator's remedies to `apply`, which keeps no status. No IO.
 
 use crate::api::Reason;
-use crate::reconcile::dry_run::one_shot::Predictions;
-use crate::reconcile::dry_run::prediction::Prediction;
+use crate::reconcile::interface::{Prediction, Predictions};
 
 const FOR_JAVA_VARIANT: &str =
     "to add this text after it, set adoption: IfAdditive, and give that producer auto.register.schemas=false";

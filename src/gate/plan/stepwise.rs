@@ -10,7 +10,7 @@ use crate::gate::compare::engine::{Assumptions, passes_after};
 use crate::gate::facts::pipeline::FirstStep;
 use crate::gate::facts::resource::{ResourceFacts, estimated_violations};
 use crate::gate::history::applied::EarlierRuns;
-use crate::reconcile::dry_run::prediction::Prediction;
+use crate::reconcile::interface::Prediction;
 use crate::repository::error::CommandError;
 use crate::repository::past::lineage::Version;
 use crate::repository::past::revision::{PlacedSchema, has_same_declaration};

@@ -267,6 +267,16 @@ fn imports_point_down_the_layers_of_the_gate() {
     assert!(upward.is_empty(), "{upward:?}");
 }
 
+#[test]
+fn the_gate_uses_reconcile_only_through_its_interface() {
+    let all = modules();
+    for (name, module) in all.iter().filter(|(name, _)| name.starts_with("gate")) {
+        let is_inner = |target: &str| target.starts_with("reconcile::") && target != "reconcile::interface";
+        let inner = module.paths.iter().find(|path| named(all, name, path).is_some_and(|(target, _)| is_inner(target)));
+        assert_eq!(inner, None, "{name}");
+    }
+}
+
 /// The modules below `folder` whose code has this text, apart from their tests and comments.
 fn modules_with(folder: &str, text: &str) -> Vec<&'static str> {
     let has_text = |module: &Module| {

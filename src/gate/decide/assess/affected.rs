@@ -6,7 +6,7 @@ use crate::codes;
 use crate::codes::CONSUMER_NOT_CHECKED;
 use crate::gate::compare::consumers::UncheckedConsumer;
 use crate::gate::decide::diagnostic::Diagnostic;
-use crate::reconcile::consumer::impact::AffectedConsumer;
+use crate::reconcile::interface::AffectedConsumer;
 
 /// A finding for each affected consumer. With `is_blocked`, the blocking ones are errors.
 pub fn findings(details: Details<'_>, all: &[AffectedConsumer], is_blocked: bool) -> Vec<Diagnostic> {

@@ -12,10 +12,9 @@ use crate::gate::decide::diagnostic::Diagnostic;
 use crate::gate::decide::verdict::Action;
 use crate::gate::facts::resource::ResourceFacts;
 use crate::gate::facts::unit::Facts;
-use crate::reconcile::consumer::readability::{Writer, parse_reader};
-use crate::reconcile::consumer::source::ConsumerSchema;
-use crate::reconcile::consumer::{advice, readability};
-use crate::reconcile::dry_run::prediction::{ExpectedAction, Prediction};
+use crate::reconcile::interface::{
+    ConsumerSchema, ExpectedAction, Prediction, Writer, advice, parse_reader, readability,
+};
 use crate::repository::past::revision::Revision;
 use crate::repository::resources::catalog::{Catalog, Snapshot};
 use crate::repository::resources::consumers::NoReader;

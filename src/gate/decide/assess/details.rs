@@ -18,13 +18,10 @@ use crate::gate::compare::locations::{location_in_text, location_of_reason};
 use crate::gate::decide::diagnostic::Diagnostic;
 use crate::gate::decide::verdict::WantedExample;
 use crate::gate::facts::resource::ResourceFacts;
-use crate::reconcile::consumer::impact_messages;
-use crate::reconcile::history::references::borrowed;
-use crate::reconcile::schema::Explained;
-use crate::reconcile::schema::evaluate::ComparisonInput;
-use crate::reconcile::schema::report::advice::{acknowledges, is_about_lookups};
-use crate::reconcile::schema::report::losses::MAX_ACKNOWLEDGED;
-use crate::reconcile::schema::report::policies::is_own_code;
+use crate::reconcile::interface::{
+    ComparisonInput, Explained, MAX_ACKNOWLEDGED, acknowledges, borrowed, impact_messages, is_about_lookups,
+    is_own_code,
+};
 use crate::repository::formats::pinpoint::Location;
 use crate::repository::formats::plain::offset_of_enclosing_type;
 use crate::schema::Version;

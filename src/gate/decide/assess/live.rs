@@ -12,11 +12,7 @@ use crate::gate::decide::diagnostic::Diagnostic;
 use crate::gate::decide::verdict::Action;
 use crate::gate::facts::resource::{ResourceFacts, estimated_violations};
 use crate::gate::facts::unit::Facts;
-use crate::reconcile::apply::JobOutcome;
-use crate::reconcile::consumer::impact::AffectedConsumer;
-use crate::reconcile::dry_run::prediction::Prediction;
-use crate::reconcile::schema::Explained;
-use crate::reconcile::schema::report::advice::is_about_a_gap;
+use crate::reconcile::interface::{AffectedConsumer, Explained, JobOutcome, Prediction, is_about_a_gap};
 
 /// The prediction of the plan, unless the write has failed with another one.
 pub fn prediction_of<'a>(unit: &'a Facts<'_>, facts: &'a ResourceFacts<'_>) -> Option<&'a Prediction> {

@@ -22,8 +22,7 @@ use crate::codes;
 use crate::gate::facts::removals::keeps_subject;
 use crate::gate::facts::resource::{ResourceFacts, Unregistered};
 use crate::gate::facts::unit::{Command, Facts};
-use crate::reconcile::connection::CHECK_ACCESS;
-use crate::reconcile::dry_run::prediction::ExpectedAction;
+use crate::reconcile::interface::{CHECK_ACCESS, ExpectedAction};
 
 /// Returns an assessment for each of `unit.resources`.
 pub fn all(unit: &Facts<'_>) -> Vec<Assessment> {

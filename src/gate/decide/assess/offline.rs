@@ -14,7 +14,7 @@ use crate::gate::decide::diagnostic::Diagnostic;
 use crate::gate::decide::verdict::{Action, WantedExample};
 use crate::gate::facts::resource::ResourceFacts;
 use crate::gate::facts::unit::Facts;
-use crate::reconcile::schema::overrides::FOREIGN_LEVEL;
+use crate::reconcile::interface::FOREIGN_LEVEL;
 use crate::repository::formats::pinpoint::Location;
 use crate::repository::past::levels;
 use crate::repository::past::schema_past::SchemaPast;

@@ -5,7 +5,7 @@ use crate::codes;
 use crate::gate::decide::diagnostic::{Diagnostic, Severity};
 use crate::gate::decide::verdict::Action;
 use crate::policy::PolicyReview;
-use crate::reconcile::schema::report::policies::{first_version_entry, violation_advice};
+use crate::reconcile::interface::{first_version_entry, violation_advice};
 
 /// A policy review with its source.
 #[derive(Clone, Copy)]

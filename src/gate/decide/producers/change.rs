@@ -8,14 +8,10 @@ use serde_json::Value;
 use super::files::declared_settings;
 use crate::api::{AdviceStatus, Follow, SchemaReference, SchemaSpec, SchemaType};
 use crate::codes::REFERENCE_BEHIND;
-use crate::reconcile::producer::java_strings::{change_of_java_strings, has_java_strings};
-use crate::reconcile::producer::obstacle::LookupProblem;
-use crate::reconcile::producer::running_builds::{
-    CONTRACT_SETTINGS, NORMALIZE, contract_setting, is_import_path, normalizes,
+use crate::reconcile::interface::{
+    CONTRACT_SETTINGS, LookupProblem, NORMALIZE, behind_effect, change_of_java_strings, contract, contract_setting,
+    has_java_strings, is_import_path, normalizes, pinned_version, plain,
 };
-use crate::reconcile::schema::contract;
-use crate::reconcile::schema::references::pinned_version;
-use crate::reconcile::schema::report::advice::{behind_effect, plain};
 use crate::registry::contract::normalized;
 use crate::registry::settings::Settings;
 use crate::repository::past::lineage::Version;

@@ -3,12 +3,7 @@
 //! A serializer with `auto.register.schemas=false` looks up its own text.
 
 use crate::api::{Schema, SchemaType};
-use crate::reconcile::history::references::NamedReference;
-use crate::reconcile::producer::java_strings::has_java_strings;
-use crate::reconcile::producer::obstacle::LookupProblem;
-use crate::reconcile::producer::requests::Requests;
-use crate::reconcile::producer::running_builds::normalizes;
-use crate::reconcile::settings;
+use crate::reconcile::interface::{LookupProblem, NamedReference, Requests, declared, has_java_strings, normalizes};
 use crate::registry::settings::Settings;
 use crate::registry::{Stored, StoredReference};
 use crate::repository::past::levels;
@@ -71,7 +66,7 @@ fn with_references(stored: &Stored, schema: Option<&Schema>, snapshot: &Snapshot
 /// The settings that the registry resource and the SubjectConfig give a subject.
 pub fn declared_settings(placed: &PlacedSchema, predecessor: Option<&PlacedSchema>) -> Settings {
     let registry = placed.catalog.registry_of(&placed.resource);
-    let mut all = registry.map(|registry| settings::declared(&registry.spec.global)).unwrap_or_default();
+    let mut all = registry.map(|registry| declared(&registry.spec.global)).unwrap_or_default();
     all.extend(levels::subject_settings(placed, predecessor));
     all
 }

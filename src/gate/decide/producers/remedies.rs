@@ -5,7 +5,7 @@
 //! An `LookupProblem` is the reason why a serializer does not find its schema in the registry.
 
 use crate::api::{AdviceStatus, SchemaType};
-use crate::reconcile::producer::obstacle::LookupProblem;
+use crate::reconcile::interface::LookupProblem;
 use crate::repository::formats::plain::PlainFile;
 use crate::repository::past::revision::PlacedSchema;
 use crate::repository::paths;

@@ -10,9 +10,7 @@ use crate::gate::decide::verdict::Verdict;
 use crate::gate::decide::{assess, exceptions, findings};
 use crate::gate::facts::pipeline::{NewerState, OutdatedLevel, Stage, Writes};
 use crate::gate::facts::unit::{Command, Facts, UnitEnvironment};
-use crate::reconcile::apply::{ApplyResult, JobOutcome, Registration};
-use crate::reconcile::dry_run::prediction::ExpectedAction;
-use crate::reconcile::settings::LevelChange;
+use crate::reconcile::interface::{ApplyResult, ExpectedAction, JobOutcome, LevelChange, Registration};
 use crate::repository::past::schema_past::SuspectCommit;
 
 const LOOSENING: LevelChange = LevelChange { from: Level::Full, to: Level::None, was_inherited: false };

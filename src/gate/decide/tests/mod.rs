@@ -16,7 +16,7 @@ use crate::gate::facts::resource::ResourceFacts;
 use crate::gate::facts::selection::Selection;
 use crate::gate::facts::unit::{BaseRevision, Command, Facts};
 use crate::gate::gather::offline::Examiner;
-use crate::reconcile::dry_run::prediction::{ExpectedAction, Prediction};
+use crate::reconcile::interface::{ExpectedAction, Prediction};
 use crate::reconcile::{ConditionStatus, Progress};
 use crate::repository::inventory::Inventory;
 use crate::repository::inventory::reader::FileClassifier;

@@ -9,7 +9,7 @@ use crate::gate::facts::pipeline::Stage;
 use crate::gate::facts::selection::Selection;
 use crate::gate::facts::unchecked::UnrenderedFile;
 use crate::gate::facts::unit::Facts;
-use crate::reconcile::dry_run::prediction::ExpectedAction;
+use crate::reconcile::interface::ExpectedAction;
 use crate::repository::formats::pinpoint::Location;
 
 const INT: &str = r#""int""#;

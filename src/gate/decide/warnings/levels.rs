@@ -8,7 +8,7 @@ use crate::gate::decide::case::Case;
 use crate::gate::decide::diagnostic::Diagnostic;
 use crate::gate::decide::resets;
 use crate::gate::decide::verdict::Action;
-use crate::reconcile::settings::level::{list_changes, list_loosenings_by_entries};
+use crate::reconcile::interface::{list_changes, list_loosenings_by_entries};
 use crate::registry::Comparison;
 use crate::repository::formats::variables;
 use crate::repository::past::levels;

@@ -12,8 +12,7 @@ use crate::gate::history::commits::CommitGraph;
 use crate::gate::history::tags::{MatchingTag, Place};
 use crate::gate::plan::planning::prediction_of;
 use crate::gate::release_table::Omission;
-use crate::reconcile::dry_run::one_shot::Planned;
-use crate::reconcile::dry_run::prediction::ExpectedAction;
+use crate::reconcile::interface::{ExpectedAction, Planned};
 use crate::repository::past::revision::{PlacedSchema, is_new_version};
 
 /// What the plan does with each subject.

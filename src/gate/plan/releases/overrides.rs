@@ -12,7 +12,7 @@ use crate::compat::verdicts::Answer;
 use crate::gate::compare::engine::{Assumptions, compare};
 use crate::gate::compare::fingerprints::{fingerprints_of_change, override_names_change};
 use crate::gate::history::commits::CommitGraph;
-use crate::reconcile::schema::evaluate::ComparisonInput;
+use crate::reconcile::interface::ComparisonInput;
 
 /// By text, and then by the text that it replaces.
 pub type CarriedOverrides = HashMap<usize, HashMap<usize, Override>>;

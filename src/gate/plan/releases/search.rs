@@ -15,14 +15,11 @@ use crate::gate::gather::dry_run::plan_resources;
 use crate::gate::plan::global::UnwrittenSettings;
 use crate::gate::plan::planning::{Planner, prediction_of};
 use crate::gate::release_table::Omission;
-use crate::reconcile::apply::AppliedRecord;
-use crate::reconcile::connection::assumed_versions::{AssumedVersion, AssumedVersions};
-use crate::reconcile::connection::version_cache::PLANNED_ID;
-use crate::reconcile::dry_run::manifests::Manifests;
-use crate::reconcile::dry_run::one_shot::Planned;
-use crate::reconcile::dry_run::prediction::{ExpectedAction, Prediction};
+use crate::reconcile::interface::{
+    AppliedRecord, AssumedVersion, AssumedVersions, ExpectedAction, Manifests, PLANNED_ID, Planned, Prediction,
+    contract,
+};
 use crate::reconcile::key_of;
-use crate::reconcile::schema::contract;
 use crate::registry::{Stored, StoredReference};
 use crate::repository::error::CommandError;
 use crate::repository::past::revision::PlacedSchema;
