@@ -200,11 +200,5 @@ fn report_after(stage: Stage, mut facts: Facts<'_>, ledger: Option<&Ledger>, req
 
 fn report_of(decision: Decision, request: &Request<'_>) -> Report {
     let Sources { options, input, .. } = request.sources;
-    // The one unit of `apply` needs no label.
-    Report::of(
-        vec![Decision { environment: None, ..decision }],
-        Vec::new(),
-        options.fail_on(&input.projects),
-        options.verbose,
-    )
+    Report::of(vec![decision], Vec::new(), options.fail_on(&input.projects), options.verbose)
 }

@@ -63,6 +63,7 @@ impl<'a> Case<'a> {
             .collect()
     }
 
+    /// What the command would do. Most rules go by this one.
     pub fn action(&self) -> Action {
         match self.exception {
             None => self.assessed.action,
@@ -106,7 +107,7 @@ impl<'a> Case<'a> {
         if let Some(Exception::Written(written)) = self.exception { Some(written) } else { None }
     }
 
-    /// Whether it is a Schema whose change passes.
+    /// Whether it is a Schema whose change passes. Against a registry, that change may only be its level.
     pub fn writes_a_version(&self) -> bool {
         self.resource().kind == Kind::Schema && self.action().writes()
     }

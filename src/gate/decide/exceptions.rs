@@ -45,6 +45,7 @@ pub fn of_all(cases: &[Case<'_>]) -> Vec<Option<Exception>> {
     let reported = || cases.iter().filter(|case| case.resource().is_reported());
     let others = Others {
         broken_consumers: reported()
+            .filter(|case| !case.unit.is_judged_in_its_users(case.resource(), case.assessed.is_incompatible))
             .flat_map(|case| &case.assessed.broken_consumers)
             .map(|it| it.consumer.clone())
             .collect(),

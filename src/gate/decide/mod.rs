@@ -27,6 +27,7 @@ pub mod refusals;
 mod releases;
 mod removed;
 mod resets;
+mod rule;
 mod shown;
 
 #[cfg(test)]

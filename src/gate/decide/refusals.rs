@@ -240,6 +240,7 @@ fn decides_a_write(resource: &Resource, pointer: &str) -> bool {
     }
 }
 
+/// `selection` is None if the operator deploys the files. It would not refuse what only `apply` refuses.
 fn change_problems(
     case: &Case<'_>,
     selection: Option<&Selection>,

@@ -71,7 +71,11 @@ pub fn decide(unit: &Facts<'_>) -> Decision {
     verdicts.extend(resets.verdicts_of_deleted(&finishing));
 
     let decision = Decision {
-        environment: unit.environment.map(|environment| environment.name.to_owned()),
+        // A pipeline has one unit, which needs no label.
+        environment: unit
+            .environment
+            .filter(|_| unit.pipeline.is_none())
+            .map(|environment| environment.name.to_owned()),
         verdicts,
         removed: removed::verdicts(unit, &resets, &finishing),
         files: files::of_unit(unit, &cases, &unusable_files, release_warnings_on_files),

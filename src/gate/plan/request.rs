@@ -35,7 +35,7 @@ use crate::gate::input::units::ReviewUnit;
 use crate::gate::remote::RegistryConnection;
 use crate::policy::PolicySet;
 use crate::reconcile::interface::{ExpectedAction, GivenPolicies, Manifests, Planned};
-use crate::reconcile::{ObjectKey, key_of};
+use crate::reconcile::key_of;
 use crate::repository::error::CommandError;
 use crate::repository::formats::validate::Validator;
 use crate::repository::past::history::{HistoryDepth, never_enough};

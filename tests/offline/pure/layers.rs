@@ -291,7 +291,7 @@ fn modules_with(folder: &str, text: &str) -> Vec<&'static str> {
 /// A function pointer would let a lower layer call a higher one without importing it.
 #[test]
 fn the_only_function_pointers_of_the_gate_are_its_tables_of_rules() {
-    let tables = ["gate::compare::rules", "gate::decide::exceptions", "gate::decide::findings"];
+    let tables = ["gate::compare::rules", "gate::decide::exceptions", "gate::decide::rule"];
     assert_eq!(modules_with("gate", "fn("), tables);
 }
 

@@ -35,7 +35,11 @@ pub fn all(unit: &Facts<'_>) -> Vec<Assessment> {
         unit.resources.iter().map(|facts| (!is_read_offline(facts)).then(|| one(unit, facts, &numbered))).collect();
     let mut rejected = HashSet::new();
     for (facts, assessed) in unit.resources.iter().zip(&others) {
-        rejected.extend(assessed.iter().filter(|it| it.action == Action::Rejected).map(|_| facts.resource.id));
+        // The rejection of a part is not shown, and so must not excuse a consumer.
+        let is_shown = |it: &&Assessment| !unit.is_judged_in_its_users(&facts.resource, it.is_incompatible);
+        rejected.extend(
+            assessed.iter().filter(|it| it.action == Action::Rejected).filter(is_shown).map(|_| facts.resource.id),
+        );
     }
     let of_consumer =
         |facts| Assessment { problems: problems::findings(facts), ..consumers::offline(unit, facts, &rejected) };

@@ -45,6 +45,7 @@ fn rows() -> Vec<Row> {
         row("left its rule", &ruled("a/x.avsc", "x-value"), &ruled("b/x.avsc", "x-value"), "b/x.avsc Rejected InvalidSubject"),
         row("outdated level", &[], &[config("compatibility: NONE")], "a Rejected NotLatest").with(loosen_behind_a_commit),
         row("old consumer that cannot read", &with_int(reader("c", "string")), &with_int(reader("c", "string")), "a Unchanged; c Valid ConsumerNotReady"),
+        row("new consumer of a changed part", &[project(""), money(8), order("Money")], &[project("compatibility: FULL"), money(9), order("Money"), reader_of_money()], "c Rejected Unreadable; order-value Rejected FIXED_SIZE_MISMATCH"),
         row("undeclared file in a plan", &int, &with_int(file("b.avsc", r#""long""#)), "a Unchanged; b.avsc Valid").with(|facts| facts.command = Command::Plan),
         row("invalid before", &[schema("a", "int", "colour: red")], &[schema("a", "int", "colour: red")], "a Unchanged AlreadyInvalid"),
         row("rules invalid before", &with_int(config("compatibilty: FULL")), &with_long(config("compatibilty: FULL")), "a Unknown NotChecked; a Unchanged AlreadyInvalid"),
@@ -63,7 +64,7 @@ fn rows() -> Vec<Row> {
 
         // Subjects.
         row("rule names another subject", &ruled("a/x.avsc", "x-value"), &ruled("a/x.avsc", "y-value"), "y-value Create SubjectChanged; x-value Remove"),
-        row("part loses its user", &[project(""), money(), order("Money")], &[project(""), money(), order("int")], "Money.avsc Create SubjectChanged UnnamedSubject; order-value Rejected TYPE_MISMATCH"),
+        row("part loses its user", &[project(""), money(8), order("Money")], &[project(""), money(8), order("int")], "Money.avsc Create SubjectChanged UnnamedSubject; order-value Rejected TYPE_MISMATCH"),
         row("renamed and edited", &int, &[schema("b", "long", "subject: a")], "b Update NotAdopted"),
         row("other copy of a subject", &[schema("b", "string", "")], &with_int(schema("b", "string", "")), "a Create SubjectShared; b Unchanged").with(share_the_subject),
         row("copy taken for an environment", &[schema("b", "string", "")], &with_int(schema("b", "string", "")), "a Create SubjectShared FileSkipped; b Unchanged").with(|facts| {
@@ -88,8 +89,12 @@ fn project(keys: &str) -> File {
     file("registrar.yaml", &format!("include: [.]\n{keys}"))
 }
 
-fn money() -> File {
-    file("Money.avsc", r#"{"type": "fixed", "name": "Money", "size": 8}"#)
+fn money(size: u8) -> File {
+    file("Money.avsc", &format!(r#"{{"type": "fixed", "name": "Money", "size": {size}}}"#))
+}
+
+fn reader_of_money() -> File {
+    manifest("SchemaConsumer", "c", &format!("subject: Money.avsc, schema: '{}'", money(8).1))
 }
 
 fn order(total: &str) -> File {
@@ -156,20 +161,21 @@ fn each_resource_gets_its_action_and_its_findings() {
 /// So deleting any rule fails a row.
 #[test]
 fn each_rule_applies_in_some_row() {
-    let mut idle = HashSet::<_>::from_iter(0..findings::RULES.len());
+    let rules_of = |table: usize| (0..findings::TABLES[table].len()).map(move |rule| (table, rule));
+    let mut idle: Vec<_> = (0..findings::TABLES.len()).flat_map(rules_of).collect();
     let mut kinds_of_exceptions = HashSet::new();
     for row in rows() {
         row.read(|unit| {
             let assessments = assess::all(unit);
             let cases = Case::all(unit, &assessments);
             for (case, exception) in cases.iter().zip(&exceptions::of_all(&cases)) {
-                idle.retain(|index| {
-                    findings::RULES[*index].apply(&Case { exception: exception.as_ref(), ..*case }).is_empty()
+                idle.retain(|(table, rule)| {
+                    findings::TABLES[*table][*rule].apply(&Case { exception: exception.as_ref(), ..*case }).is_empty()
                 });
                 kinds_of_exceptions.extend(exception.as_ref().map(std::mem::discriminant));
             }
         });
     }
-    assert!(idle.is_empty(), "add a row for the rules at these positions of findings::RULES: {idle:?}");
+    assert!(idle.is_empty(), "add a row for the rules at these positions of findings::TABLES: {idle:?}");
     assert_eq!(kinds_of_exceptions.len(), exceptions::RULES.len(), "add a row for each rule of exceptions::RULES");
 }

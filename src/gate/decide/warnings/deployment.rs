@@ -7,6 +7,7 @@ use crate::codes;
 use crate::gate::decide::assess::consumers::schema_read_by;
 use crate::gate::decide::case::Case;
 use crate::gate::decide::diagnostic::Diagnostic;
+use crate::gate::decide::rule::Rule;
 use crate::gate::decide::verdict::Action;
 use crate::gate::facts::unit::Surroundings;
 use crate::reconcile::interface::{ForceMark, block_not_allowed};
@@ -14,7 +15,15 @@ use crate::repository::paths;
 use crate::repository::resources::flux;
 use crate::repository::resources::resource::{Resource, Role};
 
-pub fn undeployed_schema(case: &Case<'_>) -> Option<Diagnostic> {
+pub const RULES: &[Rule] = &[
+    Rule::One(substituted_text),
+    Rule::One(large_manifest),
+    Rule::One(powerless_consumer),
+    Rule::One(forced_deletion),
+    Rule::One(undeployed_schema),
+];
+
+fn undeployed_schema(case: &Case<'_>) -> Option<Diagnostic> {
     let manifest = case.facts.deployment.unlisted_manifest.as_ref()?;
     let (file, remedy) = if case.resource().source.role == Role::Manifest {
         (case.action() == Action::Create).then(|| ("this file".to_owned(), "add the file to resources"))?
@@ -29,7 +38,7 @@ pub fn undeployed_schema(case: &Case<'_>) -> Option<Diagnostic> {
     Some(Diagnostic::warning(codes::NOT_DEPLOYED, message, case.at("/metadata/name")))
 }
 
-pub fn substituted_text(case: &Case<'_>) -> Option<Diagnostic> {
+fn substituted_text(case: &Case<'_>) -> Option<Diagnostic> {
     let is_changed = case.with_past().is_some() && case.own_action() != Action::Unchanged;
     let part = case.resource().source.damaged_by_flux.as_ref().filter(|_| is_changed)?;
     let message = format!(
@@ -39,7 +48,7 @@ pub fn substituted_text(case: &Case<'_>) -> Option<Diagnostic> {
 }
 
 /// Plain `kubectl apply` keeps a copy of the resource in an annotation, whose size Kubernetes limits.
-pub fn large_manifest(case: &Case<'_>) -> Option<Diagnostic> {
+fn large_manifest(case: &Case<'_>) -> Option<Diagnostic> {
     const MAX_ANNOTATION_BYTES: usize = 256 * 1024;
     let (placed, _) = case.with_past().filter(|_| case.own_action().writes())?;
     let Resource { document, source, .. } = &*placed.resource;
@@ -54,7 +63,7 @@ pub fn large_manifest(case: &Case<'_>) -> Option<Diagnostic> {
 }
 
 /// `enforcement: Block` acts as Warn if the consumer may not block this subject's Schema.
-pub fn powerless_consumer(case: &Case<'_>) -> Option<Diagnostic> {
+fn powerless_consumer(case: &Case<'_>) -> Option<Diagnostic> {
     case.resource().consumer().filter(|consumer| consumer.spec.enforcement == Some(Enforcement::Block))?;
     let (catalog, schema) = schema_read_by(case.unit.head, case.facts)?;
     let effective = catalog.with_effective_enforcement(case.resource(), Some(schema), case.subject()?)?;
@@ -64,7 +73,7 @@ pub fn powerless_consumer(case: &Case<'_>) -> Option<Diagnostic> {
 }
 
 /// A forced update by Flux or Argo CD could trigger a destructive deletion policy.
-pub fn forced_deletion(case: &Case<'_>) -> Option<Diagnostic> {
+fn forced_deletion(case: &Case<'_>) -> Option<Diagnostic> {
     let Surroundings { flux_kustomizations, flux_kustomizations_in_base, .. } = &case.unit.surroundings;
     let message = risk_of_force(case.resource(), flux_kustomizations).filter(|_| case.unit.pipeline.is_none())?;
     let is_old = case.facts.in_base.as_ref().is_some_and(|old| {

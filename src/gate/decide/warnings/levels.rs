@@ -7,6 +7,7 @@ use crate::gate::compare::engine::Compatibility;
 use crate::gate::decide::case::Case;
 use crate::gate::decide::diagnostic::Diagnostic;
 use crate::gate::decide::resets;
+use crate::gate::decide::rule::Rule;
 use crate::gate::decide::verdict::Action;
 use crate::reconcile::interface::{list_changes, list_loosenings_by_entries};
 use crate::registry::Comparison;
@@ -15,8 +16,20 @@ use crate::repository::past::levels;
 use crate::repository::past::revision::PlacedSchema;
 use crate::repository::resources::resource::{Resource, TypedResource};
 
+/// What the files show about a SubjectConfig or a registry resource. It explains the denial that may follow.
+pub const RULES_FOR_SETTINGS: &[Rule] = &[Rule::Many(loosening_entries), Rule::One(loosened_setting)];
+
+pub const RULES: &[Rule] = &[
+    Rule::One(loosened_level),
+    Rule::One(retained_level),
+    Rule::One(retained_policy),
+    Rule::One(unknown_level),
+    Rule::One(assumed_level),
+    Rule::Many(loosenings_in_registry),
+];
+
 /// A Schema's level, with what the former one would have said about its change.
-pub fn loosened_level(case: &Case<'_>) -> Option<Diagnostic> {
+fn loosened_level(case: &Case<'_>) -> Option<Diagnostic> {
     let (placed, past) = case.with_past().filter(|(_, past)| !past.versions().is_empty())?;
     let predecessor = case.predecessor();
     let in_registry = case.loosenings().first().map(|(_, change)| (change.from, change.to));
@@ -61,7 +74,7 @@ fn declares_level_alike(old: &PlacedSchema, new: &PlacedSchema) -> bool {
 }
 
 /// The loosenings that the registry has shown, unless a Schema's own warning names them.
-pub fn loosenings_in_registry(case: &Case<'_>) -> Vec<Diagnostic> {
+fn loosenings_in_registry(case: &Case<'_>) -> Vec<Diagnostic> {
     let loosenings = case.loosenings();
     if loosenings.is_empty() || loosened_level(case).is_some() {
         return Vec::new();
@@ -82,7 +95,7 @@ pub fn loosenings_in_registry(case: &Case<'_>) -> Vec<Diagnostic> {
 }
 
 /// The level of a SubjectConfig or a registry resource, as far as the files show it.
-pub fn loosened_setting(case: &Case<'_>) -> Option<Diagnostic> {
+fn loosened_setting(case: &Case<'_>) -> Option<Diagnostic> {
     let in_base = case.facts.in_base.as_ref().filter(|_| case.loosenings().is_empty())?;
     let (new, field) = declared_level(case.resource())?;
     let assumed = (new == Level::None && case.resource().registry().is_some()).then_some(Level::Backward);
@@ -103,7 +116,7 @@ fn declared_level(resource: &Resource) -> Option<(Level, &'static str)> {
 }
 
 /// Each new or edited entry of `spec.levels` with `loosen`. The files do not show the levels that it replaces.
-pub fn loosening_entries(case: &Case<'_>) -> Vec<Diagnostic> {
+fn loosening_entries(case: &Case<'_>) -> Vec<Diagnostic> {
     let in_base = case.facts.in_base.as_ref().filter(|_| case.loosenings().is_empty()).and_then(|old| old.registry());
     let (Some(new), Some(old)) = (case.resource().registry(), in_base) else { return Vec::new() };
     let mut warnings = Vec::new();
@@ -128,7 +141,7 @@ pub fn loosening_entries(case: &Case<'_>) -> Vec<Diagnostic> {
     warnings
 }
 
-pub fn retained_level(case: &Case<'_>) -> Option<Diagnostic> {
+fn retained_level(case: &Case<'_>) -> Option<Diagnostic> {
     let level = levels::undeclared_level(case.placed()?, case.predecessor()?, case.unit.assumptions.level)?;
     let message =
         format!("the level {level} is no longer declared, but the registry keeps it; {}", levels::RETAINED_REMEDY);
@@ -137,7 +150,7 @@ pub fn retained_level(case: &Case<'_>) -> Option<Diagnostic> {
 }
 
 /// LENIENT stays although it is no longer declared, because of `deletionPolicy: Retain`.
-pub fn retained_policy(case: &Case<'_>) -> Option<Diagnostic> {
+fn retained_policy(case: &Case<'_>) -> Option<Diagnostic> {
     let new = case.placed()?;
     let last_applied = || case.unit.pipeline.as_ref()?.applied?.schemas_of_subject(&new.subject).next();
     let old = case.predecessor().or_else(last_applied)?;
@@ -149,7 +162,7 @@ pub fn retained_policy(case: &Case<'_>) -> Option<Diagnostic> {
         .then(|| Diagnostic::warning(codes::LEVEL_RETAINED, message, case.at("/spec")))
 }
 
-pub fn unknown_level(case: &Case<'_>) -> Option<Diagnostic> {
+fn unknown_level(case: &Case<'_>) -> Option<Diagnostic> {
     let (placed, _) = case.with_past().filter(|_| case.own_action() == Action::Update)?;
     let resource = levels::resource_with_unknown_level(placed)?;
     let message = "this level is a variable without a known value, so the default level was used; \
@@ -161,7 +174,7 @@ pub fn unknown_level(case: &Case<'_>) -> Option<Diagnostic> {
 }
 
 /// Explains a rejection at a level that may belong to another cluster.
-pub fn assumed_level(case: &Case<'_>) -> Option<Diagnostic> {
+fn assumed_level(case: &Case<'_>) -> Option<Diagnostic> {
     let (placed, past) = case.with_past().filter(|_| case.assessed.is_incompatible)?;
     let rejects = |level: Level| {
         let result = case.review().map(|review| review.compatibility_with(past.versions(), Some(level)));

@@ -6,6 +6,7 @@ use crate::gate::compare::engine::Compatibility;
 use crate::gate::decide::case::{Case, Exception};
 use crate::gate::decide::diagnostic::Diagnostic;
 use crate::gate::decide::moved_files::is_moved_import;
+use crate::gate::decide::rule::Rule;
 use crate::gate::decide::verdict::Action;
 use crate::gate::facts::removals::keeps_subject;
 use crate::gate::facts::validation::is_subject_denied;
@@ -13,8 +14,17 @@ use crate::repository::past::revision::{PlacedSchema, is_new_version};
 use crate::repository::resources::kind::Kind;
 use crate::repository::resources::resource::{Resource, Role, Usage};
 
+pub const RULES: &[Rule] = &[
+    Rule::One(changed_subject),
+    Rule::One(edited_rename),
+    Rule::One(unused_part),
+    Rule::One(shared_subject),
+    Rule::One(conflicting_copy),
+    Rule::One(moved_subject),
+];
+
 /// A plain file's new name or rule gives it another subject.
-pub fn changed_subject(case: &Case<'_>) -> Option<Diagnostic> {
+fn changed_subject(case: &Case<'_>) -> Option<Diagnostic> {
     let ((placed, past), old) = case.with_past().zip(case.predecessor())?;
     let (from, to) = (&old.subject, &placed.subject);
     if keeps_subject(placed, past) || old.resource.source.usage == Usage::Part || has_left_its_rule(case) {
@@ -47,7 +57,7 @@ fn has_left_its_rule(case: &Case<'_>) -> bool {
 }
 
 /// A type that was only inlined has lost its last user, and so gains a subject which is only its path.
-pub fn unused_part(case: &Case<'_>) -> Option<Diagnostic> {
+fn unused_part(case: &Case<'_>) -> Option<Diagnostic> {
     let source = &case.resource().source;
     let was_part = case.predecessor()?.resource.source.usage == Usage::Part;
     if !was_part
@@ -72,7 +82,7 @@ pub fn unused_part(case: &Case<'_>) -> Option<Diagnostic> {
 }
 
 /// A renamed Schema is a new resource, which by default adopts its subject only with the latest text.
-pub fn edited_rename(case: &Case<'_>) -> Option<Diagnostic> {
+fn edited_rename(case: &Case<'_>) -> Option<Diagnostic> {
     let ((placed, past), old) =
         case.with_past().zip(case.predecessor()).filter(|_| case.own_action() == Action::Update)?;
     let PlacedSchema { resource, subject, .. } = placed;
@@ -94,7 +104,7 @@ pub fn edited_rename(case: &Case<'_>) -> Option<Diagnostic> {
 }
 
 /// A new Schema is incompatible with another file that declares the same subject.
-pub fn shared_subject(case: &Case<'_>) -> Option<Diagnostic> {
+fn shared_subject(case: &Case<'_>) -> Option<Diagnostic> {
     let (placed, past) = case.with_past().filter(|(_, past)| past.versions().is_empty() && !past.others.is_empty())?;
     let review = case.review()?;
     let violation =
@@ -110,14 +120,14 @@ pub fn shared_subject(case: &Case<'_>) -> Option<Diagnostic> {
 }
 
 /// Such a copy passes only because its folder is taken for another environment.
-pub fn conflicting_copy(case: &Case<'_>) -> Option<Diagnostic> {
+fn conflicting_copy(case: &Case<'_>) -> Option<Diagnostic> {
     let message = "this copy counts as new, because its folder is taken for another environment; if it is one, list it under environments in registrar.yaml";
     (case.unit.environment?.is_guessed_from_copies && shared_subject(case).is_some())
         .then(|| Diagnostic::warning(codes::FILE_SKIPPED, message, case.at("/metadata/name")))
 }
 
 /// A new Schema of an environment is a removed one under another subject, as after a new name prefix in an overlay.
-pub fn moved_subject(case: &Case<'_>) -> Option<Diagnostic> {
+fn moved_subject(case: &Case<'_>) -> Option<Diagnostic> {
     let (placed, past) = case.with_past().filter(|_| case.action() == Action::Create)?;
     let is_returning = past.versions().last().is_some_and(|latest| placed.has_subject_of(&latest.snapshot));
     if case.unit.environment?.is_guessed_from_copies || is_returning {
