@@ -40,8 +40,9 @@ impl<'a> UnchangedSchemas<'a> {
     pub fn new(schemas: &'a [PlacedSchema], pasts: &[SchemaPast], scopes: &'a [PolicyScope]) -> Self {
         let mut by_content = HashMap::<_, Vec<_>>::new();
         for ((placed, past), scope) in schemas.iter().zip(pasts).zip(scopes) {
-            let Some(old) = past.versions().last() else { continue };
+            let Some(old) = past.latest() else { continue };
             let Some(new) = placed.snapshot() else { continue };
+            // With `--cluster`, a status may show that a policy has rejected the base's text.
             let is_registered = placed.has_subject_of(&old.snapshot) && scope.rejections.is_empty();
             if is_registered
                 && is_same_version(&old.snapshot, &new)
@@ -53,7 +54,8 @@ impl<'a> UnchangedSchemas<'a> {
         UnchangedSchemas(by_content)
     }
 
-    /// Those in the same registry that have the text of a new Schema.
+    /// Those in the same registry that have the text of a new Schema. Each comes with its own policies, which decide
+    /// what it can excuse.
     pub fn precedents_of(&self, new: &PlacedSchema, scope: &PolicyScope) -> Vec<Precedent> {
         let twins = content_of(new, scope).and_then(|content| self.0.get(content.as_str()));
         let mut found = Vec::new();

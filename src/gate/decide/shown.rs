@@ -101,7 +101,7 @@ fn is_leftover(case: &Case<'_>) -> bool {
 }
 
 fn version_in_base<'a>(unit: &'a Facts<'_>, resource: &Resource) -> Option<&'a Snapshot> {
-    Some(&unit.past_of(resource)?.versions().last()?.snapshot)
+    Some(&unit.past_of(resource)?.latest()?.snapshot)
 }
 
 fn is_valid(snapshot: &Snapshot) -> bool {

@@ -42,7 +42,7 @@ pub fn removals(base: &Revision, head: &Revision, pasts: &[SchemaPast]) -> Vec<R
 }
 
 pub fn keeps_subject(placed: &PlacedSchema, past: &SchemaPast) -> bool {
-    !past.has_returned && past.versions().last().is_none_or(|latest| placed.has_subject_of(&latest.snapshot))
+    !past.has_returned && past.latest().is_none_or(|latest| placed.has_subject_of(&latest.snapshot))
 }
 
 /// Whether `old` is a generated file or a plain file outside any project, and `head` still declares its subject.

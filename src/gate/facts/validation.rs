@@ -81,7 +81,7 @@ pub fn problem_of_edit(
 ) -> Option<Problem> {
     // Git history may show that the Schema had this subject before the base's edit, which the API server refused.
     let restores_subject = || {
-        let latest = past.filter(|past| past.predecessors.is_empty()).and_then(|past| past.versions().last());
+        let latest = past.filter(|past| past.predecessors.is_empty()).and_then(SchemaPast::latest);
         latest.is_some_and(|latest| {
             let PlacedSchema { catalog, resource, .. } = &latest.placed;
             resource.key == new.1.key && matches!(immutable::judge(new, (catalog, resource)), Edit::Accepted)

@@ -154,7 +154,7 @@ fn given_policies(examiner: &Examiner<'_>, catalog: &Catalog) -> HashMap<ObjectK
     let of_schema = |resource: &Rc<Resource>| {
         let (placed, scope) = examiner.unit.placed(resource).zip(examiner.scope_of(resource))?;
         // If the registry lacks the subject, policies compare with the base's version instead.
-        let latest = examiner.unit.past_of(resource).and_then(|past| past.versions().last());
+        let latest = examiner.unit.past_of(resource).and_then(|past| past.latest());
         let previous_version_in_git = policies::previous_version_in_git(placed, latest);
         Some((
             resource.key.clone(),

@@ -26,12 +26,7 @@ pub async fn plan(
         let mut planned = ResetEffect::default();
         match carry_out(setting, head, remote, RunSettings::DRY_RUN, command, &mut planned).await {
             Ok(()) => *effect = planned,
-            Err(failure) if setting.record.resets == Resets::All && command == Command::Apply => {
-                return Err(failure);
-            }
-            Err(failure) if setting.record.resets != Resets::Nothing && !failure.is_denial() => {
-                return Err(failure);
-            }
+            Err(failure) if stops_the_command(&failure, setting.record.resets, command) => return Err(failure),
             // An account that may not read settings has not written them.
             Err(_) if command == Command::Apply => effect.changes.clear(),
             // A pull request's account may not read settings. The prediction stands.
@@ -40,6 +35,18 @@ pub async fn plan(
         Arc::make_mut(&mut remote.levels).resets.extend(effect.writes.iter().cloned());
     }
     Ok(resets)
+}
+
+/// Whether a command must not go on without the plan of a reset. `resets` says which writes that reset may make.
+fn stops_the_command(failure: &RegistryFailure, resets: Resets, command: Command) -> bool {
+    match resets {
+        // The plan would only have improved a warning.
+        Resets::Nothing => false,
+        // The user has asked for these writes with `resetRemovedSettings`.
+        Resets::All if command == Command::Apply => true,
+        // An outage must not leave a looser setting in force.
+        Resets::All | Resets::Recorded | Resets::Tightening => !failure.is_denial(),
+    }
 }
 
 /// Carries the plan out, and adds what it has done to `done`, also before a failure.
@@ -137,7 +144,7 @@ async fn carry_out(
     effect
         .writes
         .extend((!result.settings.is_empty()).then(|| (subject.map(|subject| subject.to_string()), result.settings)));
-    // With its own record, the operator also resets a stricter level.
+    // The operator has the earlier level in its status, so with `resetRemovedSettings` it also resets a stricter one.
     let is_left_to_operator =
         setting.registry_resets == Some(true) && command != Command::Apply && setting.record.removal == Removal::Edit;
     let shown = result.retained.into_iter().filter(|retained| retained.is_warning || !is_left_to_operator);

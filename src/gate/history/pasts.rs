@@ -182,7 +182,7 @@ pub fn whole_past(base: &Base, placed: &PlacedSchema, past: &SchemaPast) -> Resu
 
 fn set_versions(past: &mut SchemaPast, mut newest_first: Vec<Version>) {
     // The base's text keeps its name, so that a finding reads the same whether or not history was needed.
-    if let (Some(in_base), Some(newest)) = (past.versions().last(), newest_first.first_mut()) {
+    if let (Some(in_base), Some(newest)) = (past.latest(), newest_first.first_mut()) {
         newest.label.clone_from(&in_base.label);
     }
     if !newest_first.is_empty() {
@@ -201,7 +201,7 @@ fn rule_out_reverts(
     let mut indexes = Vec::new();
     let mut searches = Vec::new();
     for (index, (placed, past)) in schemas.iter().zip(pasts).enumerate() {
-        let Some(latest) = past.versions().last().filter(|_| needs[index] == Need::Reverts) else { continue };
+        let Some(latest) = past.latest().filter(|_| needs[index] == Need::Reverts) else { continue };
         let search = ReturnSearch::new(&[placed, &latest.placed], None, MAX_VERSIONS);
         // Otherwise registrar.yaml has changed the Schema, and that edit may be the revert.
         if search.has_edited_file(history.commit, working_tree) {

@@ -91,6 +91,7 @@ impl OtherRules {
                 }
             }
         }
+        // They are read only for their levels, so a repository in which none has one needs no parsing.
         if !manifests
             .iter()
             .any(|manifest| manifest.text.contains("SubjectConfig") || manifest.text.contains("compatibility"))
@@ -219,50 +220,75 @@ impl OtherRules {
             return found;
         }
 
-        let catalog = Catalog::new([&input[..], &others].concat());
-        let registries: Vec<_> = input.iter().filter(|resource| resource.registry().is_some()).collect();
-        let mut validator = Validator::new();
-        for other in others.iter().filter(|other| other.document.is_ours() && other.source.plain.is_none()) {
-            // A misspelt key drops a level, although the rest decodes.
-            if let Err(error) = validator.require_valid(&other.document) {
-                found
-                    .unreadable
-                    .push(UnreadableFile { error: error.to_string(), text: Some(other.document.value.to_string()) });
-            }
+        found.unreadable.extend(invalid_manifests(&others));
+        for (subject, level, file) in
+            levels_of_other_subjects(head, &others).into_iter().chain(self.further_levels(head))
+        {
+            found.outside.entry(subject).or_default().push((level, file));
         }
-        for other in &others {
-            let (Some(level), Some(Ok(subject))) = (other.level(), catalog.subject_of(other)) else { continue };
-            let is_in_input = head.schemas_of_subject(&subject).next().is_some()
-                || catalog
-                    .of_subject(Kind::SubjectConfig, &subject)
-                    .any(|config| input.iter().any(|own| own.id == config.id && own.is_reported()));
-            let is_for_other_registry = !registries.is_empty()
-                && registries.iter().all(|registry| catalog.is_reached_by(other, registry) == Some(false));
-            if !is_in_input && !is_for_other_registry {
-                found.outside.entry(subject).or_default().push((level, other.document.file_name().to_owned()));
-            }
-        }
+        found
+    }
+
+    /// The levels that other manifests give to the Schemas of `head` which have no SubjectConfig there. Unlike
+    /// [`levels_for`](Self::levels_for), which only warns, it takes those that certainly apply.
+    fn further_levels(&self, head: &Revision) -> Vec<DeclaredLevel> {
+        let mut all = Vec::new();
         for placed in head.schemas.iter().filter(|placed| levels::config_resources(placed).next().is_none()) {
             let mut declared = Vec::new();
             for config in self.configs_for(placed).into_iter().filter(|config| !config.source.may_not_apply) {
                 declared.extend(config.level().map(|level| (level, config)));
             }
+            // Only a Schema that declares a level would write over an entry's.
             if placed.resource.level().is_some() {
                 let entries = self.registry_levels_for(placed).into_iter();
                 declared.extend(entries.map(|(entry, registry)| (entry.level, registry.clone())));
             }
             for (level, resource) in declared.into_iter().filter(|(_, resource)| self.is_in_plain_manifest(resource)) {
-                let file = resource.document.file_name().to_owned();
-                found.outside.entry(placed.subject.clone()).or_default().push((level, file));
+                all.push((placed.subject.clone(), level, resource.document.file_name().to_owned()));
             }
         }
-        found
+        all
     }
 
     /// An overlay's resource is for that environment alone.
     fn is_in_plain_manifest(&self, resource: &Resource) -> bool {
         self.manifests.iter().any(|manifest| manifest.path == resource.source.path && manifest.overlay.is_none())
     }
+}
+
+/// A subject, a level for it, and the file that declares that.
+type DeclaredLevel = (String, crate::api::Level, String);
+
+/// A misspelt key drops a level, although the rest of its resource decodes.
+fn invalid_manifests(resources: &[Rc<Resource>]) -> Vec<UnreadableFile> {
+    let mut validator = Validator::new();
+    let manifests = resources.iter().filter(|other| other.document.is_ours() && other.source.plain.is_none());
+    let invalid = manifests.filter_map(|other| {
+        let error = validator.require_valid(&other.document).err()?;
+        Some(UnreadableFile { error: error.to_string(), text: Some(other.document.value.to_string()) })
+    });
+    invalid.collect()
+}
+
+/// The levels that the `others` declare in the registry of `head`, for subjects that `head` does not have.
+fn levels_of_other_subjects(head: &Revision, others: &[Rc<Resource>]) -> Vec<DeclaredLevel> {
+    let input = &head.inventory.resources;
+    let catalog = Catalog::new([&input[..], others].concat());
+    let registries: Vec<_> = input.iter().filter(|resource| resource.registry().is_some()).collect();
+    let mut all = Vec::new();
+    for other in others {
+        let (Some(level), Some(Ok(subject))) = (other.level(), catalog.subject_of(other)) else { continue };
+        let is_in_input = head.schemas_of_subject(&subject).next().is_some()
+            || catalog
+                .of_subject(Kind::SubjectConfig, &subject)
+                .any(|config| input.iter().any(|own| own.id == config.id && own.is_reported()));
+        let is_for_other_registry = !registries.is_empty()
+            && registries.iter().all(|registry| catalog.is_reached_by(other, registry) == Some(false));
+        if !is_in_input && !is_for_other_registry {
+            all.push((subject, level, other.document.file_name().to_owned()));
+        }
+    }
+    all
 }
 
 /// What the Schemas and SubjectConfigs of a catalog declare for the subjects that the entries of `registry` may match.

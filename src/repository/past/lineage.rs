@@ -8,7 +8,10 @@ use crate::api::{Override, SchemaType};
 use crate::repository::resources::catalog::Snapshot;
 use crate::repository::resources::parsed::{self, Validity};
 
-/// A version of a subject.
+/// A version of a subject: one text, and the settings that it has had. `history` alone fills in its commits.
+///
+/// Suppose that commit 1 adds the text, commit 2 edits its level, and commit 3 edits another file. Then
+/// `as_first_committed` is the Schema of commit 1, `after_settings_edits` has that of commit 2, and `placed` that of commit 3.
 #[derive(Clone)]
 pub struct Version {
     /// The revision that introduced it.
@@ -44,7 +47,7 @@ impl Version {
         self.commits().filter_map(|(_, placed)| placed.declared_override()).find(|own| Some(*own) != earlier)
     }
 
-    /// The version that a Schema declares. None if no registry would accept its text. References that its revision
+    /// The version that a Schema declares, without a commit. None if no registry would accept its text. References that its revision
     /// lacks are taken from `later`.
     pub fn declared_by(placed: &PlacedSchema, later: &PlacedSchema, label: &str) -> Option<Version> {
         let is_valid = |snapshot: &Snapshot| may_be_accepted(snapshot, placed);
@@ -52,6 +55,7 @@ impl Version {
             Some(snapshot) => snapshot,
             None => snapshot_with_later_references(placed, later).filter(is_valid)?,
         };
+        // A `$ref` that led nowhere is read as the later revision has it, so that its repair can be compared.
         if snapshot.stored.schema_type == SchemaType::Json
             && let Some(later) = later.snapshot()
             && let Some(repaired) = dangling::repair_references(&snapshot, &later)

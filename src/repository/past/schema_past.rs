@@ -57,6 +57,10 @@ impl SchemaPast {
         SchemaPast { past, other_latest_versions, predecessors, others, suspects, has_returned: false }
     }
 
+    pub fn latest(&self) -> Option<&Version> {
+        self.versions().last()
+    }
+
     /// The known versions, oldest first.
     pub fn versions(&self) -> &[Version] {
         match &self.past {

@@ -18,7 +18,8 @@ pub struct DeploymentSet {
     pub own: Vec<Rc<Resource>>,
 }
 
-/// Resources by their [`Resource::deployment_group`].
+/// Resources by their [`Resource::deployment_group`]. A *group* is deployed together: the manifests of one overlay, the
+/// plain files of one project, or the outdated files of one output directory.
 type Groups<'a> = BTreeMap<(Role, &'a Path), Vec<Rc<Resource>>>;
 
 /// A name or a subject that a resource of some kind uses.
@@ -75,7 +76,10 @@ pub fn split_into_sets(resources: &[Rc<Resource>]) -> Vec<DeploymentSet> {
                 own.iter().all(|claim| *claim.kind != Kind::Schema || !claimed_by_projects.contains(claim))
             }
             Role::Generated => own.is_disjoint(&claimed_by_projects) && own.is_disjoint(&claimed_by_manifests),
-            _ => false,
+            // Nothing shows that the plain files outside a project are deployed with the rest.
+            Role::Loose => false,
+            // No group has one of these roles.
+            Role::Shadowed | Role::Cluster | Role::Context | Role::Incidental => false,
         };
         if joins_main {
             main.extend(members.iter().cloned());
@@ -100,7 +104,7 @@ pub fn split_into_sets(resources: &[Rc<Resource>]) -> Vec<DeploymentSet> {
 
 /// Builds the set of a group outside the main set, with the resources that its members may need.
 fn separate_set(members: Vec<Rc<Resource>>, main: &[Rc<Resource>], groups: &Groups<'_>) -> DeploymentSet {
-    // Any member can stand for the group.
+    // Any member can stand for the group. There is one, because a project is kept apart only for a Schema.
     let source = &members[0].source;
     let mut referable: Vec<&[Rc<Resource>]> = Vec::new();
     if let Some(project) = &source.project

@@ -92,7 +92,7 @@ fn latest_version(
 ) -> Option<LatestVersion> {
     let (catalog, schema) = schema_read_by(unit.head, consumer)?;
     if rejected.contains(&schema.id) {
-        let latest = unit.past_of(schema)?.versions().last()?;
+        let latest = unit.past_of(schema)?.latest()?;
         return Some(LatestVersion {
             snapshot: latest.snapshot.clone(),
             name: format!("the version in {}", latest.label),

@@ -67,7 +67,7 @@ fn summary(comparison: &TextComparison, past: Option<&SchemaPast>) -> String {
     // Says what a new subject was compared with.
     let passing = |result: &str| match past.filter(|_| !comparison.is_registered) {
         None => result.to_owned(),
-        Some(past) => match (past.predecessors.first(), past.versions().last()) {
+        Some(past) => match (past.predecessors.first(), past.latest()) {
             (Some(old), _) => format!("new; compared with {}: {result}", old.resource.document.file_name()),
             (None, latest) => format!("added again; compared with {}: {result}", latest.map_or("", |it| &it.label)),
         },

@@ -57,7 +57,7 @@ impl SchemaAtRevision<'_> {
 impl<'a> SchemaChange<'a> {
     /// Pairs a Schema with its latest version in the base. None if the base has no version of this subject.
     pub fn since(past: &'a SchemaPast, placed: &'a PlacedSchema, snapshot: &'a Snapshot) -> Option<SchemaChange<'a>> {
-        let latest: &Version = past.versions().last().filter(|latest| placed.has_subject_of(&latest.snapshot))?;
+        let latest: &Version = past.latest().filter(|latest| placed.has_subject_of(&latest.snapshot))?;
         let old = SchemaAtRevision {
             spec: &latest.placed.resource.schema()?.spec,
             snapshot: &latest.snapshot,

@@ -129,7 +129,7 @@ fn conflicting_copy(case: &Case<'_>) -> Option<Diagnostic> {
 /// A new Schema of an environment is a removed one under another subject, as after a new name prefix in an overlay.
 fn moved_subject(case: &Case<'_>) -> Option<Diagnostic> {
     let (placed, past) = case.with_past().filter(|_| case.action() == Action::Create)?;
-    let is_returning = past.versions().last().is_some_and(|latest| placed.has_subject_of(&latest.snapshot));
+    let is_returning = past.latest().is_some_and(|latest| placed.has_subject_of(&latest.snapshot));
     if case.unit.environment?.is_guessed_from_copies || is_returning {
         return None;
     }

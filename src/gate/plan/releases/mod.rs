@@ -2,6 +2,9 @@
 //!
 //! `texts` looks up what the tags have. For a subject that changes, `timeline` reads its history, `order` chooses the
 //! texts, `steps` turns them into Schemas, and `search` finds those that pass. `outcomes` enters the result in the `ledger`.
+//!
+//! A *step* registers one earlier text. A *round* has at most one step of each subject. A release is *new* if this run
+//! answers for it: it is at HEAD, has a step, or came after the last applied commit.
 
 pub mod ledger;
 mod order;
@@ -45,7 +48,8 @@ pub struct Releases {
     pub settings: Manifests,
     /// For each Schema, the name of each step and the version that it would become.
     pub new_versions: HashMap<ObjectKey, Vec<(String, i64)>>,
-    /// Why a new version might skip a release, and what to do.
+    /// Why a new version might skip a release, and what to do. Of several causes, a missing history counts first, then a
+    /// project file outside the repository, then tags that were not fetched, and then tags that were not pushed.
     pub gap: Option<String>,
     /// None without the key, without git history, or if the registry has given no verdict.
     pub ledger: Option<Ledger>,
@@ -108,6 +112,7 @@ impl ReleasePlanner<'_> {
         let graph = &graph;
 
         let reader = TimelineReader { ancestry, graph, working_tree, connection };
+        // These are the subjects whose present text the registry lacks.
         let mut timelines = reader.read(with_releases(&schemas, &changed, &ledger), /* is_live */ false).await?;
         let steps = &self.plan_steps(&timelines, graph, manifests, planned, &mut releases).await?;
         let record = |timelines: &[Timeline<'_>], ledger: &mut Ledger| {
