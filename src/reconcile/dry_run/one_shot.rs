@@ -12,7 +12,7 @@ use super::order::in_layers;
 use super::prediction::Prediction;
 use crate::api::{LastApplied, ManagedKind, Schema, SchemaConsumer, SubjectConfig, condition};
 use crate::reconcile::connection::version_cache::PLANNED_ID;
-use crate::reconcile::history::Texts;
+use crate::reconcile::history::{self, Texts};
 use crate::reconcile::schema::drive::SchemaOutcome;
 use crate::reconcile::schema::references::AvailableVersion;
 use crate::reconcile::schema::{self, Plan, SchemaState};
@@ -141,6 +141,7 @@ async fn plan_schemas(
     let mut layers = in_layers(schemas, |schema| schema, env).into_iter();
     let mut waiting = Vec::new();
     let mut idle_passes = 0;
+    let mut spare_bytes = history::MAX_BYTES_FOR_WRITES;
     loop {
         if waiting.is_empty() || idle_passes == MAX_IDLE_PASSES {
             let Some(layer) = layers.next() else { return predictions };
@@ -158,7 +159,8 @@ async fn plan_schemas(
         let mut pass = stream::iter(std::mem::take(&mut waiting)).map(drive).buffer_unordered(CONCURRENCY);
         while let Some((outcome, schema, read)) = pass.next().await {
             if matches!(outcome.plan, Plan::Planned(_)) {
-                texts.insert(key_of(schema), read.only_registered());
+                let kept = read.only_registered().within(&mut spare_bytes);
+                texts.insert(key_of(schema), kept);
             }
             schema.status = schema::report::status::status(&outcome.observed, &outcome.plan, &outcome.before);
             // Hide a version that is about to be replaced from the Schemas that reference this one.

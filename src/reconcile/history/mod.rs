@@ -28,6 +28,9 @@ pub const MAX_BYTES: usize = 16 << 20;
 /// The limit on text that the operator caches between reconciles.
 const CACHED_BYTES: usize = 256 << 10;
 
+/// The limit on the large histories that one plan keeps for its writes. A write reads the rest again.
+pub const MAX_BYTES_FOR_WRITES: usize = 64 << 20;
+
 /// The limit on text that is parsed at once. The parsed form is many times larger.
 const MAX_PARSED_BYTES: usize = 4 << 20;
 
@@ -87,6 +90,15 @@ impl Texts {
         {
             bytes -= oldest.text.len();
         }
+    }
+
+    /// Takes a large history out of `spare_bytes`, or trims it if those do not suffice.
+    pub fn within(mut self, spare_bytes: &mut usize) -> Texts {
+        match spare_bytes.checked_sub(self.bytes().saturating_sub(CACHED_BYTES)) {
+            Some(rest) => *spare_bytes = rest,
+            None => self.trim(),
+        }
+        self
     }
 
     pub fn forget(&mut self) {
@@ -385,6 +397,19 @@ mod tests {
         }
         texts.trim();
         assert_eq!(Vec::from_iter(texts.versions.keys().map(|version| version.number())), [4, 5]);
+    }
+
+    #[test]
+    fn large_histories_are_kept_whole_until_their_shared_limit_is_reached() {
+        let large = || {
+            let mut texts = Texts::default();
+            (1..=3).for_each(|number| {
+                texts.keep(&Stored { text: " ".repeat(CACHED_BYTES).into(), ..stored(number, number) })
+            });
+            texts
+        };
+        let mut spare_bytes = 3 * CACHED_BYTES;
+        assert_eq!([(); 2].map(|()| large().within(&mut spare_bytes).versions.len()), [3, 1]);
     }
 
     #[test]
