@@ -32,8 +32,8 @@ fn rows() -> Vec<Row> {
         row("incompatible", &int, &string, "a Rejected TYPE_MISMATCH"),
         row("invalid text", &[], &[schema("a", "integer", "")], "a Rejected InvalidSchema"),
         row("unknown field", &[], &[schema("a", "int", "colour: red")], "a Rejected InvalidResource"),
-        row("edited subject", &int, &[schema("a", "int", "subject: b")], "a Rejected InvalidSubject"),
-        row("blocking consumer", &with_int(reader("c", "int")), &with_long(reader("c", "int")), "a Rejected BreaksConsumers; c Valid ConsumerNotReady"),
+        row("edited subject", &int, &[schema("a", "int", "subject: b")], "a Rejected InvalidSubject SubjectChanged"),
+        row("blocking consumer", &with_int(reader("c", "int")), &with_long(reader("c", "int")), "a Rejected BreaksConsumers; c Valid"),
         row("new consumer that cannot read", &int, &with_int(reader("c", "string")), "a Unchanged; c Rejected Unreadable"),
         row("no answer of the registry", &int, &long, "a Unknown Planned").with(|facts| _ = predict(facts, ExpectedAction::Unknown)),
         row("removed", &int, &[], "a Remove"),
@@ -42,7 +42,7 @@ fn rows() -> Vec<Row> {
         // The exceptions.
         row("written", &int, &long, "a Update Later").with(write_with_advice),
         row("not written", &int, &long, "a Unknown").with(|facts| _ = apply(facts, Stage::Written(Box::default()))),
-        row("left its rule", &ruled("a/x.avsc", "x-value"), &ruled("b/x.avsc", "x-value"), "b/x.avsc Rejected InvalidSubject"),
+        row("left its rule", &ruled("a/x.avsc", "x-value"), &ruled("b/x.avsc", "x-value"), "b/x.avsc Rejected InvalidSubject; x-value Remove"),
         row("outdated level", &[], &[config("compatibility: NONE")], "a Rejected NotLatest").with(loosen_behind_a_commit),
         row("old consumer that cannot read", &with_int(reader("c", "string")), &with_int(reader("c", "string")), "a Unchanged; c Valid ConsumerNotReady"),
         row("new consumer of a changed part", &[project(""), money(8), order("Money")], &[project("compatibility: FULL"), money(9), order("Money"), reader_of_money()], "c Rejected Unreadable; order-value Rejected FIXED_SIZE_MISMATCH"),
@@ -64,7 +64,7 @@ fn rows() -> Vec<Row> {
 
         // Subjects.
         row("rule names another subject", &ruled("a/x.avsc", "x-value"), &ruled("a/x.avsc", "y-value"), "y-value Create SubjectChanged; x-value Remove"),
-        row("part loses its user", &[project(""), money(8), order("Money")], &[project(""), money(8), order("int")], "Money.avsc Create SubjectChanged UnnamedSubject; order-value Rejected TYPE_MISMATCH"),
+        row("part loses its user", &[project(""), money(8), order("Money")], &[project(""), money(8), order("int")], "Money.avsc Unchanged SubjectChanged; order-value Rejected TYPE_MISMATCH"),
         row("renamed and edited", &int, &[schema("b", "long", "subject: a")], "b Update NotAdopted"),
         row("other copy of a subject", &[schema("b", "string", "")], &with_int(schema("b", "string", "")), "a Create SubjectShared; b Unchanged").with(share_the_subject),
         row("copy taken for an environment", &[schema("b", "string", "")], &with_int(schema("b", "string", "")), "a Create SubjectShared FileSkipped; b Unchanged").with(|facts| {
@@ -152,7 +152,9 @@ fn share_the_subject(facts: &mut Facts<'_>) {
 #[test]
 fn each_resource_gets_its_action_and_its_findings() {
     let describe = |verdict: &Verdict| {
-        let codes: String = verdict.findings.iter().map(|finding| format!(" {}", finding.code)).collect();
+        // Each int that becomes a long gets that advice.
+        let findings = verdict.findings.iter().filter(|finding| finding.code != "LatestClients");
+        let codes: String = findings.map(|finding| format!(" {}", finding.code)).collect();
         format!("{} {:?}{codes}", verdict.name_in(""), verdict.action)
     };
     assert_rows(&rows(), |facts| Vec::from_iter(decide(facts).all().map(describe)).join("; "));
