@@ -82,8 +82,9 @@ test-oauth:
 test-release: servers
 	$(OPTIMISED) cargo test --locked --no-fail-fast --test bombs --test release
 
-## test-long: the export and adoption of 2,000 subjects
-test-long:
+## test-long: the stress tests at their full sizes, and the export and adoption of 2,000 subjects
+test-long: servers
+	FULL_SIZE=1 cargo test --locked --test cluster stress::
 	cargo test --locked --test cluster -- --ignored two_thousand_subjects
 
 ## test-soak: 20 minutes of random changes and faults, with flat memory
@@ -91,16 +92,17 @@ test-soak:
 	cargo test --locked --test cluster memory_stays_flat -- --ignored --nocapture
 
 ## test-random: the generated tests with a new, printed seed; REGISTRY_URL runs the histories on an empty Confluent
+test-random: export FULL_SIZE = 1
 test-random:
 	PROPERTY_SEED=$(or $(SEED),$(shell date +%s)) cargo test --locked --test offline -- properties:: soundness:: hidden_breaks::
 	PROPERTY_SEED=$(or $(SEED),$(shell date +%s)) cargo test --locked --test cluster random_losses
-	PROPERTY_SEED=$(or $(SEED),$(shell date +%s)) cargo test --locked --test cluster -- stress::gate stress::bindings stress::apply_histories stress::plan_histories stress::layouts project_subjects
+	PROPERTY_SEED=$(or $(SEED),$(shell date +%s)) cargo test --locked --test cluster -- stress::gate stress::bindings stress::apply_histories stress::layouts project_subjects
 	HISTORY_SEED=$(or $(SEED),$(shell date +%s)) HISTORY_SECONDS=$(or $(HISTORY_SECONDS),1200) HISTORY_REGISTRY="$$REGISTRY_URL" \
 		cargo test --locked --test cluster random_histories -- --nocapture
 	HISTORY_SEED=$(or $(SEED),$(shell date +%s)) HISTORY_SECONDS=$(or $(HISTORY_SECONDS),600) \
 		cargo test --locked --test cluster random_id_histories -- --nocapture
-	HISTORY_SEED=$(or $(SEED),$(shell date +%s)) cargo test --locked --test cluster -- random_releases correction_histories tag_histories level_histories late_histories
-	PROPERTY_SEED=$(or $(SEED),$(shell date +%s)) HISTORY_SECONDS=$(or $(HISTORY_SECONDS),120) \
+	HISTORY_SEED=$(or $(SEED),$(shell date +%s)) cargo test --locked --test cluster -- random_releases correction_histories level_histories late_histories
+	HISTORY_SEED=$(or $(SEED),$(shell date +%s)) HISTORY_SECONDS=$(or $(HISTORY_SECONDS),120) \
 		cargo test --locked --test cluster stress::pipelines
 	HISTORY_SEED=$(or $(SEED),$(shell date +%s)) HISTORY_SECONDS=$(or $(HISTORY_SECONDS),300) \
 		cargo test --locked --test cluster random_rollouts -- --nocapture

@@ -29,7 +29,8 @@ play() {
         REGISTRAR_BINARY=$binary REGISTRAR_TRANSCRIPTS=$folder.new \
             cargo test --locked --no-fail-fast --test cluster --test offline -- --include-ignored \
             cli::cases:: cli::apply:: cli::check:: cli::parts:: \
-            stress::plan_histories stress::release_histories --skip debug_log --skip apply::requests >"$folder.log" 2>&1 ||
+            stress::pipelines::apply_does_what_plan_has_shown stress::release_histories \
+            --skip debug_log --skip apply::requests >"$folder.log" 2>&1 ||
             echo "tests failed with $binary; see $folder.log" >&2
         # Ports, scratch folders, commit hashes and the ids of concurrent writes differ from run to run.
         sed -i -E 's/(127\.0\.0\.1|localhost):[0-9]+/HOST/g; s|/[^ "]*/tmp/[^ /"]+|SCRATCH|g; s/workspace(\.[0-9]+)+/SCRATCH/g' "$folder.new"/*

@@ -24,9 +24,12 @@ mod new_policy;
 mod ordinary_histories;
 mod outage;
 mod pipelines;
-mod plan_histories;
 mod recreated_objects;
 mod release_histories;
 mod rollout_histories;
 mod scale;
-mod tag_histories;
+
+/// The size of a test: `usual` in CI, and `full` with `FULL_SIZE=1`, which `make test-long` and `make test-random` set.
+fn size(usual: usize, full: usize) -> usize {
+    if histories::variable("FULL_SIZE").is_some() { full } else { usual }
+}
