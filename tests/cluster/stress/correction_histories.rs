@@ -12,6 +12,7 @@ use test_support::fake::{Fake, Flavour};
 use test_support::harness::workspace::{Workspace, record};
 
 use super::histories::number;
+use super::is_full_size;
 use crate::fixture::judge::engine;
 use crate::fixture::shell::bash;
 use crate::fixture::stage::Stage;
@@ -47,6 +48,22 @@ const MISTAKES: [Mistake; 9] = {
         UnusedFile,
         NumberOfARevertedField,
     ]
+};
+
+/// A check renders the earlier commits, so a long history is slow. In CI, the two levels share the mistakes.
+const AT_THE_LATEST_VERSION: [Mistake; 5] = {
+    use Mistake::*;
+    [
+        BreakThenCorrection,
+        BreakThenEditThenCorrection,
+        RevertOfOneCommitOfTwo,
+        ForgottenGenerate,
+        NumberOfARevertedField,
+    ]
+};
+const AT_A_TRANSITIVE_LEVEL: [Mistake; 5] = {
+    use Mistake::*;
+    [BreakThenEditThenCorrection, BreakThenRevert, DeniedSubject, DeletedFile, UnusedFile]
 };
 
 struct Service<'a> {
@@ -290,10 +307,10 @@ async fn repository(namespace: &str, platform: &Value) -> Workspace {
 }
 
 #[rstest::rstest]
-#[case::latest_version(1, "BACKWARD")]
-#[case::transitive(2, "BACKWARD_TRANSITIVE")]
+#[case::latest_version(1, "BACKWARD", &AT_THE_LATEST_VERSION)]
+#[case::transitive(2, "BACKWARD_TRANSITIVE", &AT_A_TRANSITIVE_LEVEL)]
 #[tokio::test]
-async fn repair_of_a_merged_mistake_passes(#[case] case: u64, #[case] level: &str) {
+async fn repair_of_a_merged_mistake_passes(#[case] case: u64, #[case] level: &str, #[case] usual: &[Mistake]) {
     let seed = number("HISTORY_SEED", 0) + case;
     let namespace = format!("repairs-{case}");
     let (world, fake) = (World::lease(&namespace).await, Fake::start(Flavour::Confluent).await);
@@ -307,7 +324,7 @@ async fn repair_of_a_merged_mistake_passes(#[case] case: u64, #[case] level: &st
     stage.kubectl("wait --timeout=150s --for=condition=Ready rcregistry/main").await;
 
     let (repository, mut random) = (repository(&namespace, &platform).await, Rng::with_seed(seed));
-    let mut mistakes = MISTAKES;
+    let mut mistakes = if is_full_size() { MISTAKES.to_vec() } else { usual.to_vec() };
     random.shuffle(&mut mistakes);
     let (deployed, stalled, faults) = Default::default();
     let mut service = Service { stage, repository, random, deployed, stalled, edits: 0, faults };

@@ -5,6 +5,7 @@ use test_support::fake::Flavour;
 use test_support::harness::Release;
 use test_support::harness::workspace::Workspace;
 
+use super::size;
 use crate::cli::registry::{apply, flags};
 use crate::fixture::registries::older_registry;
 use crate::fixture::stage::{Stage, with_spec};
@@ -28,7 +29,9 @@ async fn verdicts_match_apicurio_3_0_9_under_every_level() {
 }
 
 #[tokio::test]
-async fn two_hundred_proto_files_become_ready() {
+async fn many_proto_files_become_ready() {
+    // After 100 subjects that it does not find, a connection lists them all.
+    let count = size(110, 200);
     let stage = Stage::new("many").await;
     let it = Workspace::new();
     let file = |at: usize, more: &str| {
@@ -42,13 +45,15 @@ async fn two_hundred_proto_files_become_ready() {
             ),
         );
     };
-    (0..200).for_each(|at| file(at, ""));
+    (0..count).for_each(|at| file(at, ""));
     it.write("registrar.yaml", "subject: '{default}'");
-    it.expect("generate p -d out", 0, "up to date: 200").await;
-    it.expect(&format!("plan out {}", flags(&stage)), 3, "200 new").await;
+    it.expect("generate p -d out", 0, &format!("up to date: {count}")).await;
+    it.expect(&format!("plan out {}", flags(&stage)), 3, &format!("{count} new")).await;
     apply(&stage, &it, 0).await;
     file(1, "  string note = 20;\n");
-    it.expect(&format!("plan p {}", flags(&stage)), 3, "22 changed, 178 unchanged").await;
+    let changed = 1 + (10..count).filter(|at| at % 9 == 0).count();
+    let totals = format!("{changed} changed, {} unchanged", count - changed);
+    it.expect(&format!("plan p {}", flags(&stage)), 3, &totals).await;
     it.write("p/many/m1.proto", it.read("p/many/m1.proto").replace("string id", "double id"));
     // Apicurio cannot check a text with references, so the loss is reported.
     it.expect(&format!("check p {}", flags(&stage)), 1, "p/many/m1.proto:5:3: error[ValuesMayNotFit]").await;

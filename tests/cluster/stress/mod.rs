@@ -29,7 +29,11 @@ mod release_histories;
 mod rollout_histories;
 mod scale;
 
-/// The size of a test: `usual` in CI, and `full` with `FULL_SIZE=1`, which `make test-long` and `make test-random` set.
+/// `make test-long` and `make test-random` set this variable.
+fn is_full_size() -> bool {
+    histories::variable("FULL_SIZE").is_some()
+}
+
 fn size(usual: usize, full: usize) -> usize {
-    if histories::variable("FULL_SIZE").is_some() { full } else { usual }
+    if is_full_size() { full } else { usual }
 }

@@ -1,12 +1,14 @@
-//! The strictest policy stalls none of 1,000 adopted Schemas that violate it, and a harmless edit of each is registered.
+//! The strictest policy stalls none of the adopted Schemas that violate it, and a harmless edit of each is registered.
 
 use serde_json::{Value, json};
 use test_support::fake::Flavour;
 
+use super::size;
 use crate::fixture::judge::engine;
 use crate::fixture::stage::{Stage, with_spec};
 
-const COUNT: usize = 1000;
+/// A new policy causes fewer requests. Each format needs this many Schemas, so that a read for each of them is noticed.
+const REQUEST_LIMIT: usize = 100;
 
 fn strictest() -> Value {
     json!({
@@ -55,7 +57,7 @@ async fn strictest_policy_stalls_no_adopted_schema() {
     fake.judge(engine(Flavour::Confluent));
     let limits = json!({"requestsPerSecond": 1000});
     stage.connect_and_wait(json!({"limits": limits})).await;
-    let names: Vec<_> = (0..COUNT).map(|number| format!("s{number}")).collect();
+    let names: Vec<_> = (0..size(4 * REQUEST_LIMIT, 1000)).map(|number| format!("s{number}")).collect();
     let schemas = |version: usize| {
         let schema = |(number, name): (usize, &String)| {
             let (format, texts) = texts(number);
@@ -68,7 +70,7 @@ async fn strictest_policy_stalls_no_adopted_schema() {
         texts[..2].iter().for_each(|text| fake.store_verbatim(&stage.subject(name), format, text));
     }
     stage.apply_all(&schemas(1)).await;
-    stage.until_all_are_ready(COUNT).await;
+    stage.until_all_are_ready(names.len()).await;
     let statuses = || stage.record.all().iter().filter(|snapshot| snapshot.kind == "Schema").count();
     let before = statuses();
     fake.clear_log();
@@ -80,7 +82,7 @@ async fn strictest_policy_stalls_no_adopted_schema() {
 
     assert_eq!(stage.writes().await, 0);
     let (requests, new_statuses) = (fake.log().len(), statuses() - before);
-    assert!(requests < COUNT / 10 && new_statuses < 5, "{requests} requests and {new_statuses} statuses");
+    assert!(requests < REQUEST_LIMIT && new_statuses < 5, "{requests} requests and {new_statuses} statuses");
     stage.apply_all(&schemas(2)).await;
     for name in &names {
         stage.until_version(name, 3).await;

@@ -8,6 +8,7 @@ use test_support::fake::{Fake, Flavour};
 use test_support::harness::workspace::Workspace;
 
 use super::histories::{number, variable};
+use super::size;
 use crate::fixture::backend::default_url;
 use crate::fixture::judge::engine;
 use crate::fixture::stage::Stage;
@@ -31,7 +32,6 @@ const EVENTS: [Event; 7] = {
     use Event::*;
     [AddField, AddSymbol, Mistake, RevertLast, RevertLast, RollBack, Hotfix]
 };
-const ROUNDS: usize = 3;
 
 #[derive(Clone, Debug, Default)]
 struct Text {
@@ -134,7 +134,7 @@ async fn play(namespace: &str, url: &str) {
     history.commit(&Text::default(), "first").await;
     history.released.push(Text::default());
 
-    let mut events = EVENTS.repeat(ROUNDS);
+    let mut events = EVENTS.repeat(size(2, 3));
     random.shuffle(&mut events);
     for (step, event) in events.into_iter().enumerate() {
         let text = history.next(event, &mut random);

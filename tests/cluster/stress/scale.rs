@@ -7,20 +7,22 @@ use test_support::fake::{Fake, Flavour, Logged};
 use test_support::harness::workspace::record;
 use test_support::harness::{TIMEOUT, until};
 
+use super::size;
 use crate::behaviour::commands::export_and_adopt;
 use crate::behaviour::references::node;
 use crate::fixture::stage::Stage;
 use crate::fixture::world::World;
 
 #[tokio::test]
-async fn a_graph_of_200_schemas_converges_in_random_order() {
+async fn a_graph_of_five_layers_converges_in_random_order() {
+    let width = size(10, 40);
     let stage = Stage::new("refs-graph").await;
     let mut random = fastrand::Rng::with_seed(1);
-    let names: Vec<String> = (0..200).map(|at| format!("n{at}")).collect();
-    let layers: Vec<_> = names.chunks(40).collect();
+    let names: Vec<String> = (0..5 * width).map(|at| format!("n{at}")).collect();
+    let layers: Vec<_> = names.chunks(width).collect();
     let mut all = Vec::new();
     for (at, name) in names.iter().enumerate() {
-        let below = (at / 40).checked_sub(1).map_or(&[][..], |depth| layers[depth]);
+        let below = (at / width).checked_sub(1).map_or(&[][..], |depth| layers[depth]);
         all.push(node(&stage, name, &random.choose_multiple(below.iter().map(String::as_str), 2), 0, "Always"));
     }
     random.shuffle(&mut all);

@@ -14,6 +14,7 @@ use test_support::harness::workspace::Workspace;
 use test_support::harness::{Preset, Process, TIMEOUT};
 
 use self::model::Repository;
+use super::size;
 use crate::backup::support::flags;
 use crate::cli::apply::{registry, writes};
 use crate::fixture::judge::engine;
@@ -67,14 +68,18 @@ enum Disturbance<'a> {
 }
 
 impl Applied {
-    fn disturbances(&self) -> Vec<Disturbance<'_>> {
+    /// Each write gets one fault, or at full size all three. `turns` counts each route's faults, which take turns.
+    fn disturbances(&self, turns: &mut BTreeMap<String, usize>) -> Vec<Disturbance<'_>> {
+        let faults = [Disturbance::Fails, Disturbance::Forbidden, Disturbance::Sigkill];
         let mut counts = BTreeMap::<_, usize>::new();
         let mut all = vec![Disturbance::SecondApply];
         for route in &self.writes {
             let earlier = counts.entry(route).or_default();
-            all.extend(
-                [Disturbance::Fails, Disturbance::Forbidden, Disturbance::Sigkill].map(|how| how(route, *earlier)),
-            );
+            let turn = turns.entry(route.clone()).or_default();
+            for _ in 0..size(1, faults.len()) {
+                all.push(faults[*turn % faults.len()](route, *earlier));
+                *turn += 1;
+            }
             *earlier += 1;
         }
         all
@@ -251,10 +256,13 @@ async fn apply_leaves_the_registry_that_the_operator_leaves(#[case] case: u64, #
         commits.push((case, applied));
     }
 
-    let cases: Vec<_> =
-        commits.iter().flat_map(|commit| commit.1.disturbances().into_iter().map(move |how| (commit, how))).collect();
+    let (mut cases, mut turns) = (Vec::new(), BTreeMap::new());
+    for commit in &commits {
+        cases.extend(commit.1.disturbances(&mut turns).into_iter().map(|how| (commit, how)));
+    }
     println!("seed {seed}: {} rejected commits, {} disturbed runs", history.rejections, cases.len());
-    assert!(cases.len() > 3 * COMMITS as usize, "the commits write too little");
+    let writes: usize = commits.iter().map(|(_, applied)| applied.writes.len()).sum();
+    assert!(writes > 5, "the commits write too little");
     stream::iter(cases)
         .for_each_concurrent(CASES_AT_ONCE, |((case, applied), how)| applied.assert_same_end_after(how, case))
         .await;
