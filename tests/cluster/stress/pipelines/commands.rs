@@ -12,6 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde_json::{Value, json};
 use test_support::fake::{Answer, Fault, Flavour, Store};
 
+use super::events::Event;
 use super::repository::{is_valid, parsed};
 use super::{APPLIED_REF, History, Pipeline};
 use crate::backup::support::flags;
@@ -120,6 +121,19 @@ impl History {
             }
         }
         self.repository.git("checkout --quiet main");
+    }
+
+    /// The other oracles would accept an `apply` that reports every skipped release as missing.
+    pub async fn end_with_skipped_releases(&mut self) {
+        let applied = self.repository.head();
+        // There are two subjects, so one of them changes twice.
+        for event in [Event::Release, Event::Release, Event::Release, Event::ApplyMain] {
+            self.play(event).await;
+        }
+        let stored = self.stored_texts();
+        for commit in &self.repository.main[applied + 1..] {
+            assert!(parsed(&commit.texts).iter().all(|text| stored.contains(text)), "{:?} is skipped", commit.texts);
+        }
     }
 
     fn assert_plan_has_shown_each_write(&self, plan: &Run, before: &States) {

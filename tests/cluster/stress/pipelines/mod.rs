@@ -101,6 +101,9 @@ async fn play_histories(case: u64, pipeline: Pipeline, flavour: Flavour, project
             history.play(Event::ApplyMain).await;
             assert!(history.applied > 0, "every run was refused");
         }
+        if pipeline == Pipeline::WithRef {
+            history.end_with_skipped_releases().await;
+        }
         if start.elapsed().as_secs() >= number("HISTORY_SECONDS", 0) {
             break;
         }
