@@ -146,7 +146,8 @@ impl History {
     /// Each commit adds a subject, adds a field, or returns to an earlier push. Any of these texts can follow any other.
     async fn merge_pull_request(&mut self) {
         self.repository.git("checkout -qB change");
-        let mut texts = self.repository.newest_texts();
+        let base = self.repository.newest_texts();
+        let mut texts = base.clone();
         for _ in 0..self.random.u8(1..=3) {
             match self.random.u8(..6) {
                 0 | 1 => _ = self.add_subject(&mut texts),
@@ -155,6 +156,10 @@ impl History {
                     let subject = self.any_subject(&texts);
                     texts = with_field(texts, &subject, &self.optional_field());
                 }
+            }
+            // `check` would take a removed and a new file for a change of the subject, and fail.
+            if texts.keys().any(|subject| !base.contains_key(subject)) {
+                texts = base.clone().into_iter().chain(texts).collect();
             }
             self.repository.commit(&texts);
         }
