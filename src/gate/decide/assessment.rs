@@ -17,6 +17,7 @@ pub struct Assessment {
     pub findings: Vec<Diagnostic>,
     /// The structural diff.
     pub changes: Vec<String>,
+    /// Whether its own text is that of the latest version, so that only its references change it.
     pub has_same_text: bool,
     pub examples: Vec<WantedExample>,
     /// The change that an override would have to name, if one could help.
@@ -25,8 +26,11 @@ pub struct Assessment {
     /// Whether its level, a loss or a consumer rejects it.
     pub is_incompatible: bool,
     pub is_blocked_by_policy: bool,
+    /// The level that the change breaks, whether or not an override permits that.
     pub broken_level: Option<Level>,
+    /// Whether it was compared at BACKWARD only because nothing names a level.
     pub is_level_assumed: bool,
+    /// Whether its schema is an Avro union.
     pub is_union: bool,
     pub loosenings: Vec<Loosening>,
     /// Why producers may not find their version, if a registry has shown that.
@@ -59,7 +63,8 @@ impl Assessment {
         self.findings.iter().any(|finding| finding.loss.is_some())
     }
 
-    /// Whether it fails by itself, and not in a comparison with an earlier version.
+    /// Whether it is stopped for another reason than an incompatibility: it is malformed, a policy or an access rule
+    /// blocks it, or it has no verdict.
     pub fn is_invalid(&self) -> bool {
         self.action.stops() && !self.is_incompatible
     }

@@ -1,7 +1,8 @@
 //! Chooses the resources that get a verdict.
 //!
-//! A schema file that lies beside manifests, and that nothing declares, may be anything, such as a gRPC definition with
-//! external imports. Only a breaking change, or an edit that makes it invalid, is an error.
+//! A schema file that lies beside manifests, and that nothing declares, is *incidental* (`Role::Incidental`).
+//! It may be anything, such as a gRPC definition with external imports. Only a breaking change, or an edit that makes
+//! it invalid, is an error.
 
 use std::collections::HashMap;
 
@@ -42,7 +43,7 @@ pub fn is_unneeded_part(case: &Case<'_>) -> bool {
 pub enum Omitted {
     /// Another resource has the same result.
     Redundant,
-    /// Its file was not a usable schema in the base either. It has the reason.
+    /// Its file was not a usable schema in the base either. It has the first error, if there is one.
     Unusable(Option<String>),
 }
 
@@ -78,8 +79,10 @@ pub fn why_omitted(case: &Case<'_>, has_findings: bool, declared: &DeclaredTexts
     }
     let is_incidental = case.resource().source.role == Role::Incidental;
     let in_base = version_in_base(unit, case.resource());
+    let says_nothing = !has_findings && is_leftover(case);
     // For a copy of a resource's text, the resource gets the verdict, under its own level and override.
-    if (!has_findings && is_leftover(case)) || (is_incidental && declared.is_copy(case, in_base)) {
+    let is_copy = is_incidental && declared.is_copy(case, in_base);
+    if says_nothing || is_copy {
         return Some(Omitted::Redundant);
     }
     let may_be_skipped = assessed.is_invalid()

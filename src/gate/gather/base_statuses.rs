@@ -36,7 +36,8 @@ pub struct BaseResources<'a> {
 }
 
 impl<'a> BaseResources<'a> {
-    /// Takes the predecessors of the set's Schemas, the context, and all other kinds.
+    /// Takes the predecessors of the set's Schemas. From the base's main set, which is its first, it adds all other kinds
+    /// and the *context*: the Schemas that are only loaded because others reference them.
     pub fn of(examiner: &mut Examiner<'a>, base: &'a Base, set: &DeploymentSet) -> BaseResources<'a> {
         let unit = examiner.unit;
         let predecessors =
@@ -61,7 +62,8 @@ impl<'a> BaseResources<'a> {
 }
 
 /// Fills in missing statuses from a dry run of the base, which stands for what is deployed. That gives each Schema its
-/// `lastApplied`, and each consumer its referenced versions.
+/// `lastApplied`, and each consumer its referenced versions. Also lists in `input.unedited` the Schemas that have the
+/// spec of the base.
 pub async fn add_statuses_from_base(
     input: &mut Manifests,
     base: &BaseResources<'_>,

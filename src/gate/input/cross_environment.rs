@@ -1,7 +1,7 @@
 //! Finds dependencies that cross the boundary of an environment, and that the check does not follow. No IO.
 //!
 //! For example, a Schema in an overlay references a Schema whose file is in no environment. When that file changes, the
-//! first Schema is not checked again. Each warning is a [`ConditionalPart`], shown only if a Schema that it
+//! first Schema is not checked again. Each is a [`ConditionalPart`], shown only if a Schema that it
 //! concerns changes.
 
 use std::rc::Rc;
@@ -35,19 +35,19 @@ pub fn texts_from_outside(
     }
 
     let catalog = Catalog::new([own, context].concat());
-    let mut warnings = Vec::new();
+    let mut parts = Vec::new();
     for resource in schemas {
-        warnings.extend(missing_config_map(resource, &catalog));
-        warnings.extend(references_to_outside_files(resource, &catalog, files));
+        parts.extend(missing_config_map(resource, &catalog));
+        parts.extend(references_to_outside_files(resource, &catalog, files));
     }
-    warnings
+    parts
 }
 
 fn is_schema_with_dependencies(resource: &Resource) -> bool {
     resource.schema().is_some_and(|schema| schema.spec.schema_from.is_some() || !schema.spec.references.is_empty())
 }
 
-/// Warns if a Schema takes its text from a ConfigMap that `catalog` lacks. Any plain file could be that text.
+/// A Schema that takes its text from a ConfigMap that `catalog` lacks. Any plain file could be that text.
 fn missing_config_map(resource: &Resource, catalog: &Catalog) -> Option<ConditionalPart> {
     let name = &resource.schema()?.spec.schema_from.as_ref()?.config_map_key_ref.name;
     if catalog.resources_named(Kind::ConfigMap, resource.key.sibling(name)).next().is_some() {
@@ -63,7 +63,7 @@ fn missing_config_map(resource: &Resource, catalog: &Catalog) -> Option<Conditio
 /// Finds each reference with `follow: Always` whose target is among `files`.
 fn references_to_outside_files(resource: &Resource, catalog: &Catalog, files: &[Rc<Resource>]) -> Vec<ConditionalPart> {
     let Some(schema) = resource.schema() else { return Vec::new() };
-    let mut warnings = Vec::new();
+    let mut parts = Vec::new();
     for reference in schema.spec.references.iter().filter(|reference| reference.follow == Follow::Always) {
         let Some(schema_ref) = &reference.schema_ref else { continue };
         let target_key = resource.key.sibling(&schema_ref.name);
@@ -80,9 +80,9 @@ fn references_to_outside_files(resource: &Resource, catalog: &Catalog, files: &[
         );
         let location = resource.document.locate_field("/spec/references");
         let part = UncheckedPart::at(location, message);
-        warnings.push(ConditionalPart { part, concern: AffectedSchemas::NamedIn(subject) });
+        parts.push(ConditionalPart { part, concern: AffectedSchemas::NamedIn(subject) });
     }
-    warnings
+    parts
 }
 
 /// Finds the SubjectConfigs and consumers that exist only in an environment that may not be deployed, and whose
@@ -92,7 +92,7 @@ pub fn settings_of_possible_environments(
     judged: &[Rc<Resource>],
     head: &CachedTree<'_>,
 ) -> Vec<ConditionalPart> {
-    let mut warnings = Vec::new();
+    let mut parts = Vec::new();
     for candidate in rendered.iter().filter(|candidate| candidate.purpose == RenderPurpose::Possible) {
         let resources = &candidate.head.resources;
         let revision = Revision::new(Inventory { resources: resources.clone(), ..Inventory::default() }, None);
@@ -110,10 +110,10 @@ pub fn settings_of_possible_environments(
 
             let file = unrendered::defining_file(&candidate.environment, head);
             let part = possible::unused_setting(&candidate.environment.name, &file, setting);
-            warnings.push(ConditionalPart { part, concern: AffectedSchemas::NamedIn(subject) });
+            parts.push(ConditionalPart { part, concern: AffectedSchemas::NamedIn(subject) });
         }
     }
-    warnings
+    parts
 }
 
 /// The levels that registry resources declare only in an environment that may not be deployed.

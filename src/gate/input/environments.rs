@@ -1,6 +1,8 @@
 //! Finds and renders the environments of a command, in the working tree and in the base.
 //!
-//! `head` is the working tree, and `tip` is the base.
+//! `head` is the working tree, and `tip` is the base. Of the environments that are found, the `selected` ones get
+//! verdicts. The `possible` ones may not be deployed, and those `outside` the named paths only lend their levels and
+//! consumers. `directories` are those that need no rendering.
 
 use std::collections::HashSet;
 use std::path::{Path, PathBuf};
@@ -122,9 +124,9 @@ impl<'a> EnvironmentSearch<'a> {
             && self.options.environment.is_none()
             && let Some(change) = self.change
         {
-            result.unchecked_parts.extend(unrendered::unlisted_warnings(&found.possible, change));
+            result.unchecked_parts.extend(unrendered::unlisted_environments(&found.possible, change));
         }
-        result.conditional_parts.extend(unrendered::conditional_deployer_warnings(&found, self.head));
+        result.conditional_parts.extend(unrendered::unfollowed_deployers(&found, self.head));
         Ok(Environments { found, ..result })
     }
 
@@ -133,7 +135,7 @@ impl<'a> EnvironmentSearch<'a> {
         EarlierRevision { files, found }
     }
 
-    /// Reads the environments that are plain directories of manifests. The others need `--render`, and get warnings.
+    /// Reads the environments that are plain directories of manifests. The others need `--render`, and stay unchecked.
     fn read_without_rendering(&self, files: &Inventory) -> Result<Environments, CommandError> {
         let search = &self.reader.search;
         // A directory is an environment if registrar.yaml lists it, or if another one has a copy of its resources.
@@ -152,7 +154,7 @@ impl<'a> EnvironmentSearch<'a> {
         let mut result = Environments::default();
         self.render_current(&directories, tip.as_ref(), &mut result)?;
         if let Some(change) = self.change {
-            result.unchecked_parts.extend(unrendered::warnings_without_rendering(&found, change));
+            result.unchecked_parts.extend(unrendered::without_rendering(&found, change));
         }
         Ok(Environments { found, ..result })
     }
@@ -267,7 +269,8 @@ impl<'a> EnvironmentSearch<'a> {
                         result.notes.push(format!("{error}; the listed environment with that chart stands in"));
                         result.conditional_parts.extend(unrendered::unapplied_level(environment, &error));
                     } else if is_judged && self.is_touched(environment, &environments, tip) {
-                        if !self.add_without_deployer(environment, &error, tip, result) {
+                        let has_substitute = self.add_without_deployer(environment, &error, tip, result);
+                        if !has_substitute {
                             errors.push(error);
                         }
                     } else {
@@ -336,7 +339,7 @@ impl<'a> EnvironmentSearch<'a> {
                 return;
             }
             if let Some(change) = self.change {
-                result.unchecked_parts.extend(unrendered::failed_possible_warning(environment, &inputs, change));
+                result.unchecked_parts.extend(unrendered::failed_possible_environment(environment, &inputs, change));
             }
         } else {
             result.notes.push(format!("{error}; the change does not touch it"));
@@ -345,7 +348,7 @@ impl<'a> EnvironmentSearch<'a> {
         result.conditional_parts.extend(self.unknown_settings(&inputs, error));
     }
 
-    /// Warns that the levels and consumers of an environment are unknown, because it does not render.
+    /// Says that the levels and consumers of an environment are unknown, because it does not render.
     fn unknown_settings(&self, inputs: &RenderInputs, error: &CommandError) -> Option<ConditionalPart> {
         let file = unrendered::files_with_settings(inputs, self.head).next()?;
         let message = format!("the levels and consumers in this file are not checked; {error}");

@@ -140,7 +140,7 @@ impl CoveragePass<'_> {
         }
     }
 
-    /// Records the files that each environment reads, and warns of chart values that change outside them.
+    /// Records the files that each environment reads, and finds the chart values that change outside them.
     fn add_environment_inputs(&self, gaps: &mut Gaps) {
         let found = &self.environments.found;
         for environment in found.selected.iter().chain(&found.possible).chain(&found.deployed.parent_environments) {
@@ -200,7 +200,7 @@ impl CoveragePass<'_> {
         self.plain_files.contains(file) || self.files.has_failed(file)
     }
 
-    /// Warns if a helmfile, a script or another tool changes a value that our resources in the chart use.
+    /// Where a helmfile, a script or another tool changes a value that our resources in the chart use.
     fn changed_values_of_other_tools(&self, chart: &Path, inputs: &RenderInputs) -> Vec<UncheckedPart> {
         let change = self.change;
         let found = &self.environments.found;
@@ -208,7 +208,7 @@ impl CoveragePass<'_> {
         files.retain(|file| change.changes.has(file) && change.before.has_file(file) && self.is_in_scope(file));
         let keys = LazyCell::new(|| keys_in_templates(inputs.with_our_resources.iter(), change.head));
 
-        let mut warnings = Vec::new();
+        let mut parts = Vec::new();
         for file in files {
             let new_text = change.head.text(file);
             let old_text = change.before.text(file);
@@ -219,9 +219,9 @@ impl CoveragePass<'_> {
                 "this file changes the value {key:?}, which our resources in {} use, but it is not rendered; {RENDERING_ADVICE}",
                 paths::display(chart)
             );
-            warnings.push(UncheckedPart::file(file, message));
+            parts.push(UncheckedPart::file(file, message));
         }
-        warnings
+        parts
     }
 
     /// Whether the command was asked to check a file. A copy or generated file (`Covered`) is checked as its original.

@@ -1,4 +1,4 @@
-//! Finds a *possible* environment. No IO.
+//! Says what a *possible* environment leaves unchecked. No IO.
 //!
 //! It may or may not be deployed, such as a chart's values file that no deployer names.
 
@@ -7,7 +7,7 @@ use std::path::Path;
 use crate::gate::facts::unchecked::{POSSIBLE_ENVIRONMENT_ADVICE, UncheckedPart};
 use crate::repository::resources::resource::Resource;
 
-/// Finds a SubjectConfig or a consumer that only a possible environment has.
+/// For a SubjectConfig or a consumer that only a possible environment has.
 pub fn unused_setting(name: &str, file: &Path, setting: &Resource) -> UncheckedPart {
     let kind = &setting.kind;
     let resource = &setting.key.name;

@@ -126,7 +126,7 @@ pub fn read_input(
 
     let outside = rest_of_projects(disk, &mut classifier.borrow_mut(), &scope, &files)?;
     let neighbours = AllUnitResources::new(&environments.rendered, &files.resources, &outside.resources);
-    let mut text_warnings = Vec::new();
+    let mut of_texts = Vec::new();
     let mut gaps = None;
     if let Some(change) = &change {
         let mut texts = JudgedTexts::default();
@@ -134,7 +134,7 @@ pub fn read_input(
             texts.add_unit(&[resources, &context[..]].concat(), change.changes);
             let is_environment = !std::ptr::eq(resources, &files.resources[..]);
             if is_environment {
-                text_warnings.extend(cross_environment::texts_from_outside(resources, &context, &files.resources));
+                of_texts.extend(cross_environment::texts_from_outside(resources, &context, &files.resources));
             }
         }
         let plain_files = files.plain_files().map(|plain| &*plain.path).collect();
@@ -150,9 +150,9 @@ pub fn read_input(
         let levels = cross_environment::levels_of_possible_registries(&environments.rendered, &judged_resources, &head);
         found.unread_levels.extend(levels);
     }
-    let setting_warnings =
+    let of_settings =
         cross_environment::settings_of_possible_environments(&environments.rendered, &judged_resources, &head);
-    environments.conditional_parts.extend(setting_warnings.into_iter().chain(text_warnings));
+    environments.conditional_parts.extend(of_settings.into_iter().chain(of_texts));
 
     let scope = InputScope { working_tree_projects: Some(files.projects.clone()), ..scope };
     let loader = Loader { reader: classifier, scope, registry: options.registry_name.clone(), ..Loader::default() };
@@ -332,7 +332,7 @@ fn rest_of_projects(
 }
 
 impl CheckInput {
-    /// Builds an input without units. Takes the former environments, warnings and notes out of `environments`.
+    /// Builds an input without units. Takes the former environments, unchecked parts and notes out of `environments`.
     fn of_environments(
         options: &Options,
         environments: &mut Environments,

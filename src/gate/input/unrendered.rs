@@ -53,7 +53,7 @@ pub fn all_text(inputs: &RenderInputs, files: &CachedTree<'_>) -> String {
 }
 
 /// Finds each environment that the change may affect, in a command without `--render`.
-pub fn warnings_without_rendering(found: &FoundEnvironments, change: &ChangedRevisions<'_>) -> Vec<UncheckedPart> {
+pub fn without_rendering(found: &FoundEnvironments, change: &ChangedRevisions<'_>) -> Vec<UncheckedPart> {
     let inputs: Vec<_> = found.selected.iter().map(|environment| inputs_of(environment, change.head)).collect();
     let level_files = files_with_uncertain_levels(&found.selected, &inputs, change.head);
 
@@ -69,11 +69,11 @@ pub fn warnings_without_rendering(found: &FoundEnvironments, change: &ChangedRev
         }
     }
 
-    let mut warnings = unlisted_warnings(&found.possible, change);
+    let mut parts = unlisted_environments(&found.possible, change);
     for (unchecked, names) in affected {
-        warnings.push(not_checked_warning(&names, unchecked, "add --render"));
+        parts.push(unchecked_environments(&names, unchecked, "add --render"));
     }
-    warnings
+    parts
 }
 
 /// Lists the files whose levels may not apply to every environment. `inputs` has an entry for each environment.
@@ -102,18 +102,18 @@ fn declares_schemas(inputs: &RenderInputs, files: &CachedTree<'_>) -> bool {
 }
 
 /// Finds each environment that the change may affect, but that is not known to be deployed.
-pub fn unlisted_warnings(possible: &[Environment], change: &ChangedRevisions<'_>) -> Vec<UncheckedPart> {
-    let mut warnings = Vec::new();
+pub fn unlisted_environments(possible: &[Environment], change: &ChangedRevisions<'_>) -> Vec<UncheckedPart> {
+    let mut parts = Vec::new();
     for environment in possible {
         if let Some(unchecked) = find_unchecked_change(environment, change, None) {
-            warnings.push(not_checked_warning(&[&environment.name], unchecked, LISTING_ADVICE));
+            parts.push(unchecked_environments(&[&environment.name], unchecked, LISTING_ADVICE));
         }
     }
-    warnings
+    parts
 }
 
 /// Finds an environment that may be deployed but does not render, so that the effect of the change is unknown.
-pub fn failed_possible_warning(
+pub fn failed_possible_environment(
     environment: &Environment,
     inputs: &RenderInputs,
     change: &ChangedRevisions<'_>,
@@ -130,10 +130,10 @@ pub fn failed_possible_warning(
 
     let unchecked = UncheckedChange { transformation: own_file.clone(), ..unchecked };
     let remedy = "list it under environments in registrar.yaml, or this file under exclude";
-    Some(not_checked_warning(&[&environment.name], unchecked, remedy))
+    Some(unchecked_environments(&[&environment.name], unchecked, remedy))
 }
 
-fn not_checked_warning(names: &[&str], unchecked: UncheckedChange, remedy: &str) -> UncheckedPart {
+fn unchecked_environments(names: &[&str], unchecked: UncheckedChange, remedy: &str) -> UncheckedPart {
     let UncheckedChange { changed, transformation } = unchecked;
     let cause = if changed == transformation {
         "this file changed".to_owned()
@@ -161,7 +161,7 @@ pub fn unapplied_level(environment: &Environment, error: &CommandError) -> Optio
     Some(ConditionalPart { part: UncheckedPart::file(&deployer.file, message), concern: AffectedSchemas::Any })
 }
 
-/// Warns if the change deletes a directory, but leaves the deployer that applies it.
+/// A deployer that stays, although the change deletes the directory that it applies.
 pub fn missing_directory(former: &Environment, change: &ChangedRevisions<'_>) -> Option<UncheckedPart> {
     // A generator that lists directories no longer has that Application.
     let deployer = former.deployer.as_ref().filter(|deployer| !deployer.is_generated)?;
@@ -176,20 +176,20 @@ pub fn missing_directory(former: &Environment, change: &ChangedRevisions<'_>) ->
 }
 
 /// Finds the deployers that the check could not follow, or could reproduce only in part.
-pub fn conditional_deployer_warnings(found: &FoundEnvironments, files: &CachedTree<'_>) -> Vec<ConditionalPart> {
-    let mut warnings = Vec::new();
+pub fn unfollowed_deployers(found: &FoundEnvironments, files: &CachedTree<'_>) -> Vec<ConditionalPart> {
+    let mut parts = Vec::new();
     for (file, why) in &found.deployed.unfollowed {
         let message = format!(
             "what this deployer applies is not checked, because {why}; list that environment in registrar.yaml"
         );
-        warnings.push(ConditionalPart { part: UncheckedPart::file(file, message), concern: AffectedSchemas::Any });
+        parts.push(ConditionalPart { part: UncheckedPart::file(file, message), concern: AffectedSchemas::Any });
     }
     for environment in found.selected.iter().chain(&found.outside) {
         for part in unapplied_patches_and_values(environment, found, files) {
-            warnings.extend(for_affected_schemas(part, environment, files));
+            parts.extend(for_affected_schemas(part, environment, files));
         }
     }
-    warnings
+    parts
 }
 
 /// Shows a finding for an environment's own Schemas, and for those that its levels and consumers may apply to.
@@ -220,29 +220,29 @@ fn unapplied_patches_and_values(
     let Some(deployer) = &environment.deployer else { return Vec::new() };
     let name = &environment.name;
 
-    let mut warnings = Vec::new();
+    let mut parts = Vec::new();
     for failure in found.deployed.failures.iter().filter(|failure| failure.leads_to(environment)) {
         let message = format!("its patches of the deployer of environment {name:?} are not checked; {}", failure.why);
-        warnings.push(UncheckedPart::file(&failure.file, message));
+        parts.push(UncheckedPart::file(&failure.file, message));
     }
     if deployer.has_unapplied_patches {
         let message = format!(
             "the patches that Flux applies to environment {name:?} after rendering are not checked; use values or spec.patches instead"
         );
-        warnings.push(UncheckedPart::file(&deployer.file, message));
+        parts.push(UncheckedPart::file(&deployer.file, message));
     }
     if !deployer.unknown_options.is_empty() {
         let options = listed(&deployer.unknown_options);
         let message = format!(
             "environment {name:?} is checked without {options}, which check cannot apply; if that affects schemas, render both revisions, and pass them with --against"
         );
-        warnings.push(UncheckedPart::file(&deployer.file, message));
+        parts.push(UncheckedPart::file(&deployer.file, message));
     }
     if let Some(value) = first_used(environment, &inputs_of(environment, files), files, IRRELEVANT_TO_VERDICTS) {
         let message = format!(
             "only Argo CD knows {value} in environment {name:?}, so its effect on schemas and levels is not checked; set it in a values file, or in a list or git generator"
         );
-        warnings.push(UncheckedPart::file(&deployer.file, message));
+        parts.push(UncheckedPart::file(&deployer.file, message));
     }
     if let Some(source) = deployer.missing_values.first()
         && takes_level_from_values(environment, files)
@@ -250,9 +250,9 @@ fn unapplied_patches_and_values(
         let message = format!(
             "{source} is not in this repository, and may set the level in environment {name:?}; deploy it from here, or write the level into the template"
         );
-        warnings.push(UncheckedPart::file(&deployer.file, message));
+        parts.push(UncheckedPart::file(&deployer.file, message));
     }
-    warnings
+    parts
 }
 
 fn takes_level_from_values(environment: &Environment, files: &CachedTree<'_>) -> bool {

@@ -87,7 +87,11 @@ impl InventoryBuilder<'_> {
         self.only_project.as_ref().unwrap_or_else(|| self.result.projects.nearest_project(path))
     }
 
-    /// Reads and classifies the listed files. Below `outputs` and outside `roots`, only generated files are kept.
+    /// Reads and classifies the listed files. `roots` are the named paths and the directories under `include`, and
+    /// `outputs` those that `generate` writes to. Below `outputs` and outside `roots`, only generated files are kept.
+    ///
+    /// `check` warns of a changed file that is `Skipped` or `Incomplete`. It is silent on one that is `Unrelated`,
+    /// `Omitted` or `Excluded`, unless the base has read a schema from it.
     pub fn read_listed_files(&mut self, listing: &TreeListing, roots: &[PathBuf], outputs: &[PathBuf]) {
         self.overlays = Overlays::read(self.tree, listing, roots);
         self.reader.read_ahead(self.tree, listing);

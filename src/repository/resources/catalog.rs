@@ -36,6 +36,7 @@ pub struct Snapshot {
     linked_form: OnceCell<Option<Rc<CanonicalForm>>>,
 }
 
+/// An earlier version keeps only a part of its catalog, so a lookup of a further resource must also be added to `needed_by`.
 #[derive(Default)]
 pub struct Catalog {
     pub resources: Vec<Rc<Resource>>,
