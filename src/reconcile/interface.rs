@@ -2,7 +2,6 @@
 
 // Running the operator's loop, with or without its writes.
 pub(crate) use super::apply::{AppliedRecord, ApplyResult, JobOutcome, Registration, Run};
-pub(crate) use super::connection::CHECK_ACCESS;
 pub(crate) use super::connection::assumed_versions::{AssumedVersion, AssumedVersions};
 pub(crate) use super::connection::version_cache::PLANNED_ID;
 pub(crate) use super::dry_run::loaded::connect_only;
@@ -52,7 +51,7 @@ pub(crate) use super::producer::running_builds::{
 };
 
 // The operator's advice.
-pub(crate) use super::common::messages::advice_status;
+pub(crate) use super::common::messages::{CHECK_ACCESS, advice_status};
 pub(crate) use super::consumer::status::block_not_allowed;
 pub(crate) use super::consumer::{advice, impact_messages};
 pub(crate) use super::schema::overrides::FOREIGN_LEVEL;

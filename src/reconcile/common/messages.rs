@@ -6,6 +6,10 @@ use crate::reconcile::index::ownership::FOREIGN_OWNER;
 use crate::reconcile::one_line;
 use crate::schema::Version;
 
+/// Accompanies a statement that something is absent, if the registry may hide subjects from the account.
+pub const CHECK_ACCESS: &str =
+    "this registry also answers \"not found\" if the account may not read a subject, so check that right first";
+
 /// Versions in one line: `3`, `1, 2, 5`, or their range where there are many.
 pub fn versions(versions: &[Version]) -> String {
     const LISTED: usize = 12;

@@ -67,10 +67,6 @@ const RATE_LIMIT_RETRIES: u32 = 4;
 /// Confluent Cloud allows 75 reads and 25 writes a second, for all keys together.
 pub const CLOUD_RATE: u16 = 20;
 
-/// Accompanies a statement that something is absent, if [`Connection::may_hide_subjects`].
-pub const CHECK_ACCESS: &str =
-    "this registry also answers \"not found\" if the account may not read a subject, so check that right first";
-
 /// The number, id and fingerprint of each subject's latest version.
 pub type LatestVersions = HashMap<String, (i64, i64, Fingerprint)>;
 
