@@ -47,7 +47,7 @@ pub fn of_all(cases: &[Case<'_>]) -> Vec<Option<Exception>> {
         broken_consumers: reported()
             .filter(|case| !case.unit.is_judged_in_its_users(case.resource(), case.assessed.is_incompatible))
             .flat_map(|case| &case.assessed.broken_consumers)
-            .map(|it| it.consumer.clone())
+            .map(|broken| broken.consumer.clone())
             .collect(),
         settled: reported().map(|case| case.resource().id).filter(|id| !already_invalid.contains(id)).collect(),
         already_invalid,

@@ -37,7 +37,9 @@ impl<'a> Finishing<'a> {
     pub fn of(unit: &'a Facts<'a>, cases: &[Case<'a>]) -> Finishing<'a> {
         let mut subjects_by_loss = HashMap::<_, HashSet<_>>::new();
         for case in cases.iter().filter(|case| case.resource().source.plain.is_some()) {
-            for (code, path) in case.assessed.findings.iter().filter_map(|it| Some((&*it.code, it.loss.as_deref()?))) {
+            for (code, path) in
+                case.assessed.findings.iter().filter_map(|finding| Some((&*finding.code, finding.loss.as_deref()?)))
+            {
                 subjects_by_loss
                     .entry((code, path))
                     .or_default()

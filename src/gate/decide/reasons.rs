@@ -52,7 +52,7 @@ fn remedy(case: &Case<'_>, violation: &Diagnostic, is_first: bool) -> (Option<St
     let chosen = match &case.assessed.correction {
         // A hint that leads back to the suspect's text gives way to the one for the text before it, if there is one.
         Some(Correction::Breaks(earlier))
-            if earlier.iter().all(|other| other.hint.as_ref() != own.and_then(|it| it.hint.as_ref())) =>
+            if earlier.iter().all(|other| other.hint.as_ref() != own.and_then(|own| own.hint.as_ref())) =>
         {
             earlier.iter().find(|other| other.location == violation.location)
         }

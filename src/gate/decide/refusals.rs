@@ -121,8 +121,10 @@ pub(super) fn of_cases(unit: &Facts<'_>, selection: Option<&Selection>, cases: &
 /// the findings about the parts of the input without a verdict. `data_loss` says why the registry may have lost a subject.
 pub fn before_writing(unchecked: &[Diagnostic], data_loss: Option<String>) -> Vec<Refusal> {
     let skipped = unchecked.iter().filter(|finding| finding.code == codes::FILE_SKIPPED);
-    let parts =
-        skipped.map(|it| RunProblem::UncheckedPart { file: it.location.file.clone(), message: it.message.clone() });
+    let parts = skipped.map(|finding| RunProblem::UncheckedPart {
+        file: finding.location.file.clone(),
+        message: finding.message.clone(),
+    });
     parts.chain(data_loss.map(RunProblem::DataLoss)).map(Refusal::Run).collect()
 }
 

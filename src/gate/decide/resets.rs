@@ -47,23 +47,28 @@ impl<'a> Resets<'a> {
             // A removed resource can carry a warning, but no write.
             let mut removed =
                 unit.removals.iter().filter(|old| !old.is_renamed && changes.is_empty()).map(|old| &old.resource);
-            let resource =
-                match with_verdict.find(|it| is_on(reset, it)).or_else(|| removed.find(|it| is_on(reset, it))) {
-                    Some(resource) => resource,
-                    None if changes.is_empty() && advice.is_empty() => continue,
-                    None => {
-                        resets.deleted.push(&reset.setting.resource);
-                        &reset.setting.resource
-                    }
-                };
+            let resource = match with_verdict
+                .find(|resource| is_on(reset, resource))
+                .or_else(|| removed.find(|resource| is_on(reset, resource)))
+            {
+                Some(resource) => resource,
+                None if changes.is_empty() && advice.is_empty() => continue,
+                None => {
+                    resets.deleted.push(&reset.setting.resource);
+                    &reset.setting.resource
+                }
+            };
             resets.by_resource.entry(resource.id).or_default().push(reset);
         }
         resets
     }
 
     pub fn on(&self, resource: ResourceId) -> ResetsOn<'_> {
-        let is_written =
-            self.unit.pipeline.as_ref().is_some_and(|it| matches!(it.stage, Stage::Stopped | Stage::Written(_)));
+        let is_written = self
+            .unit
+            .pipeline
+            .as_ref()
+            .is_some_and(|pipeline| matches!(pipeline.stage, Stage::Stopped | Stage::Written(_)));
         ResetsOn { all: self.by_resource.get(&resource).map_or(&[], Vec::as_slice), is_written }
     }
 
@@ -78,8 +83,10 @@ impl<'a> Resets<'a> {
             let subject = self.unit.head.sets[0].catalog.subject_of(resource).and_then(Result::ok);
             let (action, summary, applied) = resets.result(Action::Valid, None).unwrap_or_default();
             let warnings = resets.warnings(resource).into_iter();
-            let warnings =
-                warnings.map(|it| Diagnostic { message: wording::for_reader(self.unit, resource, &it.message), ..it });
+            let warnings = warnings.map(|warning| Diagnostic {
+                message: wording::for_reader(self.unit, resource, &warning.message),
+                ..warning
+            });
             let verdict = Verdict {
                 action,
                 summary: summary.to_owned(),

@@ -3,7 +3,7 @@
 use super::case::Case;
 use super::diagnostic::Diagnostic;
 
-/// It reads its [`Case`], and never another rule's findings.
+/// It reads its [`Case`]. To depend on another rule, it calls that rule, and so needs no order.
 pub enum Rule {
     One(fn(&Case<'_>) -> Option<Diagnostic>),
     Many(fn(&Case<'_>) -> Vec<Diagnostic>),

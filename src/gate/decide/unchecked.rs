@@ -21,9 +21,12 @@ const LOSSES: [&str; 3] = [codes::LEVEL_LOOSENED, codes::SUBJECT_DELETED, codes:
 
 /// The most specific findings come last, because a later one replaces an earlier `FileSkipped` for the same place.
 pub fn findings(input: &UncheckedInput<'_>, judged: &[Decision]) -> Vec<Diagnostic> {
-    let concerned =
-        input.conditional_parts.iter().filter(|it| judged.iter().any(|decision| is_concerned(&it.concern, decision)));
-    let mut findings: Vec<_> = concerned.map(|it| &it.part).chain(input.unrendered).map(finding).collect();
+    let concerned = input
+        .conditional_parts
+        .iter()
+        .filter(|conditional| judged.iter().any(|decision| is_concerned(&conditional.concern, decision)));
+    let mut findings: Vec<_> =
+        concerned.map(|conditional| &conditional.part).chain(input.unrendered).map(finding).collect();
     if judged.iter().any(|decision| decision.count_with_action(Action::Update) > 0) {
         findings.extend(input.unrendered_patches.iter().map(|kustomization| unrendered_patches(kustomization)));
     }
@@ -88,8 +91,9 @@ fn dropped_output(resource: &Resource, manifest: &Path) -> Diagnostic {
 /// Warns of the first problem of an environment that may not be deployed, unless the `judged` ones share it. `file`
 /// defines that environment. A break fails `check` until it is acknowledged.
 fn possible_environment(own: &Decision, file: &Path, judged: &[Decision]) -> Option<Diagnostic> {
-    let (verdict, problem) =
-        own.all().find_map(|it| Some((it, first_problem(it).filter(|_| !is_reported_in(judged, it))?)))?;
+    let (verdict, problem) = own
+        .all()
+        .find_map(|verdict| Some((verdict, first_problem(verdict).filter(|_| !is_reported_in(judged, verdict))?)))?;
     let summary = if verdict.summary.is_empty() { String::new() } else { format!(" ({})", verdict.summary) };
     let why = format!(
         "environment {:?} is not checked; {POSSIBLE_ENVIRONMENT_ADVICE}; {} {:?} has a problem there{summary}: {problem}",

@@ -48,8 +48,11 @@ pub fn decide(unit: &Facts<'_>) -> Decision {
     let assessments = assess::all(unit);
     let assessed = Case::all(unit, &assessments);
     let exceptions = exceptions::of_all(&assessed);
-    let all: Vec<_> =
-        assessed.iter().zip(&exceptions).map(|(case, it)| Case { exception: it.as_ref(), ..*case }).collect();
+    let all: Vec<_> = assessed
+        .iter()
+        .zip(&exceptions)
+        .map(|(case, exception)| Case { exception: exception.as_ref(), ..*case })
+        .collect();
 
     let (shown, unusable_files) = choose_shown(unit, &all);
     let cases: Vec<_> = shown.iter().map(|shown| shown.case).collect();
@@ -113,7 +116,8 @@ fn verdict(case: &Case<'_>, findings: Vec<Diagnostic>, resets: ResetsOn<'_>, may
     let Case { unit, facts, assessed, .. } = case;
     let written = case.written();
     let writes =
-        [releases::steps(case), written.map(|it| it.lines.clone()).unwrap_or_default(), resets.changes()].concat();
+        [releases::steps(case), written.map(|written| written.lines.clone()).unwrap_or_default(), resets.changes()]
+            .concat();
     let diff = if written.is_none_or(|written| written.keeps_diff) { &assessed.changes[..] } else { &[] };
     let applied = written.and_then(|written| written.applied);
     let (action, summary, applied) =

@@ -46,7 +46,8 @@ impl<'a> BaseResources<'a> {
             predecessors.flat_map(|old| old.catalog.dependency_closure(&old.resource)).collect();
         let is_context =
             |resource: &Resource| matches!(resource.source.role, Role::Shadowed | Role::Cluster | Role::Context);
-        resources.extend(base.tip.sets[0].own.iter().filter(|it| it.kind != Kind::Schema || is_context(it)).cloned());
+        resources
+            .extend(base.tip.sets[0].own.iter().filter(|old| old.kind != Kind::Schema || is_context(old)).cloned());
         let mut seen = HashSet::new();
         resources.retain(|resource| seen.insert((resource.kind.clone(), resource.key.clone())));
         let catalog = Rc::new(Catalog::new(resources));

@@ -70,7 +70,8 @@ pub fn prepare(
         past.suspects = suspects;
         if let [suspect] = &past.suspects[..]
             && is_acknowledged(placed, &suspect.hash)
-            && TextComparison::of(placed, Some(&without_suspects(past)), assumptions).is_none_or(|it| it.fits())
+            && TextComparison::of(placed, Some(&without_suspects(past)), assumptions)
+                .is_none_or(|comparison| comparison.fits())
         {
             let note = format!("commit {:.8} counts as rejected, as {FILE_NAME} acknowledges", suspect.hash);
             notes.extend((!notes.contains(&note)).then_some(note));

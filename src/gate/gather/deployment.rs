@@ -28,7 +28,7 @@ pub fn add_facts<'a>(sources: &Sources<'a>, unit: &'a ReviewUnit, facts: &mut Fa
     let base = unit.base.as_ref();
     let in_base = base.iter().flat_map(|base| &base.tip.inventory.resources);
     facts.surroundings.flux_kustomizations_in_base =
-        in_base.filter(|it| matches!(it.object, TypedResource::FluxKustomization)).cloned().collect();
+        in_base.filter(|old| matches!(old.object, TypedResource::FluxKustomization)).cloned().collect();
     if unit.environment.is_none() {
         facts.surroundings.rendered_subjects = sources.input.rendered_subjects();
         if base.is_some_and(Base::is_ahead) && !stale_resources(&unit.head.inventory).is_empty() {

@@ -47,8 +47,10 @@ pub async fn plan_global_settings(
     let ResourceFacts { resource, catalog, .. } = facts;
     let Some(registry) = resource.registry().filter(|registry| registry.spec.global.is_some()) else { return Ok(None) };
     if let Some(bindings) = catalog.bindings(resource)
-        && let Some(shared) =
-            bindings.global_managers().filter_map(|it| catalog.origin_of(it)).find(|it| it.certainly_binds(resource))
+        && let Some(shared) = bindings
+            .global_managers()
+            .filter_map(|manager| catalog.origin_of(manager))
+            .find(|manager| manager.certainly_binds(resource))
     {
         return Ok(Some(GlobalPlan::Denied(global::managed_by(&shared.key))));
     }

@@ -142,7 +142,10 @@ fn compare_unregistered(
     // Only git history can show that the change is a revert, or follows one.
     let may_involve_revert =
         || SchemaReview::new(placed, past, unit.assumptions).is_some_and(|review| review.may_involve_revert());
-    if comparison.as_ref().is_some_and(|it| it.loses_data() || (it.is_incompatible() && may_involve_revert())) {
+    if comparison
+        .as_ref()
+        .is_some_and(|comparison| comparison.loses_data() || (comparison.is_incompatible() && may_involve_revert()))
+    {
         comparison = TextComparison::of(placed, Some(&whole_past(base, placed, past)?), unit.assumptions);
     }
     let may_be_hidden = remote.session.connection.absence_may_be_a_denial();

@@ -17,8 +17,10 @@ use crate::repository::resources::resource::{Resource, Role};
 pub fn facts<'a>(sources: &Sources<'a>) -> Result<UncheckedInput<'a>, CommandError> {
     let input = sources.input;
     let gaps = || input.gaps.iter();
-    let is_unrendered =
-        |it: &&Resource| flux::patches_our_resources(&it.document) && !input.applied_deployers.contains(&it.key.name);
+    let is_unrendered = |kustomization: &&Resource| {
+        flux::patches_our_resources(&kustomization.document)
+            && !input.applied_deployers.contains(&kustomization.key.name)
+    };
     let possible =
         input.possible_units.iter().map(|(possible, file)| Ok((unit::facts(sources, possible)?, file.as_path())));
 

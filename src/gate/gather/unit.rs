@@ -28,8 +28,10 @@ use crate::repository::resources::resource::{Resource, ResourceId};
 pub fn facts<'a>(sources: &Sources<'a>, unit: &'a ReviewUnit) -> Result<Facts<'a>, CommandError> {
     let mut facts = examine(sources, unit, &HashSet::new())?;
     // Only history shows whether a loss is a revert or a correction. Losses are rare, so it is read only then.
-    let losing: HashSet<_> =
-        incompatible(&facts).filter(|(_, it)| it.loses_data()).map(|(resource, _)| resource.id).collect();
+    let losing: HashSet<_> = incompatible(&facts)
+        .filter(|(_, comparison)| comparison.loses_data())
+        .map(|(resource, _)| resource.id)
+        .collect();
     if !losing.is_empty() && !facts.is_live && unit.base.as_ref().is_some_and(|base| base.history().is_some()) {
         facts = examine(sources, unit, &losing)?;
     }
@@ -125,7 +127,7 @@ fn settings_given_up(sources: &Sources<'_>, unit: &ReviewUnit) -> Result<Vec<Rem
 
 /// The Schemas that the base rejects, apart from those that are judged in their users.
 fn incompatible<'f>(facts: &'f Facts<'_>) -> impl Iterator<Item = (&'f Rc<Resource>, &'f TextComparison)> {
-    let compared = facts.resources.iter().filter_map(|it| Some((&it.resource, it.comparison.as_ref()?)));
+    let compared = facts.resources.iter().filter_map(|own| Some((&own.resource, own.comparison.as_ref()?)));
     compared
         .filter(|(resource, comparison)| comparison.is_incompatible() && !facts.is_judged_in_its_users(resource, true))
 }

@@ -262,7 +262,7 @@ impl<'a> Request<'a> {
         {
             let Some(facts) = moved.get_mut(&placed.resource.id) else { continue };
             facts.history.earlier_places =
-                versions.into_iter().flat_map(|it| [it.placed, it.as_first_committed]).collect();
+                versions.into_iter().flat_map(|version| [version.placed, version.as_first_committed]).collect();
         }
         Ok(())
     }
@@ -281,10 +281,13 @@ impl<'a> Request<'a> {
         }
         let unneeded: HashSet<_> = decision.unneeded_parts.iter().map(|resource| resource.id).collect();
         let schemas = || {
-            facts.resources.iter().filter(|it| it.resource.schema().is_some() && !unneeded.contains(&it.resource.id))
+            facts
+                .resources
+                .iter()
+                .filter(|schema| schema.resource.schema().is_some() && !unneeded.contains(&schema.resource.id))
         };
-        let is_created = |it: &ResourceFacts<'_>| it.expected() == Some(ExpectedAction::Create);
-        let created: HashMap<_, _> = schemas().map(|it| (it.resource.id, is_created(it))).collect();
+        let is_created = |schema: &ResourceFacts<'_>| schema.expected() == Some(ExpectedAction::Create);
+        let created: HashMap<_, _> = schemas().map(|schema| (schema.resource.id, is_created(schema))).collect();
         let mut subjects = Subjects {
             missing: Vec::new(),
             // These include the soft-deleted subjects, whose ids the registry has kept.
@@ -292,7 +295,9 @@ impl<'a> Request<'a> {
             registered: Vec::new(),
             has_recorded_commit: !proof.found.is_empty(),
         };
-        subjects.present.extend(schemas().filter(|it| !is_created(it)).filter_map(|it| it.subject.as_deref()));
+        subjects
+            .present
+            .extend(schemas().filter(|schema| !is_created(schema)).filter_map(|schema| schema.subject.as_deref()));
         for placed in &self.unit.head.schemas {
             match (created.get(&placed.resource.id), ownership.records.get(&placed.resource.key)) {
                 (Some(true), _) => subjects.missing.push(placed),

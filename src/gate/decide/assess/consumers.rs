@@ -135,7 +135,9 @@ fn warnings<'a>(
 ) -> Vec<Diagnostic> {
     let is_known = |code: &str| advice::OF_SPEC.contains(&code) && is_unchanged(unit, &facts.resource);
     let location = || location_in_text(&facts.catalog, &facts.resource, None);
-    all.filter(|it| !is_known(&it.code)).map(|it| Diagnostic::warning(&it.code, &it.message, location())).collect()
+    all.filter(|entry| !is_known(&entry.code))
+        .map(|entry| Diagnostic::warning(&entry.code, &entry.message, location()))
+        .collect()
 }
 
 /// Whether a consumer reads the same versions with the same schema as in the base.

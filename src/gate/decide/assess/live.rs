@@ -63,7 +63,10 @@ pub fn assess(unit: &Facts<'_>, facts: &ResourceFacts<'_>, prediction: &Predicti
     findings.extend(details.losses(losses));
     findings.extend(has_other_cause.then(|| details.error(reason, &prediction.verdict.message)));
     findings.extend(
-        prediction.earlier_version.iter().map(|it| Diagnostic::warning(codes::EARLIER_VERSION, it, details.at(None))),
+        prediction
+            .earlier_version
+            .iter()
+            .map(|message| Diagnostic::warning(codes::EARLIER_VERSION, message, details.at(None))),
     );
     findings.extend(affected::findings(details, consumers, is_rejected));
     findings.extend(policies.into_iter().flat_map(|policies| policies.findings(details)));

@@ -36,10 +36,12 @@ pub fn all(unit: &Facts<'_>) -> Vec<Assessment> {
     let mut rejected = HashSet::new();
     for (facts, assessed) in unit.resources.iter().zip(&others) {
         // The rejection of a part is not shown, and so must not excuse a consumer.
-        let is_shown = |it: &&Assessment| !unit.is_judged_in_its_users(&facts.resource, it.is_incompatible);
-        rejected.extend(
-            assessed.iter().filter(|it| it.action == Action::Rejected).filter(is_shown).map(|_| facts.resource.id),
-        );
+        if let Some(assessed) = assessed
+            && assessed.action == Action::Rejected
+            && !unit.is_judged_in_its_users(&facts.resource, assessed.is_incompatible)
+        {
+            rejected.insert(facts.resource.id);
+        }
     }
     let of_consumer =
         |facts| Assessment { problems: problems::findings(facts), ..consumers::offline(unit, facts, &rejected) };
@@ -64,8 +66,10 @@ fn one<'a>(unit: &Facts<'a>, facts: &ResourceFacts<'_>, numbered: &NumberedFiles
     };
     let (of_series, breaks_lower) =
         if action == Action::Create { numbered.compare(unit, facts) } else { Default::default() };
-    let further =
-        denial.into_iter().chain(unregistered.and_then(|it| subject_not_registered(facts, it))).chain(breaks_lower);
+    let further = denial
+        .into_iter()
+        .chain(unregistered.and_then(|unregistered| subject_not_registered(facts, unregistered)))
+        .chain(breaks_lower);
     Assessment {
         action,
         summary: answer.summary

@@ -75,8 +75,9 @@ impl<'a> NumberedFiles<'a> {
             namesakes.find_map(|lower| Version::declared_by(lower, lower, lower.resource.document.file_name()))
         else {
             let other = lower_ones.find(|lower| avro_name_of(lower) != avro_name_of(placed));
-            let suffix = other
-                .map(|it| format!("; not compared with {}, whose full name differs", it.resource.document.file_name()));
+            let suffix = other.map(|other| {
+                format!("; not compared with {}, whose full name differs", other.resource.document.file_name())
+            });
             return (suffix.unwrap_or_default(), None);
         };
 

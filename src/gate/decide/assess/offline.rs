@@ -25,8 +25,10 @@ pub fn assess(unit: &Facts<'_>, facts: &ResourceFacts<'_>, comparison: &TextComp
     let details = Details { facts, work: changed.map(|changed| &changed.work) };
     let is_incompatible = comparison.is_incompatible();
     let summary = summary(comparison, past);
-    let policies =
-        facts.policies.as_ref().map(|it| PolicyResult { review: &it.review, needs_registry: it.needs_registry });
+    let policies = facts
+        .policies
+        .as_ref()
+        .map(|answer| PolicyResult { review: &answer.review, needs_registry: answer.needs_registry });
     let block = policies.and_then(|policies| policies.block(is_incompatible.then_some(&summary)));
     let is_blocked_by_policy = block.is_some();
     let (action, summary) = block.unwrap_or((comparison.expected.map_or(Action::Valid, Action::of), summary));
@@ -69,7 +71,9 @@ fn summary(comparison: &TextComparison, past: Option<&SchemaPast>) -> String {
         None => result.to_owned(),
         Some(past) => match (past.predecessors.first(), past.latest()) {
             (Some(old), _) => format!("new; compared with {}: {result}", old.resource.document.file_name()),
-            (None, latest) => format!("added again; compared with {}: {result}", latest.map_or("", |it| &it.label)),
+            (None, latest) => {
+                format!("added again; compared with {}: {result}", latest.map_or("", |latest| &latest.label))
+            }
         },
     };
     let ChangedText { outcome, work, violations, losses, consumers, .. } = match &comparison.text {

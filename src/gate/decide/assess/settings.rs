@@ -23,7 +23,8 @@ pub fn assess(facts: &ResourceFacts<'_>) -> Assessment {
         Some(GlobalPlan::Compared { changes: differences, prediction, .. }) => {
             changes.extend(differences.iter().map(|difference| format!("~ {difference}")));
             let verdict = prediction.as_ref().map(|prediction| &prediction.verdict).filter(|_| of_global.stops());
-            findings.extend(verdict.map(|it| Details { facts, work: None }.error(it.reason, &it.message)));
+            findings
+                .extend(verdict.map(|verdict| Details { facts, work: None }.error(verdict.reason, &verdict.message)));
             global_summary = (of_global == Action::Update).then_some("would apply spec.global");
         }
     }

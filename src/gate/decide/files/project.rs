@@ -23,11 +23,13 @@ pub(super) fn warnings(head: &Revision, before: Option<&Revision>, rendered_subj
             before.inventory.projects.active.iter().filter(|old| !projects.iter().any(|new| Rc::ptr_eq(old, new)));
         old.extend(
             own.flat_map(|project| unused_entries(project, before, rendered_subjects))
-                .map(|it| (it.message, it.location.file)),
+                .map(|warning| (warning.message, warning.location.file)),
         );
     }
-    let with_age =
-        |it: Diagnostic| Diagnostic { is_old: old.contains(&(it.message.clone(), it.location.file.clone())), ..it };
+    let with_age = |warning: Diagnostic| Diagnostic {
+        is_old: old.contains(&(warning.message.clone(), warning.location.file.clone())),
+        ..warning
+    };
     warnings.into_iter().map(with_age).collect()
 }
 

@@ -224,7 +224,7 @@ impl ReleasePlanner<'_> {
                 .new_versions
                 .entry(step.key())
                 .or_default()
-                .extend(passed.new_version().map(|it| (step.name.clone(), it)));
+                .extend(passed.new_version().map(|version| (step.name.clone(), version)));
         }
         releases.rounds = attempt.rounds.iter().map(|round| round.iter().copied().cloned().collect()).collect();
         Ok(attempt.results())
