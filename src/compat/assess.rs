@@ -10,6 +10,7 @@ use super::hint;
 use super::hint::model::{Candidate, Older, Terms};
 use super::model::budget::Budget;
 use super::model::direction::{Direction, UpgradeOrder};
+use super::model::finding_id::FindingId;
 use super::model::impact::{Coverage, Impact};
 use super::model::levels::{Verdict, Violation, compared, directions, evaluate};
 use super::model::profile::{CONFLUENT_8_3, Profile};
@@ -104,9 +105,10 @@ pub fn assess_parsed(request: &Request<'_>, schema: &Result<Parsed, Unreadable>)
         // If all data is proven readable in this direction, mark the difference as harmless.
         let difference =
             one.difference.with_coverage(Coverage::by(order.filter(|_| Some(one.version) == newest), one.direction));
-        let message = formats::render_against(&difference, one.direction, &request.history.name(one.version));
+        let old = request.history.name(one.version);
+        let message = formats::render_against(&difference, one.direction, &old);
         // The registry's checker can report the same difference several times.
-        if known.insert((one.direction, difference.rule, difference.path.clone(), message.clone())) {
+        if known.insert((FindingId::of_violation(&difference, one.direction), difference.path.clone(), old)) {
             assessment.findings.push(Assessed {
                 violation: Violation { difference, ..one },
                 message,

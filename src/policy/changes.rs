@@ -104,9 +104,7 @@ impl<'a> VersionComparison<'a> {
         let old = parse_earlier(version)?;
         let previous = self.previous.as_ref().filter(|_| self.excuses);
         let known = previous.map(|previous| adviser.on(previous, &old, version)).transpose()?.unwrap_or_default();
-        let mut found = adviser.on(&self.new, &old, version)?;
-        found.retain(|one| !known.iter().any(|other| other.message == one.message));
-        Ok(found)
+        Ok(Advice::without(adviser.on(&self.new, &old, version)?, &known))
     }
 
     fn problem_of(&self, Advice { path, message, remedy, .. }: Advice) -> Problem {

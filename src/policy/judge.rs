@@ -132,8 +132,8 @@ impl<'a> Judge<'a> {
         });
         // What a policy rejects need not be repeated for `--fail-on`.
         let rejected: HashSet<_> =
-            all.iter().filter(|one| one.blocks()).map(|one| one.problem.message.clone()).collect();
-        all.retain(|violation| !violation.is_advice || !rejected.contains(&violation.problem.message));
+            all.iter().filter(|one| one.blocks()).map(|one| (one.rule, one.problem.path.clone())).collect();
+        all.retain(|one| !one.is_advice || !rejected.contains(&(one.rule, one.problem.path.clone())));
         all
     }
 

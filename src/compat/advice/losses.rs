@@ -8,6 +8,7 @@ use super::model::{ANY_PATH, Advice, Change};
 use super::{avro, json, protobuf};
 use crate::api::Level;
 use crate::compat::formats::Parsed;
+use crate::compat::model::finding_id::FindingId;
 use crate::compat::model::levels::directions;
 
 /// A finding for which a change is rejected, unless it is acknowledged.
@@ -47,6 +48,10 @@ impl Loss {
     /// Whether an acknowledgement passes it. One that names no field would also pass the next loss, so it does not.
     pub fn is_passed_by(&self, code: &str, path: Option<&str>) -> bool {
         self.code.as_str() == code && path.is_some_and(|path| path == self.path || path == ANY_PATH)
+    }
+
+    pub(crate) fn id(&self) -> FindingId {
+        FindingId::of(&[&self.code, &self.path])
     }
 
     /// Whether this warning is about the same finding.

@@ -1,5 +1,7 @@
 //! Advice, and the change that it is about.
 
+use std::collections::HashSet;
+
 use sha2::{Digest, Sha256};
 
 use super::code::Code;
@@ -7,6 +9,7 @@ use crate::api::Level;
 use crate::compat::decoding::breaks::Breaks;
 use crate::compat::formats::Parsed;
 use crate::compat::model::direction::{Direction, UpgradeOrder};
+use crate::compat::model::finding_id::FindingId;
 use crate::compat::model::levels::directions;
 use crate::compat::model::profile::{Policy, Profile};
 
@@ -23,6 +26,8 @@ pub struct Advice {
     pub remedy: Option<String>,
     /// Set if some reader gets wrong values, or none. That is a loss where the level covers that reader.
     pub(crate) misread: Option<Misread>,
+    /// What it is about, where its code and its path do not say that.
+    pub(crate) id: Option<FindingId>,
 }
 
 /// The values that a change keeps readers from getting.
@@ -62,7 +67,29 @@ impl Misread {
 
 impl Advice {
     pub(crate) fn new(code: Code, path: String, message: String, remedy: Option<String>) -> Advice {
-        Advice { code, path, message, remedy, misread: None }
+        Advice { code, path, message, remedy, misread: None, id: None }
+    }
+
+    pub(crate) fn about(self, id: FindingId) -> Advice {
+        Advice { id: Some(id), ..self }
+    }
+
+    /// The same for the same advice on another version.
+    pub(crate) fn id(&self) -> FindingId {
+        let fields = self.misread.as_ref().map(Misread::path).unwrap_or_default();
+        match &self.id {
+            Some(id) => FindingId::of(&[&self.code, id, &fields]),
+            None => FindingId::of(&[&self.code, &self.path, &fields]),
+        }
+    }
+
+    /// Those of `all` that `known` lacks.
+    pub(crate) fn without(mut all: Vec<Advice>, known: &[Advice]) -> Vec<Advice> {
+        if !all.is_empty() {
+            let known: HashSet<_> = known.iter().map(Advice::id).collect();
+            all.retain(|advice| !known.contains(&advice.id()));
+        }
+        all
     }
 
     pub(crate) fn misreading(self, misread: impl Into<Option<Misread>>) -> Advice {

@@ -5,6 +5,7 @@ pub mod budget;
 pub mod direction;
 pub mod element;
 pub mod finding;
+pub mod finding_id;
 pub mod impact;
 pub mod json_path;
 pub mod levels;

@@ -7,10 +7,11 @@ use super::fingerprints::override_names_change;
 use super::rules::OverrideEffect;
 use crate::api::{Level, ReadyWhen, Schema, SchemaType};
 use crate::compat::advice::{AddedNumbers, Loss};
+use crate::compat::model::finding_id::FindingId;
 use crate::compat::model::profile::Profile;
 use crate::compat::verdicts::Answer;
 use crate::reconcile::interface::{
-    AffectedConsumer, ComparisonInput, Evaluation, History, contract, is_key, may_override, next_group,
+    AffectedConsumer, ComparisonInput, Evaluation, Explained, History, contract, is_key, may_override, next_group,
 };
 use crate::registry::Comparison;
 use crate::repository::past::levels;
@@ -45,8 +46,23 @@ pub struct SchemaReview<'a> {
 /// The result of a comparison that is made only to explain a warning.
 pub enum Compatibility {
     Compatible,
-    Incompatible { first_violation: String },
+    Incompatible(Break),
     Unknown,
+}
+
+/// The first violation of a change, or else its first loss.
+pub struct Break {
+    pub id: FindingId,
+    pub message: String,
+}
+
+impl Break {
+    pub fn first_of(violations: &[Explained], losses: &[Loss]) -> Option<Break> {
+        match violations.first() {
+            Some(violation) => Some(Break { id: violation.id?, message: violation.message.clone() }),
+            None => losses.first().map(|loss| Break { id: loss.id(), message: loss.message.clone() }),
+        }
+    }
 }
 
 /// One run of the engine.
@@ -200,11 +216,8 @@ impl<'a> SchemaReview<'a> {
         if !matches!(evaluation.answer, Answer::Compatible | Answer::Incompatible) {
             return Compatibility::Unknown;
         }
-        let loss = self.losses_after(versions, &evaluation).into_iter().next().map(|loss| loss.message);
-        match evaluation.violations.into_iter().next().map(|violation| violation.message).or(loss) {
-            Some(first_violation) => Compatibility::Incompatible { first_violation },
-            None => Compatibility::Compatible,
-        }
+        let losses = self.losses_after(versions, &evaluation);
+        Break::first_of(&evaluation.violations, &losses).map_or(Compatibility::Compatible, Compatibility::Incompatible)
     }
 
     /// Whether the base declares the Schema under this subject, which implies that the registry has it.

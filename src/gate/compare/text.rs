@@ -296,7 +296,7 @@ impl SchemaReview<'_> {
     fn accepted_texts(&self, answer: Answer) -> Option<AcceptedTexts> {
         let history = self.earlier_versions();
         let conflicts_with = |undone: &Version| {
-            matches!(self.compatibility_with(std::slice::from_ref(undone), None), Compatibility::Incompatible { .. })
+            matches!(self.compatibility_with(std::slice::from_ref(undone), None), Compatibility::Incompatible(_))
         };
         let is_needed = || {
             self.is_in_history()
@@ -358,9 +358,7 @@ impl SchemaReview<'_> {
         let own = violations(self);
         let first = own.first()?;
         let of_base = violations(base);
-        // Compare messages, which name the field. Paths such as /fields/2 shift when an unrelated field is added.
-        let are_all_old =
-            own.iter().all(|new| of_base.iter().any(|known| known.rule == new.rule && known.message == new.message));
+        let are_all_old = own.iter().all(|new| of_base.iter().any(|known| known.id == new.id));
         are_all_old.then(|| first.message.clone())
     }
 }

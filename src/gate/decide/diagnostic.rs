@@ -1,8 +1,8 @@
 //! A finding: an error or a warning about a place in a file. Only `decide` can create one.
 
 use serde::Serialize;
-use sha2::{Digest, Sha256};
 
+use crate::compat::model::finding_id::FindingId;
 use crate::repository::formats::pinpoint::Location;
 
 #[derive(Clone, Copy, PartialEq, Eq, Serialize)]
@@ -44,9 +44,12 @@ pub struct Diagnostic {
     /// The path by which an acknowledgement names it, if it is a loss of data.
     #[serde(skip)]
     pub loss: Option<String>,
+    /// Which violation or loss it is, if the engine has found it.
+    #[serde(skip)]
+    pub(super) id: Option<FindingId>,
     /// The path by which an acknowledgement names it, if it is a break in a part of the input that got no verdict.
     #[serde(skip)]
-    pub(super) found_break: Option<String>,
+    pub found_break: Option<FindingId>,
     /// Whether it fails `check` by default, or `failOn` in its registrar.yaml selects it.
     #[serde(skip)]
     pub(super) fails_project: bool,
@@ -78,6 +81,7 @@ impl Diagnostic {
             never_fails: false,
             is_violation: false,
             loss: None,
+            id: None,
             found_break: None,
             fails_project: false,
         }
@@ -96,9 +100,9 @@ impl Diagnostic {
         self.severity == Severity::Error
     }
 
-    /// Marks a warning that reports this break. Its digest names it, so that an acknowledgement passes no later one.
-    pub(super) fn with_break(self, violation: &str) -> Diagnostic {
-        Diagnostic { found_break: Some(hex::encode(&Sha256::digest(violation)[..4])), ..self }
+    /// Marks a warning that reports this break. An acknowledgement names it, and so passes no later one.
+    pub(super) fn with_break(self, id: FindingId) -> Diagnostic {
+        Diagnostic { found_break: Some(id), ..self }
     }
 
     /// Whether it fails the command: it is an error, or `failOn` or a value of `--fail-on` selects it.

@@ -156,17 +156,17 @@ pub fn with_effect(finding: Diagnostic, file: &str, subject: Option<&str>, fail_
 
 /// A warning that the change did not cause stops nobody else's work.
 fn is_known_fault(finding: &Diagnostic, projects: &Projects) -> bool {
-    let Some(path) = &finding.found_break else {
+    let Some(id) = finding.found_break else {
         return KNOWN_FAULTS.contains(&finding.code.as_str()) && !finding.is_old && !finding.is_tentative;
     };
     let mut entries = projects.all().iter().flat_map(|project| project.acknowledgements_of("*"));
-    !entries.any(|entry| entry.code == finding.code && entry.path.as_ref() == Some(path))
+    !entries.any(|entry| entry.code == finding.code && entry.path == Some(id.to_string()))
 }
 
 /// None for the warnings about a generated file, which `generate` or a kustomization ends.
 fn acknowledgement(finding: &Diagnostic, subject: Option<&str>) -> Option<String> {
     let fields = match &finding.found_break {
-        Some(path) => format!("subject: \"*\", code: {}, path: {path:?}", finding.code),
+        Some(id) => format!("subject: \"*\", code: {}, path: \"{id}\"", finding.code),
         None => format!("subject: {:?}, code: {}", subject?, finding.code),
     };
     Some(format!(

@@ -7,6 +7,7 @@ use super::unit::{Decision, decide};
 use super::verdict::{Action, Verdict};
 use crate::api::Reason;
 use crate::codes;
+use crate::compat::model::finding_id::FindingId;
 use crate::gate::facts::unchecked::{
     AffectedSchemas, FoundBreak, POSSIBLE_ENVIRONMENT_ADVICE, UncheckedInput, UncheckedPart,
 };
@@ -42,7 +43,7 @@ fn finding(UncheckedPart { location, why, found_break }: &UncheckedPart) -> Diag
     let warning = |message: &str| Diagnostic::warning(codes::FILE_SKIPPED, message, location.clone());
     match found_break {
         None => warning(why),
-        Some(FoundBreak::Possible(violation)) => warning(why).with_break(violation),
+        Some(FoundBreak::Possible(id)) => warning(why).with_break(*id),
         Some(FoundBreak::Reverted) => {
             warning(&format!("{why}; this is a revert, which passes if the earlier text is registered"))
         }
@@ -96,21 +97,23 @@ fn possible_environment(own: &Decision, file: &Path, judged: &[Decision]) -> Opt
         .find_map(|verdict| Some((verdict, first_problem(verdict).filter(|_| !is_reported_in(judged, verdict))?)))?;
     let summary = if verdict.summary.is_empty() { String::new() } else { format!(" ({})", verdict.summary) };
     let why = format!(
-        "environment {:?} is not checked; {POSSIBLE_ENVIRONMENT_ADVICE}; {} {:?} has a problem there{summary}: {problem}",
+        "environment {:?} is not checked; {POSSIBLE_ENVIRONMENT_ADVICE}; {} {:?} has a problem there{summary}: {}",
         own.environment.as_deref().unwrap_or_default(),
         verdict.kind,
-        verdict.name
+        verdict.name,
+        problem.message
     );
-    let found_break = verdict.is_incompatible.then(|| FoundBreak::Possible(problem.to_owned()));
+    // The engine has no id for the hold of a consumer, so the change itself names that.
+    let id = problem.id.unwrap_or_else(|| FindingId::of(&[&problem.code, &verdict.name, &verdict.changes.join("\n")]));
+    let found_break = verdict.is_incompatible.then_some(FoundBreak::Possible(id));
     Some(finding(&UncheckedPart { found_break, ..UncheckedPart::file(file, why) }))
 }
 
-fn first_problem(verdict: &Verdict) -> Option<&str> {
-    let finding = match verdict.action {
-        Action::Rejected | Action::Unknown => verdict.findings.first()?,
-        _ => verdict.findings.iter().find(|finding| LOSSES.contains(&finding.code.as_str()))?,
-    };
-    Some(&finding.message)
+fn first_problem(verdict: &Verdict) -> Option<&Diagnostic> {
+    match verdict.action {
+        Action::Rejected | Action::Unknown => verdict.findings.first(),
+        _ => verdict.findings.iter().find(|finding| LOSSES.contains(&finding.code.as_str())),
+    }
 }
 
 /// Whether `judged` already shows a problem with the same change to the same file.

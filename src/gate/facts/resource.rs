@@ -8,6 +8,7 @@ use super::settings::RegistrySettings;
 use super::validation;
 use super::validation::Problem;
 use crate::api::ManagedKind;
+use crate::gate::compare::engine::Break;
 use crate::gate::compare::policies::PolicyAnswer;
 use crate::gate::compare::text::TextComparison;
 use crate::reconcile::ObjectKey;
@@ -56,7 +57,7 @@ pub struct Deployment<'a> {
     /// The levels that may apply to it, and were not read.
     pub unread_levels: Vec<UnreadLevel>,
     /// The levels of overlays that reject its change, each with the first violation.
-    pub overlay_breaks: Vec<(&'a OverlayLevel, String)>,
+    pub overlay_breaks: Vec<(&'a OverlayLevel, Break)>,
 }
 
 /// A planned change to a looser level, with its subject. None stands for the global scope.

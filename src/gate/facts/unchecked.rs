@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use super::unit::Facts;
+use crate::compat::model::finding_id::FindingId;
 use crate::reconcile::interface::Explained;
 use crate::repository::formats::pinpoint::Location;
 use crate::repository::paths;
@@ -26,7 +27,7 @@ pub enum FoundBreak {
     /// In a text that is known to belong to a Schema resource.
     OfSchema(Explained),
     /// In a text that may never reach a registry.
-    Possible(String),
+    Possible(FindingId),
     /// The same in a file that the change reverts, whose text is probably registered.
     Reverted,
 }

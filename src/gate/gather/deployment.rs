@@ -4,7 +4,7 @@ use std::collections::HashSet;
 use std::path::{Path, PathBuf};
 
 use super::sources::Sources;
-use crate::gate::compare::engine::{Compatibility, SchemaReview};
+use crate::gate::compare::engine::{Break, Compatibility, SchemaReview};
 use crate::gate::facts::resource::{Deployment, ResourceFacts};
 use crate::gate::facts::stale_output::stale_resources;
 use crate::gate::facts::unit::Facts;
@@ -104,19 +104,17 @@ fn overlay_breaks<'a>(
     unit: &ReviewUnit,
     placed: &PlacedSchema,
     past: &SchemaPast,
-) -> Vec<(&'a OverlayLevel, String)> {
+) -> Vec<(&'a OverlayLevel, Break)> {
     let manifest = unit.head.generated_file(&placed.resource).unwrap_or_else(|| placed.path().to_owned());
     let break_at = |overlay: &'a OverlayLevel| {
         let mut declarers = levels::config_resources(placed).chain([&placed.resource]);
         declarers.find(|resource| overlay.targets(resource.kind.as_str(), &resource.key.name))?;
         let review = SchemaReview::new(placed, past, sources.assumptions())?;
-        let Compatibility::Incompatible { first_violation } =
-            review.compatibility_with(past.versions(), Some(overlay.level))
-        else {
+        let Compatibility::Incompatible(first) = review.compatibility_with(past.versions(), Some(overlay.level)) else {
             return None;
         };
         // An earlier version passes any level.
-        (!unit.base.as_ref()?.is_reverted(placed.path())).then_some((overlay, first_violation))
+        (!unit.base.as_ref()?.is_reverted(placed.path())).then_some((overlay, first))
     };
     let overlays = sources.input.gaps.iter().flat_map(|gaps| &gaps.overlay_levels);
     overlays.filter(|overlay| overlay.reads(&manifest)).filter_map(break_at).collect()

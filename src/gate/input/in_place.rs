@@ -3,6 +3,7 @@
 //! This is the fallback for a schema in a file that the check cannot turn into resources, such as a disabled template.
 
 use crate::api::Level;
+use crate::compat::advice::Loss;
 use crate::compat::model::profile::Profile;
 use crate::compat::verdicts::Answer;
 use crate::gate::facts::unchecked::{FoundBreak, UncheckedPart};
@@ -29,7 +30,7 @@ enum InPlaceVerdict {
     New,
     Compatible,
     Incompatible(Explained),
-    LosesData(String),
+    LosesData(Loss),
     NotComparable,
 }
 
@@ -49,13 +50,17 @@ pub fn compare_text(text: &UnjudgedText, file_content: &str, comparison: &InPlac
     let location = location_of(text, file_content);
 
     let verdict = compare(text, level, comparison.profile);
-    let is_break = matches!(verdict, InPlaceVerdict::Incompatible(_) | InPlaceVerdict::LosesData(_));
+    let found_break = match &verdict {
+        InPlaceVerdict::Incompatible(violation) => violation.id,
+        InPlaceVerdict::LosesData(loss) => Some(loss.id()),
+        _ => None,
+    };
     let result = match verdict {
         InPlaceVerdict::Incompatible(violation) if break_is_error => {
             return break_of_schema(violation, level, location);
         }
         InPlaceVerdict::Incompatible(violation) => format!("it is not {level} compatible: {}", violation.message),
-        InPlaceVerdict::LosesData(loss) => format!("it loses data: {loss}"),
+        InPlaceVerdict::LosesData(loss) => format!("it loses data: {}", loss.line()),
         InPlaceVerdict::Compatible if level == Level::None => "its level may be NONE".to_owned(),
         InPlaceVerdict::Compatible => {
             format!("it is {level} compatible, but its real level and its consumers are not known")
@@ -64,7 +69,7 @@ pub fn compare_text(text: &UnjudgedText, file_content: &str, comparison: &InPlac
         InPlaceVerdict::NotComparable => "it cannot be compared as it is written".to_owned(),
     };
     let message = format!("this schema text changed, but got no verdict; {result}; {}", comparison.advice);
-    UncheckedPart { location, why: message, found_break: is_break.then_some(FoundBreak::Possible(result)) }
+    UncheckedPart { location, why: message, found_break: found_break.map(FoundBreak::Possible) }
 }
 
 fn location_of(text: &UnjudgedText, file_content: &str) -> Location {
@@ -105,7 +110,7 @@ fn compare(text: &UnjudgedText, level: Level, profile: &'static Profile) -> InPl
     let evaluation = work.evaluate();
     match (evaluation.answer, evaluation.violations.into_iter().next()) {
         (Answer::Compatible, _) => {
-            evaluation.losses.first().map_or(InPlaceVerdict::Compatible, |loss| InPlaceVerdict::LosesData(loss.line()))
+            evaluation.losses.into_iter().next().map_or(InPlaceVerdict::Compatible, InPlaceVerdict::LosesData)
         }
         (Answer::Incompatible, Some(violation)) => InPlaceVerdict::Incompatible(violation),
         _ => InPlaceVerdict::NotComparable,

@@ -12,6 +12,7 @@ use crate::compat::advice::{self, Code};
 use crate::compat::assess::{Assessed, Assessment, Detail, Request, Versions, assess};
 use crate::compat::formats::{self, Unreadable};
 use crate::compat::hint::model::{Candidate, Terms};
+use crate::compat::model::finding_id::FindingId;
 use crate::compat::model::levels::{Violation, compared};
 use crate::compat::model::profile::{CONFLUENT_7_9, CONFLUENT_8_3, KARAPACE_6, Profile};
 use crate::reconcile::history::History;
@@ -429,8 +430,9 @@ fn level_verdict(answer: EngineAnswer) -> LevelVerdict {
 }
 
 fn explained(Assessed { violation, message, hint, .. }: Assessed) -> Explained {
-    let Violation { version, difference, .. } = violation;
+    let Violation { version, direction, difference } = violation;
     Explained {
+        id: Some(FindingId::of_violation(&difference, direction)),
         rule: Some(difference.rule.to_string()),
         path: Some(difference.path.clone()).filter(|path| !path.is_empty()),
         version: Some(version),

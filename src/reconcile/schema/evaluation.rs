@@ -5,6 +5,7 @@ use sha2::{Digest, Sha256};
 use crate::api::{Acknowledgement, LevelVerdicts};
 use crate::compat::advice::{Advice, Code, Loss};
 use crate::compat::model::direction::UpgradeOrder;
+use crate::compat::model::finding_id::FindingId;
 use crate::compat::verdicts::Answer as EngineAnswer;
 use crate::registry::contract::Contract;
 use crate::schema::Version;
@@ -66,6 +67,8 @@ impl Evaluation {
 /// A rendered violation.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Explained {
+    /// None if it comes from a registry or a status.
+    pub id: Option<FindingId>,
     /// The registry's name of the rule, where there is one.
     pub rule: Option<String>,
     pub path: Option<String>,

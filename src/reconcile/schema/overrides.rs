@@ -10,7 +10,7 @@
 use std::sync::Arc;
 
 use super::SchemaState;
-use super::observed::UNDECLARED_LEVEL;
+use super::observed::OverrideDenial;
 use super::state::Journal;
 use crate::api::{AppliedSettings, Level, OverrideStatus, Reason, Schema, SchemaStatus};
 use crate::reconcile::bindings::registries::{Access, may_override};
@@ -36,12 +36,15 @@ pub fn late_level_record(status: &SchemaStatus, tracker: &Tracker) -> Option<App
     })
 }
 
+const UNDECLARED_LEVEL: &str = "an override lowers the level for one request, and after a crash only a declared level \
+    is put back; declare this subject's compatibility";
+
 pub const FOREIGN_LEVEL: &str =
     "spec.override cannot bypass a SubjectConfig in another namespace; ask its owner to change the level";
 
 /// Denies an override of a level that could not be restored. Also denies one of a level that another namespace's
 /// SubjectConfig sets, unless a ClusterSchemaRegistry allows it.
-pub fn denial(schema: &Schema, session: &Session) -> Option<RegistryFailure> {
+pub fn denial(schema: &Schema, session: &Session) -> Option<OverrideDenial> {
     // `breaking_change` is the field `spec.override`.
     let _requested_override = schema.spec.breaking_change.as_ref()?;
     let env = &session.env;
@@ -51,9 +54,9 @@ pub fn denial(schema: &Schema, session: &Session) -> Option<RegistryFailure> {
     let level_of_config = || env.with_config(config.as_ref()?, |config| config.spec.compatibility)?;
     // On the command line, status is lost in a crash, so only a declared level could be restored.
     if env.has_volatile_statuses && schema.spec.compatibility.or_else(level_of_config).is_none() {
-        return Some(denied(UNDECLARED_LEVEL));
+        return Some(OverrideDenial::UndeclaredLevel(denied(UNDECLARED_LEVEL)));
     }
-    has_foreign_level(&key, session).then(|| denied(FOREIGN_LEVEL))
+    has_foreign_level(&key, session).then(|| OverrideDenial::Always(denied(FOREIGN_LEVEL)))
 }
 
 fn has_foreign_level(schema: &ObjectKey, session: &Session) -> bool {

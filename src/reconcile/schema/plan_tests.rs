@@ -19,7 +19,7 @@ use crate::reconcile::consumer::fault::Gap;
 use crate::reconcile::consumer::impact::{AffectedConsumer, Consumer, Harm, Loss, OutdatedPart};
 use crate::reconcile::schema::ConfigView;
 use crate::reconcile::schema::Evaluation;
-use crate::reconcile::schema::observed::{Applied, EarlierMatch, EngineAnswer, Spec, Takeover, Unread};
+use crate::reconcile::schema::observed::{Applied, EarlierMatch, EngineAnswer, OverrideDenial, Spec, Takeover, Unread};
 use crate::reconcile::schema::report::status::status;
 use crate::reconcile::{FailedWrite, ObjectKey, RegistryFailure, Timings};
 use crate::registry::{LevelInForce, LevelSource, Rejection};
@@ -468,7 +468,7 @@ fn regressed(seconds: u64) -> impl FnOnce(&mut Observed) {
 #[case::override_of_an_unknown_level(overriding(B).reading(|reading| reading.level_is_known = false), refused())]
 #[case::planned_override(overriding(B).observe_only(), Plan::Planned(Step::Register(Change::Next)))]
 #[case::denied_override_also_in_a_dry_run(
-    overriding(B).observe_only().with(|observed| observed.settings.override_denied = Some(of_subject())), blocked(Blocked::RegistryTrouble(of_subject()))
+    overriding(B).observe_only().with(|observed| observed.settings.override_denied = Some(OverrideDenial::Always(of_subject()))), blocked(Blocked::RegistryTrouble(of_subject()))
 )]
 #[case::restoring_precedes_everything(
     changed().with(input_error(99)).with(|observed| observed.settings.restoring = Some(failure(true))), Plan::Wait(Wait::Level(failure(true)))

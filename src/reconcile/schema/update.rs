@@ -4,7 +4,8 @@ use std::time::Duration;
 
 use super::contract::{ContractEntry, Difference};
 use super::observed::{
-    Alternation, ConsumerVerdicts, Findability, LevelRead, Levels, RecordedIds, SubjectSnapshot, Takeover, Unread,
+    Alternation, ConsumerVerdicts, Findability, LevelRead, Levels, OverrideDenial, RecordedIds, SubjectSnapshot,
+    Takeover, Unread,
 };
 use super::references::DeclaredReference;
 use super::{Answer, Applied, ConfigView, Declarer, Evaluation, Observed, RegistryView};
@@ -99,7 +100,7 @@ pub struct SessionFacts {
     /// The time until such a text is sent again, if it ever is.
     pub timeout_pause: Option<Duration>,
     pub has_unsupported_draft: bool,
-    pub override_denied: Option<RegistryFailure>,
+    pub override_denied: Option<OverrideDenial>,
     pub consumer_count: usize,
     /// Whether "not found" may mean that the account has no access.
     pub may_hide_subjects: bool,

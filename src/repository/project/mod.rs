@@ -17,7 +17,7 @@ use self::consumers::ProjectConsumer;
 pub use self::names::resource_name;
 pub use self::normalize::Normalize;
 pub use self::places::Place;
-use self::places::Places;
+pub use self::places::Places;
 use super::formats::plain::PlainFile;
 use super::formats::yaml;
 use super::paths;

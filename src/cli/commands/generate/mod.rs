@@ -114,7 +114,7 @@ fn generate_manifests(
     if !errors.is_empty() {
         return Err(CommandError::Several(errors));
     }
-    let unused = if is_whole { unused_entries(project, &revision, &[]) } else { Vec::new() };
+    let unused = if is_whole { unused_entries(project, &revision) } else { Vec::new() };
     let remote = checked
         .iter()
         .flat_map(|(_, entry)| &entry.findings)

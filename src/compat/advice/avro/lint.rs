@@ -9,11 +9,12 @@ use crate::compat::advice::model::Advice;
 use crate::compat::check::avro::findings::{Findings, Path, PathId, Step};
 use crate::compat::explain::avro::{describe, element};
 use crate::compat::model::element::{Element, Segment};
+use crate::compat::model::finding_id::FindingId;
 use crate::schema::avro::{DefaultFit, Kind, Name, Record, Schema, TypeId, is_plain};
 use crate::schema::json_text::same_value;
 
 /// A portability problem in a schema element.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Debug)]
 enum LintProblem {
     /// A name that other clients reject.
     Name,
@@ -119,7 +120,8 @@ impl<'s> Linter<'s> {
     fn report(&mut self, here: PathId, field: Option<u32>, subject: Element, what: &str, problem: LintProblem) {
         let path = describe::path(&self.paths.steps(here), field.map(|at| format!("fields/{at}")));
         if let Some((message, remedy)) = message_and_remedy(problem, &subject, what) {
-            self.collector.push(advice(Code::InvalidElsewhere, path, message, remedy));
+            let id = FindingId::of(&[&format_args!("{problem:?}"), &subject, &what]);
+            self.collector.push(advice(Code::InvalidElsewhere, path, message, remedy).about(id));
         }
     }
 }

@@ -16,6 +16,7 @@ use crate::compat::model::budget::Budget;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::element::Element;
 use crate::compat::model::finding::Finding;
+use crate::compat::model::finding_id::FindingId;
 use crate::schema::avro::{Clash, Kind, Library, Name, Record, Schema, TypeId};
 
 /// Returns advice for the first `most` problems in reading `writer` data with `reader`.
@@ -36,7 +37,7 @@ pub(in crate::compat::advice) fn find_missed_breaks(
     };
     let mut reported = HashSet::new();
     let all = troubles.into_iter().filter_map(|found| reporter.report(found, &places));
-    all.filter(|advice| reported.insert(advice.message.clone())).take(most).collect()
+    all.filter(|advice| reported.insert(advice.id())).take(most).collect()
 }
 
 /// Renders the read problems of one direction as advice.
@@ -90,7 +91,8 @@ impl BreakReporter<'_> {
         let what = formats::render_against(&found, self.direction, self.old);
         let keep = || format!("revert {} to its definition in {}", found.facts.subject, self.old);
         let remedy = crate::compat::hint::avro::messages::remedy(&found, self.direction).unwrap_or_else(keep);
-        advised(found.path, &what, remedy)
+        let id = FindingId::of_violation(&found, self.direction);
+        advised(found.path, &what, remedy).about(id)
     }
 
     /// Builds advice for a problem caused by the reader's aliases. An old schema cannot be edited, so the forward
@@ -100,7 +102,8 @@ impl BreakReporter<'_> {
             Direction::Backward => remedy,
             Direction::Forward => "upgrade all readers before writing with this schema".to_owned(),
         };
-        advised(path, &what, remedy)
+        // The field that is misread says which one it is.
+        advised(path, &what, remedy).about(FindingId::of(&[&(self.direction == Direction::Backward)]))
     }
 
     /// Describes a field whose data another field captures through an alias.

@@ -14,6 +14,7 @@ use crate::compat::advice::messages::ACKNOWLEDGE;
 use crate::compat::decoding::avro::logical::LogicalEffect;
 use crate::compat::decoding::breaks::Breaks;
 use crate::compat::model::direction::Direction;
+use crate::compat::model::finding_id::FindingId;
 use crate::compat::model::levels::directions;
 use crate::compat::model::operands::{Operand, Operands};
 use crate::schema::avro::Schema;
@@ -34,9 +35,7 @@ pub(super) fn of_change(change: &Change<'_>, new: &Schema, old: &Schema) -> (Vec
     risk.iter().for_each(|risk| breaks.add(broken_directions(risk)));
     let changed = risk.into_iter().filter(|risk| is_relevant(change, risk));
     let mut collected = Collector::of(changed.filter_map(|risk| render(change, risk))).into_vec();
-    let before = lint(old);
-    let is_new = |advice: &Advice| !before.iter().any(|other| other.message == advice.message);
-    collected.extend(lint(new).into_iter().filter(is_new));
+    collected.extend(Advice::without(lint(new), &lint(old)));
     (collected, breaks)
 }
 
@@ -121,7 +120,7 @@ fn render(change: &Change<'_>, risk: Risk) -> Option<Advice> {
         }
         RiskDetail::Loss(_) | RiskDetail::Plain => message_and_remedy(code, &operands, change)?,
     };
-    Some(advice(code, path, message, remedy).misreading(misread))
+    Some(advice(code, path, message, remedy).about(FindingId::of_operands(&code, &operands)).misreading(misread))
 }
 
 /// Returns the message and remedy for a risk that needs no [`RiskDetail`].

@@ -9,6 +9,7 @@ use crate::compat::advice::collector::Collector;
 use crate::compat::advice::messages::advice;
 use crate::compat::advice::model::Advice;
 use crate::compat::decoding::protobuf::names::json_name;
+use crate::compat::model::finding_id::FindingId;
 use crate::schema::protobuf::{Body, Definition, Enum, Field, FieldType, Message, Oneof, Schema, TypeId};
 
 /// The largest valid field number.
@@ -47,7 +48,8 @@ struct Linter<'a> {
 impl<'a> Linter<'a> {
     fn report(&mut self, path: String, what: &str, reason: &str, remedy: String) {
         let message = format!("{what} is rejected by protoc: {reason}");
-        self.collector.push(advice(Code::InvalidElsewhere, path, message, remedy));
+        let id = FindingId::of(&[&path, &what]);
+        self.collector.push(advice(Code::InvalidElsewhere, path, message, remedy).about(id));
     }
 
     /// Reports duplicate names within a scope.

@@ -47,8 +47,7 @@ pub(super) fn of_change(change: &Change<'_>, compared: &mut Compared, new: &Sche
     let mut collector = adviser.collector.into_vec();
     collector.extend(level_rejects_additions(change, compared));
     collector.extend(positions::first_moved_message(new, old, change.old_name));
-    let before = of_schema(old);
-    collector.extend(of_schema(new).into_iter().filter(|one| !before.iter().any(|other| other.message == one.message)));
+    collector.extend(Advice::without(of_schema(new), &of_schema(old)));
     collector
 }
 

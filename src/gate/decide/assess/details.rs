@@ -86,11 +86,11 @@ impl Details<'_> {
             {
                 examples.extend(self.example(violation.version, Some(direction)));
             }
-            let Explained { rule, message, hint, path, .. } = violation.clone();
+            let Explained { id, rule, message, hint, path, .. } = violation.clone();
             let fix = fixes.remove(&(hint.clone(), path.unwrap_or_default())).unwrap_or_default();
             let code = rule.unwrap_or_else(|| Reason::Incompatible.to_string());
             let error = Diagnostic::error(code, message, self.at(located.and_then(|located| located.offset)));
-            errors.push(Diagnostic { hint, fix, is_violation: true, ..error });
+            errors.push(Diagnostic { id, hint, fix, is_violation: true, ..error });
         }
         (errors, examples)
     }
@@ -118,7 +118,7 @@ impl Details<'_> {
             let line = self.acknowledgement(subject, &loss.acknowledgement());
             let hint = Vec::from_iter(loss.remedy.clone().into_iter().chain(line)).join("; ");
             let error = Diagnostic::error(loss.code, &loss.message, self.at(self.offset_in_text(&loss.position)));
-            Diagnostic { loss: Some(loss.path.clone()), ..error.with_hint(hint) }
+            Diagnostic { id: Some(loss.id()), loss: Some(loss.path.clone()), ..error.with_hint(hint) }
         };
         all.iter().take(MAX_LISTED).map(error).collect()
     }

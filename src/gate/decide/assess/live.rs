@@ -98,6 +98,7 @@ pub fn assess(unit: &Facts<'_>, facts: &ResourceFacts<'_>, prediction: &Predicti
 
 fn explained(all: &[ViolationStatus]) -> Vec<Explained> {
     let explained = |ViolationStatus { rule, path, version, message, hint, .. }| Explained {
+        id: None,
         rule,
         path,
         version: version.and_then(crate::schema::Version::new),

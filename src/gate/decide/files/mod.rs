@@ -110,8 +110,9 @@ fn rank(status: Status) -> u8 {
 
 /// Adds the findings that `file` does not have yet.
 fn with_distinct(mut file: FileEntry, mut findings: Vec<Diagnostic>) -> FileEntry {
-    let known: HashSet<_> = file.findings.iter().map(|known| (&known.code, &known.message)).collect();
-    findings.retain(|new| !known.contains(&(&new.code, &new.message)));
+    let known: HashSet<_> =
+        file.findings.iter().map(|known| (&known.code, known.found_break, &known.message)).collect();
+    findings.retain(|new| !known.contains(&(&new.code, new.found_break, &new.message)));
     file.findings.extend(findings);
     file
 }

@@ -1,6 +1,6 @@
 //! Warns of generated files that are missing or outdated.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::{BTreeSet, HashMap, HashSet};
 use std::path::Path;
 use std::rc::Rc;
 
@@ -18,16 +18,16 @@ use crate::repository::resources::resource::{Resource, Role};
 /// A warning counts as old if `before` has it too, unless its Schema was edited again.
 pub(super) fn warnings(unit: &Facts<'_>, before: Option<&Revision>) -> Vec<Diagnostic> {
     let stale = stale_resources(&unit.head.inventory);
-    let mut old = HashSet::new();
+    let mut old = BTreeSet::new();
     for before in before.iter().filter(|_| !stale.is_empty()) {
         let edited = edited_names(&unit.head.inventory, &before.inventory);
         let unedited =
             stale_resources(&before.inventory).into_iter().filter(|resource| !edited.contains(&resource.key.name));
-        old.extend(unedited.map(|resource| (message(resource), resource.document.file_name())));
+        old.extend(unedited.map(|resource| (resource.source.role, resource.document.file_name())));
     }
     let warning = |resource: &Resource| {
         let (message, file) = (message(resource), resource.document.file_name());
-        let is_old = old.contains(&(message.clone(), file));
+        let is_old = old.contains(&(resource.source.role, file));
         // Two changes may each have current manifests, while their merge does not.
         let message = match unit.surroundings.stale_in_branch.as_ref().zip(unit.base) {
             Some((in_branch, base)) if !in_branch.contains(file) => {

@@ -1,7 +1,7 @@
 //! Warns of the levels that a verdict has not considered, if they could reject an update that passed.
 
 use crate::codes;
-use crate::gate::compare::engine::Compatibility;
+use crate::gate::compare::engine::{Break, Compatibility};
 use crate::gate::decide::case::Case;
 use crate::gate::decide::diagnostic::Diagnostic;
 use crate::gate::decide::verdict::Action;
@@ -12,12 +12,12 @@ use crate::repository::past::levels;
 pub(super) fn warnings(case: &Case<'_>) -> Vec<Diagnostic> {
     let Some((placed, _)) = case.with_past().filter(|_| case.action() == Action::Update) else { return Vec::new() };
     let Deployment { unread_levels, overlay_breaks, .. } = &case.facts.deployment;
-    let of_overlays = overlay_breaks.iter().map(|(overlay, violation)| {
+    let of_overlays = overlay_breaks.iter().map(|(overlay, Break { id, message: violation })| {
         let (level, subject) = (overlay.level, &placed.subject);
         let message = format!(
             "this level {level} rejects the change of subject {subject:?}: {violation}; add --render for a verdict"
         );
-        Diagnostic::warning(codes::FILE_SKIPPED, message, overlay.location.clone()).with_break(violation)
+        Diagnostic::warning(codes::FILE_SKIPPED, message, overlay.location.clone()).with_break(*id)
     });
     unread_levels.iter().filter_map(|level| stricter_level(case, level)).chain(of_overlays).collect()
 }
@@ -32,8 +32,8 @@ fn stricter_level(case: &Case<'_>, UnreadLevel { level, location, cause }: &Unre
     let has_history = passed_levels.iter().any(|level| level.is_transitive());
     let subject = &placed.subject;
     let result = match case.review()?.compatibility_with(past.versions(), Some(*level)) {
-        Compatibility::Incompatible { first_violation } => {
-            format!("it would reject the change of subject {subject:?}: {first_violation}")
+        Compatibility::Incompatible(first) => {
+            format!("it would reject the change of subject {subject:?}: {}", first.message)
         }
         Compatibility::Compatible if has_history || !level.is_transitive() => return None,
         Compatibility::Compatible | Compatibility::Unknown => {

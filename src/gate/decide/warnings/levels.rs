@@ -46,9 +46,7 @@ fn loosened_level(case: &Case<'_>) -> Option<Diagnostic> {
         "the schema itself is unchanged".to_owned()
     } else {
         match review.compatibility_with(past.versions(), Some(old)) {
-            Compatibility::Incompatible { first_violation } => {
-                format!("{old} would reject this change: {first_violation}")
-            }
+            Compatibility::Incompatible(first) => format!("{old} would reject this change: {}", first.message),
             Compatibility::Compatible => format!("this change is also {old} compatible"),
             Compatibility::Unknown => format!("this change cannot be checked at {old}"),
         }
@@ -178,7 +176,7 @@ fn assumed_level(case: &Case<'_>) -> Option<Diagnostic> {
     let (placed, past) = case.with_past().filter(|_| case.assessed.is_incompatible)?;
     let rejects = |level: Level| {
         let result = case.review().map(|review| review.compatibility_with(past.versions(), Some(level)));
-        matches!(result, Some(Compatibility::Incompatible { .. }))
+        matches!(result, Some(Compatibility::Incompatible(_)))
     };
     let (level, resource) = levels::assumed_levels(placed).into_iter().find(|(level, _)| rejects(*level))?;
     let kind = &resource.kind;

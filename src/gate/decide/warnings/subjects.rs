@@ -109,7 +109,7 @@ fn shared_subject(case: &Case<'_>) -> Option<Diagnostic> {
     let review = case.review()?;
     let violation =
         past.others.iter().find_map(|other| match review.compatibility_with(std::slice::from_ref(other), None) {
-            Compatibility::Incompatible { first_violation } => Some(first_violation),
+            Compatibility::Incompatible(first) => Some(first.message),
             Compatibility::Compatible | Compatibility::Unknown => None,
         })?;
     let message = format!(

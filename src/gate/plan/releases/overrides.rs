@@ -8,6 +8,7 @@ use std::collections::{HashMap, HashSet};
 use super::order::{Candidate, HEAD, Role};
 use super::timeline::Timeline;
 use crate::api::Override;
+use crate::compat::model::finding_id::FindingId;
 use crate::compat::verdicts::Answer;
 use crate::gate::compare::engine::{Assumptions, compare};
 use crate::gate::compare::fingerprints::{fingerprints_of_change, override_names_change};
@@ -81,17 +82,14 @@ pub fn carry(
     carried
 }
 
-/// The messages of the violations, which name their fields. None unless `text` is known to break `old`.
+/// The violations. None unless `text` is known to break `old`.
 fn breaks(
     timeline: &Timeline<'_>,
     text: usize,
     old: usize,
     assumptions: Assumptions,
-) -> Option<(HashSet<String>, ComparisonInput)> {
-    let mut old = timeline.texts[old].clone();
-    // Otherwise the messages would differ by their commits.
-    old.label.clear();
-    let (work, evaluation) = compare(timeline.head, &timeline.texts[text].snapshot, &old, assumptions)?;
-    let messages = evaluation.violations.into_iter().map(|violation| violation.message);
-    (evaluation.answer == Answer::Incompatible).then(|| (messages.collect(), work))
+) -> Option<(HashSet<FindingId>, ComparisonInput)> {
+    let (work, evaluation) = compare(timeline.head, &timeline.texts[text].snapshot, &timeline.texts[old], assumptions)?;
+    let violations = evaluation.violations.into_iter().filter_map(|violation| violation.id);
+    (evaluation.answer == Answer::Incompatible).then(|| (violations.collect(), work))
 }

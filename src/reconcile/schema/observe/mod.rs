@@ -32,6 +32,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use self::inputs::ValidSpec;
+use super::observed::OverrideDenial;
 use super::update::SessionFacts;
 use super::{Observed, SchemaState, Target, Update, consumers, contract, overrides, timeouts};
 use crate::api::{ManagedKind, Reason, Schema, SchemaStatus};
@@ -106,7 +107,7 @@ pub async fn observe(
         timeout_pause,
         has_unsupported_draft: !is_replica && target.has_unsupported_draft(),
         override_denied: overrides::denial(schema, &target.session)
-            .or_else(|| Some(state.override_pause.as_ref()?.failure())),
+            .or_else(|| Some(OverrideDenial::Always(state.override_pause.as_ref()?.failure()))),
         consumer_count: env.consumers(&consumers::producer(schema, &target.subject, &target.session)).len(),
         may_hide_subjects: target.session.connection.absence_may_be_a_denial(),
     }));

@@ -1,6 +1,6 @@
 //! Whether `spec.override` applies to what was observed.
 
-use super::{Observed, UNDECLARED_LEVEL};
+use super::{Observed, OverrideDenial};
 use crate::api::{Level, Override, OverrideStatus};
 use crate::reconcile::RegistryFailure;
 use crate::reconcile::consumer::impact::AffectedConsumer;
@@ -43,8 +43,10 @@ impl Observed {
 
     /// Why `spec.override` may not be used. A level that is NONE already needs no declaration to return to.
     pub(crate) fn override_denial(&self) -> Option<&RegistryFailure> {
-        let lowers_nothing = self.known_level() == Some(Level::None);
-        self.settings.override_denied.as_ref().filter(|denial| !(lowers_nothing && denial.message == UNDECLARED_LEVEL))
+        match self.settings.override_denied.as_ref()? {
+            OverrideDenial::UndeclaredLevel(_) if self.known_level() == Some(Level::None) => None,
+            OverrideDenial::UndeclaredLevel(failure) | OverrideDenial::Always(failure) => Some(failure),
+        }
     }
 
     /// Whether `spec.override` applies to the pending change.

@@ -11,6 +11,14 @@ use crate::reconcile::settings::task::RetainedSetting;
 use crate::registry::LevelInForce;
 use crate::schema::Version;
 
+/// Why `spec.override` may not be used.
+#[derive(Clone, Debug)]
+pub enum OverrideDenial {
+    /// The level could not be restored after a crash. That matters only if the override lowers it.
+    UndeclaredLevel(RegistryFailure),
+    Always(RegistryFailure),
+}
+
 /// A Schema's declared data contract, relative to the latest version of its subject.
 #[derive(Clone, Debug, Default)]
 pub struct ContractState {
@@ -45,7 +53,7 @@ pub struct SettingsState {
     /// Whether the registry rejected this generation even at NONE.
     pub(crate) override_failed: bool,
     /// Why `spec.override` may not be used.
-    pub(crate) override_denied: Option<RegistryFailure>,
+    pub(crate) override_denied: Option<OverrideDenial>,
     /// Why a rejected change is not offered an override.
     pub(crate) override_unavailable: Option<String>,
     /// The current `status.override`.

@@ -180,7 +180,7 @@ fn registry_violations(observed: &Observed, rejection: &Rejection) -> Vec<Explai
     let mut all = Vec::new();
     for Violation { rule, path, version, message, .. } in rejection.violations.iter().cloned() {
         let message = format!("registry {registry:?} reports{direction}: {message}");
-        all.push(Explained { rule, path, version, message, hint: None });
+        all.push(Explained { id: None, rule, path, version, message, hint: None });
     }
     all
 }
