@@ -140,15 +140,14 @@ impl Planner<'_> {
         }
         for schema in &mut manifests.schemas {
             let key = key_of(schema);
-            // Without a status, drift would look like a revert.
             if drifted.contains(&key) {
-                schema.spec.ready_when.get_or_insert(ReadyWhen::Latest);
+                fail_on_drift(schema);
             }
             if let Some(record) = ownership.records.get(&key) {
                 schema.status = Some(record.status.clone());
             }
             if ownership.outdated.contains(&key) {
-                schema.spec.adoption = Adoption::IfLatest;
+                forbid_new_versions(schema);
             }
         }
 
@@ -292,4 +291,14 @@ fn without_context(subject: &str) -> &str {
 fn is_latest_or_new(planned: &Schema) -> bool {
     let Some(status) = &planned.status else { return false };
     status.last_applied.as_ref().map(|applied| applied.version) == status.latest_version
+}
+
+/// The planner would take the earlier version for a revert, and pass it. A declared `readyWhen` says what the user wants.
+fn fail_on_drift(schema: &mut Schema) {
+    schema.spec.ready_when.get_or_insert(ReadyWhen::Latest);
+}
+
+/// An outdated checkout must not replace a newer text, even with `--adopt`.
+fn forbid_new_versions(schema: &mut Schema) {
+    schema.spec.adoption = Adoption::IfLatest;
 }

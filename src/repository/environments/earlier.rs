@@ -61,6 +61,7 @@ fn counterpart_without_deployer(environment: &Environment, files: &CachedTree<'_
     let needs_values = !earlier.values.is_empty();
     // A file that git ignores is in no commit, although it was used.
     earlier.values.retain(|file| files.has_file(file) || git::is_ignored(file));
+    // With some of its values files, it existed before the others were added.
     let lacks_all_values = needs_values && earlier.values.is_empty();
 
     if !has_files(&earlier, files) || lacks_all_values {
@@ -81,7 +82,7 @@ pub fn is_removed(former: &Environment, head: &CachedTree<'_>, found: &FoundEnvi
         // Search all deployed environments: `found.selected` omits those that registrar.yaml also lists.
         return !found.deployed.environments.iter().any(|current| is_same_environment(current, former));
     }
-    !has_files(former, head)
-        || former.values.iter().any(|file| !head.has_file(file))
-        || !inputs_of(former, head).has_our_resources()
+    // Helm fails on a missing values file, so a single one ends the deployment as it was defined.
+    let can_be_rendered = has_files(former, head) && former.values.iter().all(|file| head.has_file(file));
+    !can_be_rendered || !inputs_of(former, head).has_our_resources()
 }

@@ -29,7 +29,8 @@ pub fn missing_submodules<'a>(
         let is_changed = base.is_some_and(|base| base.submodules.get(path) != Some(id));
         // A later commit is an edit that is not staged yet.
         let has_commit = || unread::may_fail(|| git::affirms(path, &["merge-base", "--is-ancestor", id, "HEAD"]));
-        if is_needed(path, root, is_changed, projects) && !(is_checked_out && has_commit()) {
+        let is_needed = if is_changed { is_needed_if_changed } else { is_needed_even_if_unchanged };
+        if is_needed(path, root, projects) && !(is_checked_out && has_commit()) {
             let unread = Unread::of_file(path, if is_checked_out { Cause::StaleSubmodule } else { Cause::Submodule });
             if is_changed {
                 return Err(unread.error());
@@ -65,7 +66,7 @@ fn changed_submodules<'a>(
     let top = std::slice::from_ref(&base.top);
     let changed = base.submodules.iter().filter(|(path, id)| index.submodules.get(*path) != Some(id));
     changed.map(|(path, _)| path).filter(move |path| {
-        root_of_submodule(path, top, projects).is_some_and(|root| is_needed(path, root, true, projects))
+        root_of_submodule(path, top, projects).is_some_and(|root| is_needed_if_changed(path, root, projects))
     })
 }
 
@@ -73,18 +74,31 @@ fn includes(projects: &Projects) -> impl Iterator<Item = &PathBuf> {
     projects.active.iter().flat_map(|project| &project.include)
 }
 
-/// The included or else the named directory that overlaps a submodule.
-fn root_of_submodule<'a>(path: &Path, named: &'a [PathBuf], projects: &'a Projects) -> Option<&'a PathBuf> {
-    includes(projects).chain(named).find(|root| paths::one_contains_the_other(path, root))
+/// The directory of the input that overlaps a submodule.
+#[derive(Clone, Copy)]
+enum Root<'a> {
+    /// From `include` in registrar.yaml.
+    Included(&'a Path),
+    /// From the command line.
+    Named(&'a Path),
 }
 
-fn is_needed(path: &Path, root: &PathBuf, is_changed: bool, projects: &Projects) -> bool {
+fn root_of_submodule<'a>(path: &Path, named: &'a [PathBuf], projects: &'a Projects) -> Option<Root<'a>> {
+    let overlaps = |root: &&PathBuf| paths::one_contains_the_other(path, root);
+    let included = includes(projects).find(overlaps).map(|root| Root::Included(root));
+    included.or_else(|| named.iter().find(overlaps).map(|root| Root::Named(root)))
+}
+
+/// Whether a submodule holds schemas by the project's own word, unless all its files are excluded.
+fn is_needed_even_if_unchanged(path: &Path, root: Root<'_>, projects: &Projects) -> bool {
+    matches!(root, Root::Included(root) if !projects.nearest_project(path).excludes_directory(path, root))
+}
+
+/// Without any `include`, a submodule only might hold schemas. So it is enough to exclude its path.
+fn is_needed_if_changed(path: &Path, root: Root<'_>, projects: &Projects) -> bool {
+    let Root::Named(named) = root else { return is_needed_even_if_unchanged(path, root, projects) };
     let project = projects.nearest_project(path);
-    let may_have_input = match includes(projects).next() {
-        Some(_) => includes(projects).any(|included| included == root),
-        None => is_changed && !project.excludes(path, root),
-    };
-    may_have_input && !project.excludes_directory(path, root)
+    includes(projects).next().is_none() && !project.excludes(path, named) && !project.excludes_directory(path, named)
 }
 
 /// Whether a commit has sources of resources that only another tool can read, or kustomize settings that change subjects.
