@@ -2,7 +2,7 @@
 
 use std::collections::HashSet;
 
-use super::{File, Row, apply, assert_rows, file, manifest, predict, registry, row, schema};
+use super::{File, Row, apply, assert_rows, file, manifest, predict, project, registry, row, schema};
 use crate::api::{AdviceStatus, Level};
 use crate::gate::decide::case::Case;
 use crate::gate::decide::unit::decide;
@@ -83,10 +83,6 @@ fn rows() -> Vec<Row> {
         row("forced", &[], &[schema("a, annotations: {kustomize.toolkit.fluxcd.io/force: enabled}", "int", "deletionPolicy: SoftDelete")], "a Create ForcedDeletion"),
         row("consumer of another namespace", &[], &consumer_of_another_namespace(), "default Valid; a Create; c Valid BlockNotAllowed"),
     ]
-}
-
-fn project(keys: &str) -> File {
-    file("registrar.yaml", &format!("include: [.]\n{keys}"))
 }
 
 fn money(size: u8) -> File {

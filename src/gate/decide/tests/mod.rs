@@ -2,11 +2,25 @@
 //!
 //! The files are deleted before anything is decided.
 
+mod consumers;
+mod diffs;
+mod fail_on;
 mod findings;
+mod forced_deletions;
+mod imports;
+mod levels;
+mod numbered_files;
+mod projects;
+mod protobuf_numbers;
 mod refusals;
+mod registry_refs;
 
 use std::path::Path;
 
+use super::diagnostic::Diagnostic;
+use super::files;
+use super::unit::decide;
+use super::verdict::{Action, Verdict};
 use crate::api::Reason;
 use crate::compat::model::profile::CONFLUENT_8_3;
 use crate::gate::compare::engine::Assumptions;
@@ -39,10 +53,12 @@ struct Row {
     mark: fn(&mut ResourceSource),
     edit: fn(&mut Facts<'_>),
     expected: &'static str,
+    /// Parts of [`messages`], each with whether it must be there or must not.
+    words: Vec<(String, bool)>,
 }
 
 fn row(name: &'static str, base: &[File], head: &[File], expected: &'static str) -> Row {
-    Row { name, base: base.to_vec(), head: head.to_vec(), mark: |_| {}, edit: |_| {}, expected }
+    Row { name, base: base.to_vec(), head: head.to_vec(), mark: |_| {}, edit: |_| {}, expected, words: Vec::new() }
 }
 
 impl Row {
@@ -54,14 +70,27 @@ impl Row {
         Row { edit, ..self }
     }
 
-    /// Passes the facts of a `check` to `read`. A Schema continues the one with its subject, its name or its file's stem.
+    fn saying(mut self, words: &str) -> Row {
+        self.words.push((words.to_owned(), true));
+        self
+    }
+
+    fn not_saying(mut self, words: &str) -> Row {
+        self.words.push((words.to_owned(), false));
+        self
+    }
+
+    /// Passes the facts of a `check` to `read`. A Schema continues the one with its subject or its file, or the one in a
+    /// deleted file with the same stem.
     fn read<T>(&self, read: impl FnOnce(&Facts<'_>) -> T) -> T {
         let folder = tempfile::tempdir().unwrap();
         let root = dunce::canonicalize(folder.path()).unwrap().join("repository");
         let (base, head) = (revision(&root, &self.base, |_| {}), revision(&root, &self.head, self.mark));
         let past_of = |new: &PlacedSchema| {
+            let has_moved =
+                |old: &Path| old.file_stem() == new.path().file_stem() && !head.inventory.files.contains_key(old);
             let is_same =
-                |old: &&PlacedSchema| old.subject == new.subject || old.path().file_stem() == new.path().file_stem();
+                |old: &&PlacedSchema| old.subject == new.subject || old.path() == new.path() || has_moved(old.path());
             let old = base.schemas.iter().find(is_same);
             let version = old.and_then(|old| Version::declared_by(old, new, "the base"));
             let past = version.map_or(EarlierSubject::Absent, |version| EarlierSubject::Versions(vec![version]));
@@ -71,6 +100,7 @@ impl Row {
         let mut facts =
             Facts::new(&head, Assumptions { level: None, profile: &CONFLUENT_8_3, may_be_registered: false });
         facts.base = Some(BaseRevision { tip: &base, label: "the base", files: Some(&base.inventory) });
+        facts.fail_on.projects = Some(&head.inventory.projects);
         facts.pasts = head.schemas.iter().map(past_of).collect();
         facts.removals = removals(&base, &head, &facts.pasts);
         facts.resources = {
@@ -82,11 +112,69 @@ impl Row {
     }
 }
 
-/// Asserts that `describe` gives each row its expected text.
+/// Asserts that `describe` gives each row its expected text, and that the messages have the row's words.
 fn assert_rows(rows: &[Row], describe: impl Fn(&Facts<'_>) -> String) {
-    let results = rows.iter().map(|row| (row.name, row.expected, row.read(&describe)));
-    let wrong: Vec<_> = results.filter(|(_, expected, found)| expected != found).collect();
-    assert!(wrong.is_empty(), "each with its name, the expected and the actual result: {wrong:#?}");
+    let mut failures = Vec::new();
+    for row @ Row { name, expected, words, .. } in rows {
+        let (found, messages) = row.read(|facts| (describe(facts), messages(facts)));
+        if found != *expected {
+            failures.push(format!("{name}: expected {expected:?}, found {found:?}"));
+        }
+        for (words, is_wanted) in words.iter().filter(|(words, is_wanted)| messages.contains(words) != *is_wanted) {
+            failures.push(format!(
+                "{name}: {} {words:?} in:\n{messages}",
+                if *is_wanted { "expected" } else { "unexpected" }
+            ));
+        }
+    }
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
+}
+
+/// The actions and the codes, which determine the exit code. A resource without a change or a finding is left out.
+fn results(facts: &Facts<'_>) -> String {
+    let code = |finding: &Diagnostic| {
+        let effect = match finding {
+            _ if finding.is_error() => "",
+            _ if finding.fails(facts.fail_on.flags) => "failing ",
+            _ if finding.is_old => "old ",
+            _ => "",
+        };
+        format!(" {effect}{}[{}]", finding.severity.as_str(), finding.code)
+    };
+    let codes = |findings: &[Diagnostic]| String::from_iter(findings.iter().map(code));
+    let is_quiet =
+        |verdict: &Verdict| matches!(verdict.action, Action::Unchanged | Action::Valid) && verdict.findings.is_empty();
+
+    let decision = decide(facts);
+    let mut all: Vec<_> = decision
+        .all()
+        .filter(|verdict| !is_quiet(verdict))
+        .map(|verdict| format!("{} {:?}{}", verdict.name_in(""), verdict.action, codes(&verdict.findings)))
+        .collect();
+    let files = files::of_command(vec![decision.files], Vec::new(), facts.fail_on);
+    all.extend(
+        files.iter().filter(|file| !file.findings.is_empty()).map(|file| format!("file{}", codes(&file.findings))),
+    );
+    all.join("; ")
+}
+
+/// The summaries, diffs, offered overrides, findings and notes, one in each line.
+fn messages(facts: &Facts<'_>) -> String {
+    let decision = decide(facts);
+    let mut lines = decision.notes.clone();
+    for verdict in decision.all() {
+        lines.push(verdict.summary.clone());
+        lines.extend(verdict.changes.clone());
+        lines.extend(verdict.offer.iter().map(|offer| format!("offer: {}", offer.block)));
+    }
+    let of_files = decision.files.iter().flat_map(|file| &file.findings);
+    for finding in decision.all().flat_map(|verdict| &verdict.findings).chain(of_files) {
+        let Diagnostic { location, severity, code, message, hint, fix, .. } = finding;
+        lines.push(format!("{location}: {}[{code}]: {message}", severity.as_str()));
+        lines.extend(hint.iter().map(|hint| format!("help: {hint}")));
+        lines.extend(fix.clone());
+    }
+    lines.join("\n")
 }
 
 fn revision(root: &Path, files: &[File], mark: fn(&mut ResourceSource)) -> Revision {
@@ -108,6 +196,10 @@ fn revision(root: &Path, files: &[File], mark: fn(&mut ResourceSource)) -> Revis
 
 fn file(name: &str, text: &str) -> File {
     (name.to_owned(), text.to_owned())
+}
+
+fn project(keys: &str) -> File {
+    file("registrar.yaml", &format!("include: [.]\n{keys}"))
 }
 
 /// `name` may go on with further fields of the metadata.
@@ -144,7 +236,7 @@ fn predict<'f>(facts: &'f mut Facts<'_>, expected: ExpectedAction) -> &'f mut Pr
 /// Turns the facts into those of `apply`.
 fn apply<'f, 'a>(facts: &'f mut Facts<'a>, stage: Stage) -> &'f mut Pipeline<'a> {
     (facts.command, facts.is_live, facts.base) = (Command::Apply, true, None);
-    (facts.pasts, facts.removals) = Default::default();
+    (facts.pasts, facts.removals, facts.fail_on.projects) = Default::default();
     let selection = Box::leak(Box::new(Selection::of(facts.head, None)));
     facts.pipeline.insert(Pipeline { selection, applied: None, stage, releases: None, unknown_releases: None })
 }

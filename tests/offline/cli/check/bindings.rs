@@ -127,11 +127,8 @@ async fn level_entries_bind_a_schema(
 }
 
 #[rstest]
-#[case::removed(registry("shop", json!({})), 1, "not FULL")]
 #[case::level_stays(registry("shop", levels("BACKWARD", false)), 1, "LevelRetained")]
-#[case::weakened(registry("shop", levels("NONE", false)), 1, "not FULL")]
 #[case::loosened(registry("shop", levels("NONE", true)), 0, "even if their level is stricter")]
-#[case::subject_config(registry("shop", levels("FULL", false)) + &config("shop", "BACKWARD"), 0, "LevelLoosened")]
 #[tokio::test]
 async fn level_entries_are_edited_with_the_schema(#[case] edited: String, #[case] code: i32, #[case] expected: &str) {
     let workspace = removing_a_field("platform/all.yaml", "", levels("FULL", false), json!({}));
@@ -218,12 +215,7 @@ async fn loosening_entry_that_moves_up_is_a_warning() {
 
 #[rstest]
 #[case::forgotten(json!({}), "", 0, "RegistryRefChanged")]
-#[case::without_its_kind(json!({"name": "main"}), "", 0, "RegistryRefChanged")]
-#[case::misspelt(json!({"kind": "ClusterSchemaRegistry", "name": "mian"}), "", 0, "RegistryRefChanged")]
-#[case::unknown_name(json!({"kind": "ClusterSchemaRegistry", "name": "shared"}), &shared(json!({})), 0, "RegistryRefChanged")]
 #[case::own_registry_exists(json!({}), &registry("shop", json!({})), 1, "immutable")]
-#[case::from_another_shared_one(json!({"kind": "ClusterSchemaRegistry", "name": "staging"}), "", 1, "only --cluster can show")]
-#[case::from_a_named_one(json!({"name": "staging"}), "", 1, "immutable")]
 #[tokio::test]
 async fn edit_of_registry_ref_passes_only_if_it_may_be_a_correction(
     #[case] before: Value,
@@ -239,20 +231,13 @@ async fn edit_of_registry_ref_passes_only_if_it_may_be_a_correction(
 }
 
 /// The API server has refused the correction if the forgotten registry resource exists after all.
-#[rstest]
-#[case::may_have_been_refused("", 0, "RegistryRefChanged")]
-#[case::had_no_other_registry(&shared(json!({})), 1, "immutable")]
 #[tokio::test]
-async fn revert_of_a_correction_passes_only_if_it_may_be_needed(
-    #[case] others: &str,
-    #[case] code: i32,
-    #[case] part: &str,
-) {
+async fn revert_of_a_correction_passes_if_it_may_be_needed() {
     let corrected = json!({"registryRef": {"kind": "ClusterSchemaRegistry", "name": "main"}});
-    let repository = committed(&[("a.yaml", &(schema("id:int", corrected) + others))]);
-    repository.write("a.yaml", schema("id:int", json!({})) + others);
+    let repository = committed(&[("a.yaml", &schema("id:int", corrected))]);
+    repository.write("a.yaml", schema("id:int", json!({})));
 
-    repository.expect(CHECK, code, part).await;
+    repository.expect(CHECK, 0, "RegistryRefChanged").await;
 }
 
 /// A new resource has only this default for a few seconds.
@@ -265,33 +250,16 @@ async fn status_without_a_verdict_does_not_rule_out_a_correction() {
     repository.expect(CHECK, 0, "RegistryRefChanged").await;
 }
 
-#[rstest]
-#[case::below_the_global_level(global("BACKWARD"), None, "shop", "NONE", 1)]
-#[case::above_it(global("BACKWARD"), None, "shop", "FULL", 0)]
-#[case::level_is_not_edited(global("BACKWARD"), Some("NONE"), "shop", "NONE", 0)]
-#[case::below_the_schema_of_another_team(json!({}), None, "other", "BACKWARD", 1)]
-#[case::own_subject(json!({}), None, "shop", "NONE", 0)]
-#[case::listed(json!({"access": [{"namespaceSelector": {}, "allow": {"levels": ["NONE", "FULL"]}}]}), None, "other", "NONE", 0)]
 #[tokio::test]
-async fn access_rule_denies_a_level_that_undercuts_another(
-    #[case] fields: Value,
-    #[case] before: Option<&str>,
-    #[case] namespace: &str,
-    #[case] level: &str,
-    #[case] code: i32,
-) {
+async fn access_rule_denies_a_level_that_undercuts_another() {
     let main = json!({"registryRef": {"kind": "ClusterSchemaRegistry", "name": "main"}});
-    let of_schema = with(main.clone(), json!({"compatibility": "FULL", "schema": record("Order", "id:int")}));
-    let config = |level| {
-        resource("SubjectConfig", Some(namespace), "orders", with(main.clone(), json!({"compatibility": level})))
-    };
     let workspace = committed(&[
-        ("platform.yaml", &shared(fields)),
-        ("orders.yaml", &resource("Schema", Some("shop"), "orders", of_schema)),
-        ("config.yaml", &before.map(config).unwrap_or_default()),
+        ("platform.yaml", &shared(global("BACKWARD"))),
+        ("orders.yaml", &schema("id:int", with(main.clone(), json!({"compatibility": "FULL"})))),
     ]);
 
-    workspace.write("config.yaml", config(level));
+    let spec = with(main, json!({"compatibility": "NONE"}));
+    workspace.write("config.yaml", resource("SubjectConfig", Some("shop"), "orders", spec));
 
-    workspace.expect(CHECK, code, if code == 1 { "in allow.levels" } else { "" }).await;
+    workspace.expect(CHECK, 1, "in allow.levels").await;
 }

@@ -43,28 +43,19 @@ async fn rename_is_only_a_warning_for_a_consumer_with_enforcement_warn() {
     it.expect(&format!("{CHECK} --fail-on BreaksConsumer"), 1, "warning[BreaksConsumer]").await;
 }
 
-#[rstest]
-#[case::an_added_field(r#"id:string user_id:string="" note:int=0 total:int=0"#)]
-#[case::a_removed_field_that_nobody_reads(r#"id:string user_id:string="""#)]
 #[tokio::test]
-async fn blocking_consumer_permits_changes_to_fields_that_it_does_not_read(#[case] fields: &str) {
-    let it = with_consumer(BLOCK);
-    it.write("orders.yaml", resource("orders-value", fields));
-    assert!(!it.expect(CHECK, 0, "1 changed").await.contains("Consumer"));
+async fn blocking_consumer_permits_changes_to_fields_that_it_does_not_read() {
+    let workspace = with_consumer(BLOCK);
+    workspace.write("orders.yaml", resource("orders-value", r#"id:string user_id:string="""#));
+    assert!(!workspace.expect(CHECK, 0, "1 changed").await.contains("Consumer"));
 }
 
-#[rstest]
-#[case::updated(Some(r#"buyerId:string="""#))]
-#[case::deleted(None)]
 #[tokio::test]
-async fn rename_passes_if_the_same_change_updates_or_deletes_the_consumer(#[case] fields: Option<&str>) {
-    let it = with_consumer(BLOCK);
-    it.write("orders.yaml", resource("orders-value", RENAMED));
-    match fields {
-        Some(fields) => it.write("invoicing.yaml", reader(BLOCK, fields)),
-        None => it.remove("invoicing.yaml"),
-    }
-    assert!(!it.expect(CHECK, 0, "BACKWARD compatible").await.contains("BreaksConsumer"));
+async fn rename_passes_if_the_same_change_deletes_the_consumer() {
+    let workspace = with_consumer(BLOCK);
+    workspace.write("orders.yaml", resource("orders-value", RENAMED));
+    workspace.remove("invoicing.yaml");
+    assert!(!workspace.expect(CHECK, 0, "BACKWARD compatible").await.contains("BreaksConsumer"));
 }
 
 #[tokio::test]
@@ -86,29 +77,17 @@ async fn a_plain_schema_file_is_judged_against_the_consumers_of_its_subject() {
     it.expect(CHECK, 1, "error[BreaksConsumers]").await;
 }
 
-#[rstest]
-#[case::another_subject(consumer("invoicing", "refunds-value", BLOCK, &avro(READS_USER_ID)), "")]
-#[case::invalid_and_only_warning(
-    consumer("invoicing", "orders-value", "enforcement: Warn", "{"),
-    "warning[ConsumerNotChecked]"
-)]
 #[tokio::test]
-async fn rename_is_not_blocked_by_a_consumer_that_cannot_hold_it(#[case] declared: String, #[case] part: &str) {
-    let it = committed(&[("orders.yaml", &resource("orders-value", ORIGINAL)), ("invoicing.yaml", &declared)]);
-    it.write("orders.yaml", resource("orders-value", RENAMED));
-    it.expect(CHECK, 0, part).await;
+async fn rename_is_not_blocked_by_an_invalid_consumer_that_only_warns() {
+    let declared = consumer("invoicing", "orders-value", "enforcement: Warn", "{");
+    let workspace = committed(&[("orders.yaml", &resource("orders-value", ORIGINAL)), ("invoicing.yaml", &declared)]);
+    workspace.write("orders.yaml", resource("orders-value", RENAMED));
+    workspace.expect(CHECK, 0, "warning[ConsumerNotChecked]").await;
 }
 
-#[rstest]
-#[case::invalid_text(BLOCK, "{", "InvalidSchema")]
-#[case::another_format("enforcement: Block, schemaType: JSON", "{}", "SchemaTypeMismatch")]
 #[tokio::test]
-async fn invalid_blocking_consumer_stops_a_rename_but_not_an_added_field(
-    #[case] spec: &str,
-    #[case] text: &str,
-    #[case] cause: &str,
-) {
-    let declared = consumer("invoicing", "orders-value", spec, text);
+async fn invalid_blocking_consumer_stops_a_rename_but_not_an_added_field() {
+    let declared = consumer("invoicing", "orders-value", BLOCK, "{");
     let repository = committed(&[("orders.yaml", &resource("orders-value", ORIGINAL)), ("invoicing.yaml", &declared)]);
     repository.write("orders.yaml", resource("orders-value", &format!("{ORIGINAL} total:int=0")));
     repository.expect(CHECK, 0, "warning[ConsumerNotChecked]").await;
@@ -116,7 +95,7 @@ async fn invalid_blocking_consumer_stops_a_rename_but_not_an_added_field(
     repository.write("orders.yaml", resource("orders-value", RENAMED));
 
     let output = repository.expect(CHECK, 1, "error[WaitingForConsumers]").await;
-    assert!(output.contains(&format!("cannot be evaluated ({cause})")), "{output}");
+    assert!(output.contains("cannot be evaluated (InvalidSchema)"), "{output}");
 }
 
 #[tokio::test]
@@ -137,9 +116,6 @@ async fn a_consumer_whose_version_is_not_known_offline_stops_only_a_change_that_
 )]
 #[case::a_field_with_a_default(reader("", r#"currency:string="""#), 0, "warning[FieldNotWritten]")]
 #[case::older_versions(reader("oldestVersion: 1", "id:string"), 0, "are not all known; add --registry")]
-#[case::invalid_text(consumer("invoicing", "orders-value", "", "{"), 1, "error[InvalidSchema]")]
-#[case::a_schema_and_a_version(reader("version: 1", "id:string"), 1, "exactly one of schema, schemaFrom and version")]
-#[case::an_unknown_enforcement(reader("enforcement: Deny", "id:string"), 1, "Block")]
 #[tokio::test]
 async fn an_edited_consumer_is_checked_against_its_subject(
     #[case] edited: String,

@@ -20,8 +20,6 @@ fn renamed_field(projects: &[(&str, &str)]) -> Workspace {
 
 #[rstest]
 #[case::code("[RenameWithoutAlias]", "", 1, "warning[RenameWithoutAlias]")]
-#[case::all("[advice]", "", 1, "warning[RenameWithoutAlias]")]
-#[case::other_code("[StaleOutput]", "", 0, "warning[RenameWithoutAlias]")]
 #[case::empty_flag("[RenameWithoutAlias]", " --fail-on=", 1, "")]
 #[case::flag_adds_to_it("[RenameWithoutAlias]", " --fail-on FileSkipped", 1, "")]
 #[case::typing_error("[StaleOutptu]", "", 2, r#"registrar.yaml:2:10: failOn has "StaleOutptu"; expected error, advice, or the code of a warning; did you mean StaleOutput?"#)]

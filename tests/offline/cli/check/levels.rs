@@ -46,13 +46,9 @@ async fn level_that_cannot_reject_the_change_gets_no_warning(#[case] platform: S
     assert!(!output.contains("FileSkipped"), "{output}");
 }
 
-#[rstest]
-#[case::misspelt_level(ENTRY.replace("FULL", "FUL"))]
-#[case::misspelt_key(ENTRY.replace("levels", "level"))]
-#[case::syntax_error(format!("{ENTRY}, oops: ["))]
 #[tokio::test]
-async fn change_gets_no_verdict_while_its_registry_resource_is_invalid(#[case] spec: String) {
-    removing_a_field(&registry(&spec)).expect(CHECK, 2, "[NotChecked]").await;
+async fn change_gets_no_verdict_while_its_registry_resource_has_a_syntax_error() {
+    removing_a_field(&registry(&format!("{ENTRY}, oops: ["))).expect(CHECK, 2, "[NotChecked]").await;
 }
 
 /// The Schema uses a shared registry, which has a field of a newer release.
@@ -128,11 +124,9 @@ async fn file_of_a_kustomization_that_cannot_be_read_is_named() {
     workspace.expect(CHECK_APP, 0, "prod/level.yaml").await;
 }
 
-#[rstest]
-#[case::subject_config(resource("SubjectConfig", "name: orders", "mode: READONLY"))]
-#[case::global(registry("urls: ['http://a'], global: {mode: READONLY}"))]
 #[tokio::test]
-async fn edit_of_a_read_only_subject_gets_a_warning(#[case] platform: String) {
+async fn edit_of_a_read_only_subject_gets_a_warning() {
+    let platform = resource("SubjectConfig", "name: orders", "mode: READONLY");
     let output = removing_a_field(&platform).expect(CHECK, 0, "[ApplyWouldRefuse]").await;
     assert!(output.contains("declares the mode READONLY"), "{output}");
 }

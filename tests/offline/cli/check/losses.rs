@@ -117,10 +117,8 @@ async fn correction_of_a_rejected_loss_is_offered_its_own_line_first() {
 }
 
 #[rstest]
-#[case::swapped(&["int64 net = 1; int64 tax = 2;", "int64 net = 2; int64 tax = 1;"], "error[NumberChanged]")]
 #[case::dropped_two_commits_ago(&["string a = 1;", "", "int32 b = 2;", "int32 b = 2; string c = 1;"], "error[NumberReused]")]
 #[case::number_twice(&["string name = 2;", "string name = 2; string mail = 2;"], "has number 2 for both")]
-#[case::name_twice(&["string name = 2;", "string name = 2; string name = 3;"], "has two fields \"name\"")]
 #[tokio::test]
 async fn protobuf_number_with_another_meaning_is_rejected(#[case] bodies: &[&str], #[case] part: &str) {
     let it = history("m-value.proto", &Vec::from_iter(bodies.iter().map(|body| proto(body))));

@@ -33,33 +33,14 @@ async fn new_file_is_compared_with_the_highest_lower_one(
     workspace.expect(CHECK, 0, &format!("new; it does not break {lower}")).await;
 }
 
-#[rstest]
-#[case::json_schema("", "v1/a.json", json_schema("integer"), json_schema("string"), true)]
-#[case::other_avro_name("", "v1/a.avsc", record("v1.A", "id:int"), record("v2.A", "id:string"), false)]
-#[case::level_is_none("compatibility: NONE", "v1/a.avsc", avro("id:int"), avro("id:string"), false)]
-#[case::level_is_forward("compatibility: FORWARD", "v1/a.avsc", avro("id:int"), avro("id:long"), true)]
-#[case::acknowledged(
-    "acknowledge: [{subject: '*', code: BreaksLowerVersion, reason: r}]",
-    "v1/a.avsc",
-    avro("id:int"),
-    avro("id:string"),
-    false
-)]
-#[case::protobuf("", "v1/a.proto", "message A { optional int32 a = 1; }".into(), "message A { optional string a = 1; }".into(), false)]
 #[tokio::test]
-async fn warning_depends_on_the_format_and_the_settings(
-    #[case] settings: &str,
-    #[case] file: &str,
-    #[case] old: String,
-    #[case] new: String,
-    #[case] warns: bool,
-) {
-    let workspace = committed(&[("registrar.yaml", &format!("include: [.]\n{settings}")), (file, &old)]);
-    workspace.write(&file.replace("v1", "v2"), new);
+async fn new_json_schema_is_compared_with_the_lower_one() {
+    let workspace = committed(&[("registrar.yaml", "include: [.]\n"), ("v1/a.json", &json_schema("integer"))]);
+    workspace.write("v2/a.json", json_schema("string"));
 
     let output = workspace.expect(CHECK, 0, "1 new").await;
 
-    assert_eq!(output.contains(WARNING), warns, "{output}");
+    assert!(output.contains(WARNING), "{output}");
 }
 
 #[tokio::test]

@@ -44,32 +44,24 @@ async fn removed_resource_counts_in_the_report_totals(#[case] policy: &str, #[ca
     assert!(report["totals"]["removed"] == 1 && report["removed"][0]["subject"] == "b", "{report}");
 }
 
-#[rstest]
-#[case::unchanged(GOOD, "from FULL to NONE; the schema itself is unchanged")]
-#[case::compatible("id:string n:int=0", "this change is also FULL compatible")]
-#[case::breaking(BROKEN, "FULL would reject this change: field \"id\" changed from string to long")]
 #[tokio::test]
-async fn a_loosened_level_is_a_warning_with_the_old_verdict(#[case] fields: &str, #[case] part: &str) {
-    let it = committed(&[("a.yaml", &manifest("a", "compatibility: FULL", &avro(GOOD)))]);
-    it.write("a.yaml", manifest("a", "compatibility: NONE", &avro(fields)));
-    it.expect(CHECK, 0, part).await;
-    it.expect(&format!("{CHECK} --fail-on LevelLoosened"), 1, "a.yaml:5:3: warning[LevelLoosened]").await;
+async fn a_loosened_level_is_a_warning_with_the_old_verdict() {
+    let workspace = committed(&[("a.yaml", &manifest("a", "compatibility: FULL", &avro(GOOD)))]);
+    workspace.write("a.yaml", manifest("a", "compatibility: NONE", &avro(BROKEN)));
+    workspace.expect(CHECK, 0, "FULL would reject this change: field \"id\" changed from string to long").await;
+    workspace.expect(&format!("{CHECK} --fail-on LevelLoosened"), 1, "a.yaml:5:3: warning[LevelLoosened]").await;
 }
 
-#[rstest]
-#[case::loosened("NONE", 1)]
-#[case::other_direction("FORWARD", 1)]
-#[case::tightened("FULL", 0)]
 #[tokio::test]
-async fn a_subject_config_that_loosens_its_level_is_a_warning(#[case] level: &str, #[case] code: i32) {
+async fn a_subject_config_that_loosens_its_level_is_a_warning() {
     let config = |level| {
         format!(
             "{{apiVersion: schemaregistrar.dev/v1alpha1, kind: SubjectConfig, metadata: {{name: a}}, spec: {{compatibility: {level}}}}}"
         )
     };
-    let it = committed(&[("a.yaml", &config("BACKWARD"))]);
-    it.write("a.yaml", config(level));
-    it.expect(&format!("{CHECK} --fail-on advice"), code, "").await;
+    let workspace = committed(&[("a.yaml", &config("BACKWARD"))]);
+    workspace.write("a.yaml", config("NONE"));
+    workspace.expect(&format!("{CHECK} --fail-on advice"), 1, "").await;
 }
 
 #[rstest]

@@ -1,6 +1,5 @@
 //! `registrar.yaml`: nested projects, generated files, overrides and acknowledgements.
 
-use rstest::rstest;
 use test_support::harness::workspace::record;
 
 use crate::cli::repository::{BROKEN, CHECK, GOOD, VERBOSE, avro, committed, resource};
@@ -74,22 +73,11 @@ async fn replacing_a_manifest_with_a_schema_file_keeps_the_comparison_with_the_b
     it.expect(CHECK, 1, "TYPE_MISMATCH").await;
 }
 
-#[rstest]
-#[case::rule(
-    "rules: [{files: 'b*', compatibility: FULL}]",
-    "registrar.yaml:3:18: warning[UnusedRule]: the rule for \"b*\""
-)]
-#[case::part_of_another_value(
-    "rules: [{files: a.avsc, subject: a.avsc},\n  {files: avsc, subject: b}]",
-    "registrar.yaml:4:11: warning"
-)]
-#[case::subject("acknowledge: [{subject: b, code: EnumGrew, reason: r}]", "no Schema has the subject \"b\"")]
-#[case::code("acknowledge: [{subject: '*', code: EnumGrow, reason: r}]", "\"EnumGrow\" is not an advice code")]
 #[tokio::test]
-async fn project_file_entry_that_matches_nothing_is_a_warning(#[case] entry: &str, #[case] part: &str) {
+async fn project_file_entry_that_matches_nothing_is_a_warning() {
     let workspace = committed(&[("registrar.yaml", PROJECT), ("s/a.avsc", &avro(GOOD))]);
-    workspace.write("registrar.yaml", format!("{PROJECT}{entry}"));
-    workspace.expect(CHECK, 0, part).await;
+    workspace.write("registrar.yaml", format!("{PROJECT}rules: [{{files: 'b*', compatibility: FULL}}]"));
+    workspace.expect(CHECK, 0, "registrar.yaml:3:18: warning[UnusedRule]: the rule for \"b*\"").await;
 }
 
 #[tokio::test]

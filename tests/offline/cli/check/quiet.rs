@@ -212,24 +212,12 @@ async fn renamed_protobuf_field_gets_each_fact_once() {
     assert!(output.matches("unless").count() == 1 && !output.contains("unrelated"), "{output}");
 }
 
-#[rstest]
-#[case::array(r#"{"type": "array", "items": "int"}"#, r#"{"type": "array", "items": "int", "doc": "a"}"#, "doc (none)")]
-#[case::branch(
-    r#"["null", {"type": "map", "values": "int", "doc": "a"}]"#,
-    r#"["null", {"type": "map", "values": "int", "doc": "b"}]"#,
-    "doc \"a\""
-)]
-#[case::other_items(
-    r#"{"type": "array", "items": "int"}"#,
-    r#"{"type": "array", "items": "long", "doc": "a"}"#,
-    "type {"
-)]
 #[tokio::test]
-async fn doc_within_a_type_is_no_change_of_the_type(#[case] old: &str, #[case] new: &str, #[case] change: &str) {
+async fn doc_within_a_type_is_no_change_of_the_type() {
     let text = |of: &str| format!(r#"{{"type": "record", "name": "A", "fields": [{{"name": "f", "type": {of}}}]}}"#);
-    let workspace = committed(&[("a.avsc", &text(old))]);
-    workspace.write("a.avsc", text(new));
-    workspace.expect(&format!("{CHECK} --verbose"), 0, &format!("~ field \"f\": {change}")).await;
+    let workspace = committed(&[("a.avsc", &text(r#"{"type": "array", "items": "int"}"#))]);
+    workspace.write("a.avsc", text(r#"{"type": "array", "items": "int", "doc": "a"}"#));
+    workspace.expect(&format!("{CHECK} --verbose"), 0, "~ field \"f\": doc (none)").await;
 }
 
 #[rstest]

@@ -20,16 +20,13 @@ async fn field_that_is_removed_from_a_shared_type_is_located_there() {
     workspace.expect(CHECK, 1, "Money.avsc:1:1: error[READER_FIELD_MISSING_DEFAULT_VALUE]").await;
 }
 
-#[rstest]
-#[case::removed("", "money.avdl:2:10: error")]
-#[case::changed("\n    string b;", "money.avdl:4:12: error")]
 #[tokio::test]
-async fn edit_of_an_imported_idl_file_is_located_there(#[case] field: &str, #[case] place: &str) {
+async fn edit_of_an_imported_idl_file_is_located_there() {
     let money = |field: &str| format!("protocol M {{\n  record Money {{\n    int a;{field}\n  }}\n}}\n");
     let workspace =
         committed(&[("registrar.yaml", FULL), ("orders-value.avdl", ORDER_IDL), ("money.avdl", &money(" int b;"))]);
-    workspace.write("money.avdl", money(field));
-    workspace.expect(CHECK, 1, place).await;
+    workspace.write("money.avdl", money("\n    string b;"));
+    workspace.expect(CHECK, 1, "money.avdl:4:12: error").await;
 }
 
 #[rstest]
@@ -111,23 +108,15 @@ async fn excluded_draft_does_not_let_generate_remove_every_manifest() {
     workspace.expect("generate", 2, "found no").await;
 }
 
-#[rstest]
-#[case::compatible("string a = 1 [(rules.min) = 2]; string b = 2;", 0, "BACKWARD compatible")]
-#[case::incompatible("int32 a = 1;", 1, "not BACKWARD compatible")]
-#[case::uses_a_type("rules.Range a = 1;", 2, "only the registry has the text")]
 #[tokio::test]
-async fn import_without_a_file_matters_only_if_a_type_is_used(
-    #[case] fields: &str,
-    #[case] code: i32,
-    #[case] part: &str,
-) {
+async fn import_without_a_file_does_not_hide_a_break_if_no_type_is_used() {
     let project = "include: [.]\nrules: [{files: a-value.proto, references: [{name: rules.proto, subject: rules}]}]";
     let text = |fields| format!("syntax = \"proto3\";\nimport \"rules.proto\";\nmessage A {{ {fields} }}\n");
     let workspace =
         committed(&[("registrar.yaml", project), ("a-value.proto", &text("string a = 1 [(rules.min) = 1];"))]);
-    workspace.write("a-value.proto", text(fields));
+    workspace.write("a-value.proto", text("int32 a = 1;"));
 
-    let output = workspace.expect(CHECK, code, part).await;
+    let output = workspace.expect(CHECK, 1, "not BACKWARD compatible").await;
 
     // The fingerprints of an override would need the import.
     assert!(!output.contains("prints the override"), "{output}");
