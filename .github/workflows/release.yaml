@@ -97,6 +97,33 @@ jobs:
           docker tag "$IMAGE" "$IMAGE-$ARCH"
           docker push "$IMAGE-$ARCH"
 
+  # The other workflows pack the binary of the tests, which uses glibc.
+  pods:
+    needs: [check, linux]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
+        with: {distribution: temurin, java-version: "25"}
+      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        with:
+          name: dist-amd64
+          path: ${{ runner.temp }}/dist
+      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --no-self-update
+      - name: Run the static binary of this release in pods
+        env:
+          KUBECONFIG: ${{ runner.temp }}/kubeconfig
+          DISPOSABLE_CLUSTER: "yes"
+          LOAD_IMAGE: kind load image-archive
+        run: |
+          kind create cluster --wait 120s
+          tar --extract --file "$RUNNER_TEMP"/dist/*.tar.gz --directory "$RUNNER_TEMP/dist"
+          make test-pod BINARY="$(find "$RUNNER_TEMP/dist" -type f -name schema-registrar)"
+
   other-systems:
     needs: check
     strategy:
@@ -127,7 +154,7 @@ jobs:
           if-no-files-found: error
 
   publish:
-    needs: [check, linux, other-systems]
+    needs: [check, linux, pods, other-systems]
     runs-on: ubuntu-24.04
     permissions:
       contents: write

@@ -128,3 +128,5 @@ nodeSelector: {}
 tolerations: []
 affinity: {}
 priorityClassName: ""
+# The pods' DNS settings, such as {options: [{name: ndots, value: "2"}]}.
+dnsConfig: {}

@@ -4,6 +4,7 @@ use std::error::Error;
 use std::io;
 use std::time::Duration;
 
+use rustls::pki_types::alg_id;
 use rustls::{AlertDescription, CertificateError};
 use url::Url;
 
@@ -24,11 +25,17 @@ pub(super) enum Diagnosis {
     NameMismatch,
     #[error("its certificate is not X.509 version 3; reissue it with a subjectAltName")]
     OldVersion,
+    #[error(
+        "its certificate chain uses {0}, which schema-registrar cannot verify; reissue it with RSA, P-256 or P-384, and SHA-256 or SHA-384"
+    )]
+    UnsupportedAlgorithm(&'static str),
     #[error("its certificate has expired or is not valid yet; renew it")]
     Expired,
     #[error("it requires a client certificate that it trusts; check spec.tls.clientCertificateRef")]
     ClientCertificate,
-    #[error("it requires a client certificate (spec.tls.clientCertificateRef), or supports no modern TLS cipher")]
+    #[error(
+        "it requires a client certificate (spec.tls.clientCertificateRef), has a P-521 key, or supports no modern TLS cipher"
+    )]
     HandshakeRejected,
     #[error("this port does not use TLS; check the port, or change the URL to http://")]
     NotTls,
@@ -46,11 +53,6 @@ pub(super) enum Diagnosis {
         "the DNS lookup failed; write a Service's name as NAME.NAMESPACE, because a short name works only in the namespace where schema-registrar runs"
     )]
     ShortName,
-    /// musl, unlike glibc, tries no search domain for a name with at least `ndots` dots.
-    #[error(
-        "the DNS lookup failed; check the host name in the URL; if the pod lowers ndots, write a Service's full name, such as NAME.NAMESPACE.svc.cluster.local"
-    )]
-    DnsInPod,
     #[error("the connection goes through HTTPS_PROXY; check the proxy, or add the host to NO_PROXY")]
     Proxy,
     #[error(transparent)]
@@ -69,7 +71,6 @@ pub(super) fn diagnose(error: &reqwest::Error, url: &Url) -> (Cause, Option<Diag
     let diagnosis = match cause {
         _ if error.is_connect() && PROXY.for_url(url.as_str()).is_some() => Some(Diagnosis::Proxy),
         Cause::Dns if is_in_pod() && url.domain().is_some_and(|host| !host.contains('.')) => Some(Diagnosis::ShortName),
-        Cause::Dns if is_in_pod() => Some(Diagnosis::DnsInPod),
         Cause::Dns => Some(Diagnosis::Dns),
         Cause::Reset if is_in_pod() => Some(Diagnosis::ClosedInPod),
         Cause::Reset => Some(Diagnosis::Closed),
@@ -115,6 +116,12 @@ fn of_tls(error: &rustls::Error) -> Option<Diagnosis> {
             | Invalid::ExpiredContext { .. }
             | Invalid::NotValidYet
             | Invalid::NotValidYetContext { .. } => Diagnosis::Expired,
+            Invalid::UnsupportedSignatureAlgorithmContext { signature_algorithm_id, .. } => {
+                Diagnosis::UnsupportedAlgorithm(algorithm_name(signature_algorithm_id))
+            }
+            Invalid::UnsupportedSignatureAlgorithmForPublicKeyContext { public_key_algorithm_id, .. } => {
+                Diagnosis::UnsupportedAlgorithm(algorithm_name(public_key_algorithm_id))
+            }
             // rustls has no variant for this.
             Invalid::Other(other) if format!("{other:?}").contains("UnsupportedCertVersion") => Diagnosis::OldVersion,
             _ => Diagnosis::UntrustedCertificate,
@@ -131,6 +138,17 @@ fn of_tls(error: &rustls::Error) -> Option<Diagnosis> {
         rustls::Error::InvalidMessage(_) => Diagnosis::NotTls,
         _ => return None,
     })
+}
+
+/// Names those that private CAs use and ring lacks (<https://github.com/rustls/rustls/issues/1367>).
+fn algorithm_name(id: &[u8]) -> &'static str {
+    if id == &*alg_id::ECDSA_P521 {
+        "a P-521 key"
+    } else if id == &*alg_id::ECDSA_SHA512 {
+        "ECDSA with SHA-512"
+    } else {
+        "an old or rare algorithm, such as SHA-1"
+    }
 }
 
 /// Whether a reply is the error page of a TLS server (nginx, Go, Tomcat, Apache) that received plain HTTP.
@@ -151,4 +169,31 @@ fn sources(error: &reqwest::Error) -> impl Iterator<Item = &(dyn Error + 'static
         Some(error) => error.get_ref().map(|inner| inner as &(dyn Error + 'static)),
         None => error.source(),
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Each file has a server's certificate, and then that of its CA.
+    #[rstest::rstest]
+    #[case(include_bytes!("certificates/p521.pem"), "a P-521 key")]
+    #[case(include_bytes!("certificates/sha512.pem"), "ECDSA with SHA-512")]
+    fn unsupported_algorithm_is_named_instead_of_the_ca(#[case] pem: &[u8], #[case] name: &'static str) {
+        use rustls::client::WebPkiServerVerifier;
+        use rustls::client::danger::ServerCertVerifier;
+        use rustls::pki_types::pem::PemObject;
+        use rustls::pki_types::{CertificateDer, UnixTime};
+
+        let chain: Vec<_> = CertificateDer::pem_slice_iter(pem).map(Result::unwrap).collect();
+        let mut roots = rustls::RootCertStore::empty();
+        roots.add(chain[1].clone()).unwrap();
+        let provider = crate::registry::tls::crypto_provider();
+        let verifier = WebPkiServerVerifier::builder_with_provider(roots.into(), provider.into()).build().unwrap();
+        let in_2030 = UnixTime::since_unix_epoch(Duration::from_secs(1_900_000_000));
+
+        let result = verifier.verify_server_cert(&chain[0], &[], &"registry".try_into().unwrap(), &[], in_2030);
+
+        assert_eq!(of_tls(&result.unwrap_err()), Some(Diagnosis::UnsupportedAlgorithm(name)));
+    }
 }

@@ -17,6 +17,7 @@ pub(crate) mod contract;
 pub(crate) mod credentials;
 mod denial;
 mod diagnosis;
+pub(crate) mod dns;
 mod error;
 mod failover;
 pub(crate) mod gate;

@@ -9,11 +9,15 @@ use hyper_util::client::proxy::matcher::Matcher;
 use reqwest::dns::{Addrs, Name, Resolve, Resolving};
 use url::{Host, Url};
 
+use super::dns;
+
 /// Upper bound for connecting, however long the request timeout is.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Confluent closes idle connections after 30 s; a write that races with that has an unknown outcome.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(15);
+
+const HTTPS_PORT: u16 = 443;
 
 /// EC2 serves instance metadata here as well, outside fe80::/10.
 const EC2_METADATA: Ipv6Addr = Ipv6Addr::new(0xfd00, 0xec2, 0, 0, 0, 0, 0, 0x254);
@@ -28,21 +32,37 @@ pub static PROXY: LazyLock<ProxySettings> = LazyLock::new(|| {
 /// `HTTPS_PROXY` and `NO_PROXY`. Plain HTTP is never proxied: it would show credentials to the proxy.
 pub struct ProxySettings {
     url: Option<String>,
-    matcher: Matcher,
+    /// The entries of `NO_PROXY` as hyper-util reads them, each with the port to which it is limited.
+    exceptions: Vec<(String, Option<u16>)>,
 }
 
 impl ProxySettings {
     pub fn new(url: Option<String>, no_proxy: &str) -> ProxySettings {
         let url = url.map(|url| if url.contains("://") { url } else { format!("http://{url}") });
-        // The matcher applies `*` to host names only.
-        let no_proxy = if no_proxy.trim() == "*" { "*,0.0.0.0/0,::/0" } else { no_proxy };
-        let matcher = Matcher::builder().https(url.clone().unwrap_or_default()).no(no_proxy).build_lossy();
-        ProxySettings { url, matcher }
+        ProxySettings { url, exceptions: no_proxy.split(',').map(|entry| exception(entry.trim())).collect() }
     }
 
     /// The URL of the proxy for `target`. It may contain a password.
     pub fn for_url(&self, target: &str) -> Option<&str> {
-        self.matcher.intercept(&target.parse().ok()?).and(self.url.as_deref())
+        let url = self.url.as_deref()?;
+        let target: http::Uri = target.parse().ok()?;
+        let port = target.port_u16().unwrap_or(HTTPS_PORT);
+        let for_port = self.exceptions.iter().filter(|(_, only)| only.is_none_or(|only| only == port));
+        let hosts: Vec<_> = for_port.map(|(host, _)| host.as_str()).collect();
+        Matcher::builder().https(url).no(hosts.join(",")).build_lossy().intercept(&target).and(Some(url))
+    }
+}
+
+/// Translates the forms that kubectl knows and hyper-util does not: `*.corp`, `host:port`, and `*` for addresses too.
+fn exception(entry: &str) -> (String, Option<u16>) {
+    if entry == "*" {
+        return ("*,0.0.0.0/0,::/0".to_owned(), None);
+    }
+    let entry = entry.strip_prefix("*.").map_or_else(|| entry.to_owned(), |domain| format!(".{domain}"));
+    match entry.parse::<http::uri::Authority>() {
+        Ok(authority) => (authority.host().trim_matches(['[', ']']).to_owned(), authority.port_u16()),
+        // A range, or an IPv6 address without brackets.
+        Err(_) => (entry, None),
     }
 }
 
@@ -81,15 +101,14 @@ impl Resolve for Resolver {
     fn resolve(&self, name: Name) -> Resolving {
         let Resolver { timeout, allow_link_local } = *self;
         Box::pin(async move {
-            let resolved = answer_within(timeout, tokio::net::lookup_host((name.as_str(), 0))).await?;
-            let allowed = if allow_link_local { resolved.collect() } else { without_link_local(resolved)? };
+            let resolved = answer_within(timeout, dns::resolve(name.as_str())).await?;
+            let allowed = if allow_link_local { resolved } else { without_link_local(resolved.into_iter())? };
             Ok(Box::new(allowed.into_iter()) as Addrs)
         })
     }
 }
 
-/// If a DNS server refuses a name, musl waits for another answer. That must count as a failed lookup, and not as a
-/// timeout of the registry, or a misspelt host would pass for an outage.
+/// A silent DNS server must count as a failed lookup, and not as a timeout of the registry.
 async fn answer_within<T>(timeout: Duration, lookup: impl Future<Output = io::Result<T>>) -> io::Result<T> {
     let answer = tokio::time::timeout(timeout, lookup).await;
     answer.unwrap_or_else(|_| Err(io::Error::other("no DNS server has answered")))
@@ -167,6 +186,15 @@ mod tests {
     #[case::suffix("https://sr.kafka.svc:8081", "localhost, .svc,", false)]
     #[case::other_suffix("https://sr.example", ".svc", true)]
     #[case::cidr("https://10.1.2.3", "10.0.0.0/8", false)]
+    #[case::wildcard_domain("https://sr.corp", "a, *.corp", false)]
+    #[case::wildcard_of_another_domain("https://sr.notcorp", "*.corp", true)]
+    #[case::port("https://sr.corp:8081", "sr.corp:8081", false)]
+    #[case::default_port("https://sr.corp", "*.corp:443", false)]
+    #[case::other_port("https://sr.corp", "sr.corp:8081", true)]
+    #[case::address_and_port("https://[fd00::1]:8081", "[fd00::1]:8081", false)]
+    #[case::ipv6("https://[fd00::1]", "fd00::1", false)]
+    #[case::short_ipv6("https://[::1]", "::1", false)]
+    #[case::wildcard_in_a_list("https://10.1.2.3", "a,*", false)]
     #[case::wildcard("https://10.1.2.3", "*", false)]
     fn the_proxy_is_used_unless_excluded(#[case] url: &str, #[case] no_proxy: &str, #[case] proxied: bool) {
         let settings = ProxySettings::new(Some("proxy:3128".into()), no_proxy);

@@ -42,7 +42,7 @@ async fn following_the_messages_leads_from_a_short_name_to_a_tls_connection() {
     team.until_condition("rregistry/default", "to suggest a longer name", has_message("NAME.NAMESPACE")).await;
 
     team.connect(json!({"urls": ["https://misspelt.kafka:8443/apis/ccompat/v7"]})).await;
-    team.until_condition("rregistry/default", "to suggest the full name", has_message("svc.cluster.local")).await;
+    team.until_condition("rregistry/default", "to blame the name", has_message("check the host name")).await;
 
     let urls = ["https://schema-registry.kafka:8443/apis/ccompat/v7"];
     team.connect(json!({"urls": urls})).await;

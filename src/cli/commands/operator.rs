@@ -7,7 +7,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::{OptionFuture, join};
-use kube::Client;
 use tokio::net::TcpListener;
 use tokio::sync::watch;
 
@@ -17,7 +16,7 @@ use crate::controller::service_account_tokens::ServiceAccountTokens;
 use crate::controller::webhook::server::{RunningWebhook, Webhook, tls_config};
 use crate::controller::{self, Readiness, Scope, Settings};
 use crate::reconcile::installation::Installation;
-use crate::repository::cluster::proxy::api_server_proxy;
+use crate::repository::cluster::client::api_server_client;
 use crate::signals;
 use crate::telemetry::{self, DEFAULT_FILTER, LogFormat, Metrics};
 
@@ -103,9 +102,8 @@ async fn run_operator(arguments: &RunArguments) -> Result<(), RunError> {
     // The read timeout outlasts a watch, and ends requests on a connection that silently died.
     (config.read_timeout, config.reset_reader_on_write) =
         (Some(Duration::from_secs(u64::from(controller::WATCH_SECONDS) + 5)), true);
-    config.proxy_url = api_server_proxy(&config.cluster_url);
     let tokens = ServiceAccountTokens::new(arguments.token_dir.clone(), &config);
-    let client = Client::try_from(config)?;
+    let client = api_server_client(config)?;
     let listener = bind_listener(arguments.listen).await?;
     let address = listener.local_addr()?;
     let (stop, stopped) = watch::channel(false);

@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use crate::api::GROUP;
 use crate::api::{ACCEPT_IDENTITY_ANNOTATION, DELETED_IDS_ANNOTATION};
 use crate::reconcile::ObjectKey;
-use crate::repository::cluster::proxy::api_server_proxy;
+use crate::repository::cluster::client::api_server_client;
 use crate::repository::error::CommandError;
 
 const TIMEOUT: Duration = Duration::from_secs(30);
@@ -30,12 +30,11 @@ pub struct ApiServer {
 
 impl ApiServer {
     pub async fn connect() -> Result<ApiServer, CommandError> {
-        let mut config = Config::infer().await.map_err(|_| {
+        let config = Config::infer().await.map_err(|_| {
             CommandError::Cluster(
                 "found no kubeconfig with a current context; set KUBECONFIG, or run kubectl config use-context".into(),
             )
         })?;
-        config.proxy_url = api_server_proxy(&config.cluster_url);
         let (url, namespace) = (
             config
                 .cluster_url
@@ -43,7 +42,7 @@ impl ApiServer {
                 .map(|authority| authority.as_str().rsplit('@').next().unwrap_or_default().to_owned()),
             config.default_namespace.clone(),
         );
-        let client = Client::try_from(config)
+        let client = api_server_client(config)
             .map_err(|error| CommandError::Cluster(format!("cannot use the current kubeconfig context: {error}")))?;
         Ok(ApiServer { client, url: url.unwrap_or_default(), namespace })
     }

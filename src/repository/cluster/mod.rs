@@ -1,7 +1,7 @@
 //! `--cluster`: reads the cluster's resources that are related to the input, as context for checking it.
 
 pub mod api;
-pub mod proxy;
+pub mod client;
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::path::Path;

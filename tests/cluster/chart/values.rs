@@ -51,6 +51,7 @@ const CONTAINER: &str = "/spec/template/spec/containers/0";
 #[case("Deployment", "/spec/template/spec/nodeSelector", json!({"nodeSelector": {"disk": "fast"}}), json!({"disk": "fast"}))]
 #[case("Deployment", "/spec/template/spec/tolerations", json!({"tolerations": [{"operator": "Exists"}]}), json!([{"operator": "Exists"}]))]
 #[case("Deployment", "/spec/template/spec/affinity", json!({"affinity": {"podAffinity": {}}}), json!({"podAffinity": {}}))]
+#[case("Deployment", "/spec/template/spec/dnsConfig/searches", json!({"dnsConfig": {"searches": ["corp"]}}), json!(["corp"]))]
 #[case("Deployment", "/spec/template/spec/priorityClassName", json!({"priorityClassName": "high"}), json!("high"))]
 #[case("Deployment", "/spec/template/metadata/annotations", json!({"podAnnotations": {"a": "1"}}), json!({"a": "1"}))]
 #[case("Deployment", "/spec/template/metadata/labels/team", json!({"podLabels": {"team": "data"}}), json!("data"))]
@@ -108,6 +109,7 @@ async fn optional_values_may_be_null(
         "tolerations",
         "affinity",
         "priorityClassName",
+        "dnsConfig",
         "imagePullSecrets"
     )]
     name: &str,
