@@ -13,6 +13,8 @@ FROM scratch
 COPY --from=build /rootfs /
 USER 65532:65532
 ENV PATH=/usr/local/bin
+# Avro IDL with imports is compiled in files. Unlike /tmp, this is writable under a read-only root too.
+ENV TMPDIR=/dev/shm
 EXPOSE 8080/tcp
 ENTRYPOINT ["/usr/local/bin/schema-registrar"]
 CMD ["run"]

@@ -26,7 +26,7 @@ cat >"$work/config" <<JSON
   "os": "linux",
   "config": {
     "User": "65532:65532",
-    "Env": ["PATH=/usr/local/bin"],
+    "Env": ["PATH=/usr/local/bin", "TMPDIR=/dev/shm"],
     "ExposedPorts": {"8080/tcp": {}},
     "Entrypoint": ["/usr/local/bin/schema-registrar"],
     "Cmd": ["run"],

@@ -50,6 +50,7 @@ done
 grep -qs 'BEGIN CERTIFICATE' "$bundle" || fail "no certificates in \"$bundle\"; set CA_BUNDLE to a PEM file"
 
 mkdir "$root"
+mkdir -m 1777 "$root/tmp"
 install -D -m 755 "$binary" "$root/usr/local/bin/schema-registrar"
 install -D -m 644 "$bundle" "$root/etc/ssl/certs/ca-certificates.crt"
 install -D -m 644 --target-directory="$root/usr/share/doc/schema-registrar" \

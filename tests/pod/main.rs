@@ -10,6 +10,7 @@ mod backup;
 mod cluster;
 mod consumer_chart;
 mod dist;
+mod environment;
 mod hardened;
 mod images;
 mod install;

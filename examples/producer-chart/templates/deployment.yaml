@@ -24,7 +24,7 @@ spec:
           env: [{name: SCHEMA_REGISTRAR_CONTEXT, value: {{ quote .Release.Namespace }}}]
           {{- end }}
           envFrom: [{secretRef: {name: schema-registry}}]
-          volumeMounts: [{name: ids, mountPath: /ids}, {name: registry-ca, mountPath: /registry-ca}]
+          volumeMounts: [{name: ids, mountPath: /ids}, {name: registry-ca, mountPath: /registry-ca}, {name: tmp, mountPath: /tmp}]
           resources:
             requests: {cpu: 10m, memory: 32Mi}
             limits: {cpu: 500m, memory: 128Mi}
@@ -44,3 +44,4 @@ spec:
       volumes:
         - {name: ids, emptyDir: {}}
         - {name: registry-ca, configMap: {name: schema-registry-ca, optional: true}}
+        - {name: tmp, emptyDir: {}}    # For Avro IDL with imports.

@@ -22,7 +22,7 @@ spec:
           workingDir: /app
           command: [schema-registrar, lookup, --wait, "20"]
           envFrom: [{secretRef: {name: schema-registry}}]
-          volumeMounts: [{name: registry-ca, mountPath: /registry-ca}]
+          volumeMounts: [{name: registry-ca, mountPath: /registry-ca}, {name: tmp, mountPath: /tmp}]
           resources:
             requests: {cpu: 10m, memory: 32Mi}
             limits: {cpu: 500m, memory: 128Mi}
@@ -31,3 +31,4 @@ spec:
             capabilities: {drop: [ALL]}
       volumes:
         - {name: registry-ca, configMap: {name: schema-registry-ca, optional: true}}
+        - {name: tmp, emptyDir: {}}    # For Avro IDL with imports.

@@ -1,10 +1,12 @@
 //! Compiles Avro IDL to self-contained Avro schemas.
 
+use std::io;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use serde_json::Value;
+use tempfile::TempDir;
 
 use super::idl_repeats::without_repeated_types;
 use crate::repository::formats::idl::{is_definition, tokens};
@@ -23,6 +25,9 @@ const MAX_TYPES: usize = 1_000;
 
 /// The number of the file that is compiled. Its imports follow.
 const MAIN_FILE: usize = 0;
+
+/// What the compiler's messages call a text that is in no file.
+const NAME_OF_TEXT: &str = "<main file>";
 
 /// A file and everything that it imports. The compiler reads from disk, so each import is replaced by a number,
 /// under which a copy is written to a temporary directory.
@@ -150,34 +155,72 @@ pub fn compile_idl(tree: &dyn Tree, sources: &IdlFiles) -> Result<Schemas, Locat
         location: Location::start_of(&names[MAIN_FILE]),
         why: format!("cannot compile it: {why}"),
     };
-    let directory = tempfile::tempdir().map_err(|error| failed(&error))?;
-    let real = dunce::canonicalize(directory.path()).map_err(|error| failed(&error))?;
     let texts = &sources.texts;
-    for (number, text) in without_repeated_types(texts).iter().enumerate() {
-        std::fs::write(real.join(number.to_string()), text).map_err(|error| failed(&error))?;
-    }
+    let mut copies = without_repeated_types(texts);
+    let has_imports = !import_literals(&tokens(&texts[MAIN_FILE])).is_empty();
+    let written = has_imports.then(|| write_copies(&copies)).transpose().map_err(|error| {
+        let why = error.kind();
+        failed(&format_args!(
+            "its imports need a temporary directory, and {} is not writable ({why}); set TMPDIR to one that is, such as /dev/shm",
+            std::env::temp_dir().display()
+        ))
+    })?;
+    let source = match &written {
+        Some((_guard, directory)) => Source::Directory(directory),
+        // The compiler takes only static text. It leaks a file that it reads, too.
+        None => Source::Text(copies.swap_remove(MAIN_FILE).leak()),
+    };
 
     // A panic in the compiler is reported as an error of this file.
-    let run = || std::panic::catch_unwind(|| compile_in_directory(&real, texts, &names)).ok();
+    let run = || std::panic::catch_unwind(|| compile(source, texts, &names)).ok();
     on_large_stack(run).flatten().unwrap_or_else(|| Err(failed(&"the compiler failed")))
 }
 
-/// Compiles the numbered copies in `directory`. Errors refer to the original files, which have these `names`.
-fn compile_in_directory(directory: &Path, texts: &[String], names: &[String]) -> Result<Schemas, Located> {
-    let main = directory.join(MAIN_FILE.to_string());
+/// Where the compiler finds the main file. It reads imports only from disk.
+#[derive(Clone, Copy)]
+enum Source<'a> {
+    Text(&'static str),
+    /// It has a copy of each file under that file's number.
+    Directory(&'a Path),
+}
+
+/// Also returns the directory's real path, by which the compiler names the copies.
+fn write_copies(copies: &[String]) -> io::Result<(TempDir, PathBuf)> {
+    let directory = tempfile::tempdir()?;
+    let real = dunce::canonicalize(directory.path())?;
+    for (number, text) in copies.iter().enumerate() {
+        std::fs::write(real.join(number.to_string()), text)?;
+    }
+    Ok((directory, real))
+}
+
+/// Errors refer to the original files, which have these `names`.
+fn compile(source: Source<'_>, texts: &[String], names: &[String]) -> Result<Schemas, Located> {
+    let copies: Vec<_> = match source {
+        Source::Text(_) => vec![NAME_OF_TEXT.to_owned()],
+        Source::Directory(directory) => {
+            (0..texts.len()).map(|number| directory.join(number.to_string()).display().to_string()).collect()
+        }
+    };
     let tokens = tokens(&texts[MAIN_FILE]);
     let compiled = if has_main_schema(&tokens) {
-        avdl::Idl::new().convert(&main).map(|main| vec![(None, format!("{:#}\n", main.json))])
+        let main = match source {
+            Source::Text(text) => avdl::Idl::new().convert_str_named(text, NAME_OF_TEXT),
+            Source::Directory(directory) => avdl::Idl::new().convert(directory.join(MAIN_FILE.to_string())),
+        };
+        main.map(|main| vec![(None, format!("{:#}\n", main.json))])
     } else {
-        avdl::Idl2Schemata::new().extract(&main).map(|extracted| own_records(extracted.schemas, &tokens))
+        let extracted = match source {
+            Source::Text(text) => avdl::Idl2Schemata::new().extract_str_named(text, NAME_OF_TEXT),
+            Source::Directory(directory) => avdl::Idl2Schemata::new().extract(directory.join(MAIN_FILE.to_string())),
+        };
+        extracted.map(|extracted| own_records(extracted.schemas, &tokens))
     };
     let error = match compiled {
         Ok(schemas) => return Ok(schemas),
         Err(error) => error,
     };
 
-    let copies: Vec<_> =
-        (0..texts.len()).map(|number| directory.join(number.to_string()).display().to_string()).collect();
     let mut message = error.chain().map(|cause| cause.to_string()).collect::<Vec<_>>().join(": ");
     // Highest number first, because the path of copy 1 is a prefix of that of copy 10.
     for (copy, name) in copies.iter().zip(names).rev() {

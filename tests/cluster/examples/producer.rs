@@ -105,7 +105,8 @@ fn lookup_adds_at_most_twenty_lines_to_the_pod_template() {
     let (before, after) = deployment.split_once("      containers:\n").unwrap();
 
     let init_container = before.lines().skip_while(|line| !line.contains("initContainers:")).count();
-    let for_ids = after.lines().filter(|line| line.contains("name: ids") || line.contains("name: registry-ca")).count();
+    let volumes = ["name: ids", "name: registry-ca", "name: tmp"];
+    let for_ids = after.lines().filter(|line| volumes.iter().any(|volume| line.contains(volume))).count();
 
     assert!((1..=20).contains(&(init_container + for_ids)), "{init_container} + {for_ids}");
 }

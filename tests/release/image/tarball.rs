@@ -75,6 +75,7 @@ async fn image_config_matches_the_dockerfile() {
     let mut expected = vec![
         format!("USER {}", config["User"].as_str().unwrap()),
         format!("ENV {}", config["Env"][0].as_str().unwrap()),
+        format!("ENV {}", config["Env"][1].as_str().unwrap()),
         format!("EXPOSE {}", config["ExposedPorts"].as_object().unwrap().keys().next().unwrap()),
         format!("ENTRYPOINT {}", config["Entrypoint"]),
         format!("CMD {}", config["Cmd"]),

@@ -21,7 +21,7 @@ spec:
           workingDir: /app
           command: [schema-registrar, lookup, --wait, "600", --ids-to, /ids]
           envFrom: [{secretRef: {name: schema-registry}}]
-          volumeMounts: [{name: ids, mountPath: /ids}, {name: registry-ca, mountPath: /registry-ca}]
+          volumeMounts: [{name: ids, mountPath: /ids}, {name: registry-ca, mountPath: /registry-ca}, {name: tmp, mountPath: /tmp}]
           resources:
             requests: {cpu: 10m, memory: 32Mi}
             limits: {cpu: 500m, memory: 128Mi}
@@ -41,3 +41,4 @@ spec:
       volumes:
         - {name: ids, emptyDir: {}}
         - {name: registry-ca, configMap: {name: schema-registry-ca, optional: true}}
+        - {name: tmp, emptyDir: {}}    # For Avro IDL with imports.

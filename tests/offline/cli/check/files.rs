@@ -212,3 +212,21 @@ async fn exponentially_many_symlinks_are_an_error() {
     it.git("rm --quiet -r d0 d1 d2 d3 d4");
     it.expect(CHECK, 2, "more than 20000 symbolic links").await;
 }
+
+#[tokio::test]
+async fn avro_idl_needs_a_temporary_directory_only_for_imports() {
+    let workspace = Workspace::new();
+    workspace.write("money-value.avdl", "protocol M { record Money { long cents; } }");
+    workspace
+        .write("orders-value.avdl", r#"protocol O { import idl "money-value.avdl"; record Order { Money total; } }"#);
+    let check = async |file| {
+        let mut command = workspace.command(&format!("check {file}"));
+        command.env("TMPDIR", workspace.0.join("missing"));
+        test_support::harness::tools::run("schema-registrar", command, "").await
+    };
+
+    check("money-value.avdl").await.ok();
+
+    let with_import = check("orders-value.avdl").await;
+    assert!([with_import.stdout, with_import.stderr].concat().contains("set TMPDIR"));
+}
