@@ -125,6 +125,7 @@ impl Client {
                 false => Err(reply.denied()),
             },
             (400 | 422, Some(42201 | 44302 | 422)) => Ok(Check::Invalid { message: reply.about_schema() }),
+            _ if reply.has_unlisted_rejection() => Ok(Check::Invalid { message: reply.summary() }),
             (500, _) if reply.is_candidate_failure() => Ok(Check::CandidateFailed { message: reply.summary() }),
             _ => Err(reply.error()),
         }

@@ -148,13 +148,20 @@ impl Reply {
         matches!(
             (self.status, self.code()),
             // Redpanda and Karapace use 422/422 for a body that they cannot parse. 44302 is Karapace's. Apicurio uses 0
-            // for a schema that it cannot compare, and for its own limits.
-            (422, Some(0 | 422 | 42201..=42212 | 44302))
+            // for a schema that it cannot compare, and for its own limits. Confluent Cloud has further codes, such as
+            // 42250 for a tag that its catalog lacks.
+            (422, Some(0 | 422 | 42200..=42299 | 44302))
                 // Karapace uses 42201 for a bad reference.
                 | (400, Some(0 | 42201 | 42203))
                 // Confluent's size limit.
                 | (413, Some(413))
         )
+    }
+
+    /// Whether it rejects the content with a code that Confluent's open source does not have. The listed ones may be about
+    /// the subject, the version or the mode instead.
+    pub fn has_unlisted_rejection(&self) -> bool {
+        matches!((self.status, self.code()), (422, Some(42213..=42299)))
     }
 
     /// Whether a registry rejects a write because of what it has stored.

@@ -214,6 +214,7 @@ impl Client {
             (422, Some(42201)) if may_be_a_miss => Ok(Lookup::Absent),
             // 44302: Karapace does not support references in JSON Schema.
             (422, Some(42201 | 44302 | 422)) => Ok(Lookup::Invalid(reply.about_schema())),
+            _ if reply.has_unlisted_rejection() => Ok(Lookup::Invalid(reply.summary())),
             (500, _) if reply.is_candidate_failure() && self.dialect().quirks.invalid_schema_is_500 => {
                 Ok(Lookup::Invalid(reply.about_schema()))
             }

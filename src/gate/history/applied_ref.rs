@@ -270,10 +270,6 @@ impl AppliedRef {
         // A local pre-push hook is meant for code, which this push does not add.
         let mut push = vec!["push", "--quiet", "--no-verify", &lease, "origin"];
         push.extend(updates.iter().map(String::as_str));
-        let as_branch = match name.strip_prefix("refs/").filter(|rest| !rest.starts_with("heads/")) {
-            Some(rest) => format!("; if the host accepts only branches, use --applied-ref refs/heads/{rest}"),
-            None => String::new(),
-        };
         match git::run(&self.top, &push) {
             Ok(_) => Ok(None),
             // Such a host refuses only the second ref, which is not needed to continue.
@@ -281,8 +277,8 @@ impl AppliedRef {
             // A push of a branch and its tag starts two jobs.
             Err(_) if self.has_reached_head().unwrap_or(false) => Ok(None),
             Err(error) => Err(CommandError::Usage(format!(
-                "the schemas were applied, but {name} could not be moved ({error}); let the job push, as with \
-                 \"permissions: {{contents: write}}\" on GitHub, and run one job at a time{as_branch}; the next run continues"
+                "the schemas were applied, but {name} could not be moved ({error}); {}; the next run continues",
+                advice_on_failed_push(name, &error.to_string())
             ))),
         }
     }
@@ -304,6 +300,23 @@ impl AppliedRef {
         let newer = git::run(&self.top, &["rev-list", "--date-order", "--max-count=1", &self.head, commit])?;
         Ok(newer != commit || self.is_on_default_branch(&self.head)?)
     }
+}
+
+/// `answer` is what git and the host have said.
+fn advice_on_failed_push(name: &str, answer: &str) -> String {
+    // GitHub asks for this if the commit's workflow files differ from those of every branch.
+    if answer.contains("`workflows` permission") || answer.contains("`workflow` scope") {
+        return "GITHUB_TOKEN cannot get that right, so check out with a token that may write workflows".to_owned();
+    }
+    let mut advice = if answer.contains(git::REFUSED_BY_HOST) {
+        "the job reached the host, so change the host's rule for this ref".to_owned()
+    } else {
+        "let the job push, as with \"permissions: {contents: write}\" on GitHub, and run one job at a time".to_owned()
+    };
+    if let Some(rest) = name.strip_prefix("refs/").filter(|rest| !rest.starts_with("heads/")) {
+        advice += &format!("; if the host accepts only branches, use --applied-ref refs/heads/{rest}");
+    }
+    advice
 }
 
 /// Such as `refs/applied-from/applied/production/develop`.

@@ -9,6 +9,7 @@ use crate::fixture::stage::Stage;
 #[rstest]
 #[case::rules_on_cloud(403, 403, "Upgrade to Stream Governance Advanced package to use schema rules", "InvalidSchema")]
 #[case::associated_reference(422, 42205, "Cannot reference a strongly associated subject", "InvalidSchema")]
+#[case::tag_that_the_catalog_lacks(422, 42250, "The schema has embedded tags that do not exist", "InvalidSchema")]
 #[case::mode_that_has_just_ended(422, 42205, "Subject orders is in read-only mode", "RegistryReadOnly")]
 #[tokio::test]
 async fn refusal_is_reported_as_what_it_is(

@@ -11,7 +11,7 @@ use std::process::Output;
 
 pub use self::blobs::BlobReader;
 pub use self::log::{ChangedPath, Log, LogEntry};
-pub use self::process::{MODULES, is_kept_submodule};
+pub use self::process::{MODULES, REFUSED_BY_HOST, is_kept_submodule};
 use self::process::{execute, recorded, too_old};
 use crate::repository::error::CommandError;
 use crate::repository::paths;

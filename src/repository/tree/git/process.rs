@@ -88,6 +88,9 @@ pub fn execute(directory: &Path, arguments: &[&str], is_answer: fn(i32) -> bool)
     Err(if is_in_repository { recorded(message) } else { CommandError::Git(message) })
 }
 
+/// Marks a ref that the host has refused in a push, before the host's reason.
+pub const REFUSED_BY_HOST: &str = "[remote rejected]";
+
 /// The first line of git's message or the first lines of a server's, and the remedy if it is known.
 fn summary_of(message: &str) -> String {
     // A failed push starts with the address, LFS with its progress, and a hook may frame its text.
@@ -96,6 +99,12 @@ fn summary_of(message: &str) -> String {
     let mut lines = message.lines().map(str::trim).filter(|line| !is_preamble(line)).filter(has_text);
     let mut first = lines.next().unwrap_or("failed").to_owned();
     first.extend(lines.map_while(|line| line.strip_prefix("remote:")).take(2));
+    // A host may greet before it refuses.
+    if !first.contains(REFUSED_BY_HOST)
+        && let Some(refusal) = message.lines().find(|line| line.contains(REFUSED_BY_HOST))
+    {
+        first = format!("{first} {}", refusal.trim());
+    }
     match message.lines().skip(1).find(|line| line.contains("safe.directory")) {
         Some(command) => format!("{first}; if you trust it, run: {}", command.trim()),
         None if message.contains("promisor") => format!("{first}; give this partial clone access to its remote"),

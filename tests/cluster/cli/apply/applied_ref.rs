@@ -298,6 +298,26 @@ async fn host_that_accepts_only_branches_is_quoted_and_the_advice_works() {
     setting.workspace.git("-C .git/origin show-ref --quiet refs/heads/applied/production");
 }
 
+#[rstest]
+#[case::workflow(
+    "refusing to allow a GitHub App to update workflow ci.yaml without `workflows` permission",
+    "may write workflows"
+)]
+#[case::rule("this ref is protected", "change the host's rule")]
+#[tokio::test]
+async fn refusal_of_the_host_is_quoted_without_advising_a_right_that_the_job_has(
+    #[case] refusal: &str,
+    #[case] advice: &str,
+) {
+    let setting = Setting::with_ref(Flavour::Confluent).await;
+    setting.push_orders(B);
+    setting.workspace.write(".git/origin/hooks/pre-receive", format!("#!/bin/sh\necho '{refusal}'\nexit 1\n"));
+
+    let output = setting.job("chmod +x .git/origin/hooks/pre-receive &&", "", 2, refusal).await;
+
+    assert!(output.contains(advice) && !output.contains("contents: write"), "{output}");
+}
+
 #[tokio::test]
 async fn job_passes_if_another_has_moved_the_ref_to_its_commit() {
     let setting = Setting::with_ref(Flavour::Confluent).await;
