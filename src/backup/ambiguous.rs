@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use super::contents::{AmbiguousId, Contents, Summary};
+use super::contents::{AmbiguousId, Contents, Summary, UNKNOWN_LEVEL};
 use crate::registry::RegistryError;
 use crate::registry::archive::model::{ArchivedVersion, VersionKey, id_space};
 use crate::registry::archive::reader::Reader;
@@ -69,9 +69,10 @@ impl Summary {
         served.filter(|served| served.deleted).cloned().map(Arc::new)
     }
 
-    /// One line for each ambiguous id.
+    /// One line for each ambiguous id, and one if the inherited level is unknown.
     pub fn warnings(&self) -> Vec<String> {
-        self.ambiguous_ids.iter().map(AmbiguousId::warning).collect()
+        let unknown_level = self.lacks_inherited_level().then(|| UNKNOWN_LEVEL.to_owned());
+        self.ambiguous_ids.iter().map(AmbiguousId::warning).chain(unknown_level).collect()
     }
 }
 

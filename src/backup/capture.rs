@@ -1,13 +1,13 @@
 //! Takes a backup: the versions, the settings of every scope, and the highest ids.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
 use futures::{StreamExt, TryStreamExt, stream};
 use k8s_openapi::jiff::Timestamp;
 
 use super::ambiguous;
-use super::contents::{Scopes, Summary};
+use super::contents::{Scopes, Summary, inherited_configs};
 use super::file::Encoder;
 use super::gaps;
 use crate::ids::meaning::DigestCache;
@@ -16,10 +16,11 @@ use crate::ids::timeline::Declarations;
 use crate::registry::RegistryError;
 use crate::registry::admin::{LEVEL, Section};
 use crate::registry::archive::model::{
-    ALL_CONTEXTS, ArchivedVersion, GLOBAL, OwnSettings, READONLY_OVERRIDE, READWRITE, digest, is_subject,
+    ALL_CONTEXTS, ArchivedVersion, GLOBAL, OwnSettings, READONLY_OVERRIDE, READWRITE, digest, id_space, is_subject,
 };
 use crate::registry::archive::reader::Reader;
 use crate::registry::archive::versions::{self, Inventory, ReadError, Scan};
+use crate::registry::settings::Settings;
 
 pub struct Backup {
     /// The file.
@@ -82,6 +83,8 @@ pub async fn capture(
         return Err(ReadError::MissingReference { referrer: referrer.key.clone(), missing: missing.clone() });
     }
     let knows_highest_ids = raise_highest_ids(reader, &mut inventory).await?;
+    let lacks_other_ids =
+        scan.only.is_some() && !knows_highest_ids && !raise_to_other_subjects(scan, &mut inventory).await;
     let ambiguous_ids = ambiguous::read(reader, &inventory).await?;
 
     let mut names: BTreeSet<_> = inventory.subjects.keys().cloned().collect();
@@ -96,8 +99,10 @@ pub async fn capture(
         }
     }
     let mut scopes = read_scopes(scan, names).await?;
+    let inherited = if scan.only.is_some() { read_inherited(scan, &inventory).await? } else { None };
     let findings = gaps::Findings {
         knows_highest_ids,
+        lacks_other_ids,
         has_encryption,
         are_modes_hidden: drop_hidden_modes(reader, &mut scopes).await?,
         lacks_config_route: !reader.dialect().has_native_api() && reader.lacks_route(Section::Config).await?,
@@ -112,6 +117,8 @@ pub async fn capture(
         release,
         has_contexts: reader.has_contexts(),
         only: scan.only.map(<[String]>::to_vec),
+        inherited,
+        highest_global_id: inventory.highest_global_id.filter(|_| scan.only.is_some()),
         subjects: inventory.subjects.len(),
         versions: inventory.count,
         unknown: gaps::of(&reader.dialect(), &findings),
@@ -122,9 +129,46 @@ pub async fn capture(
     };
     let content = (&inventory.subjects, &scopes, &summary.highest_ids);
     // The names of stored backups contain this digest, so it must not change for other registries.
-    let digest =
+    let of_content =
         if summary.ambiguous_ids.is_empty() { digest(&content) } else { digest(&(content, &summary.ambiguous_ids)) };
+    let digest = summary.inherited.as_ref().map_or(of_content, |inherited| digest(&(of_content, inherited)));
     Ok(RegistryCapture { snapshot, summary, taken_at, encoder, scopes, digest })
+}
+
+/// What the subjects of a part inherit. An account that may read only those subjects gets None.
+async fn read_inherited(
+    scan: Scan<'_>,
+    inventory: &Inventory,
+) -> Result<Option<BTreeMap<String, Settings>>, RegistryError> {
+    let has_contexts = scan.reader.has_contexts();
+    let contexts: BTreeSet<_> = inventory.subjects.keys().map(|subject| id_space(subject, has_contexts)).collect();
+    let parents = contexts.iter().copied().chain(has_contexts.then_some(ALL_CONTEXTS)).map(str::to_owned);
+    match read_scopes(scan, parents.collect()).await {
+        Ok(scopes) => Ok(Some(inherited_configs(contexts.into_iter(), &scopes, has_contexts))),
+        Err(RegistryError::Forbidden { .. }) => Ok(None),
+        Err(error) => Err(error),
+    }
+}
+
+/// Raises the highest ids of a part to those of all subjects, where the registry reports them in no other way. Returns
+/// false if the other subjects cannot be read, which may be why only a part is backed up.
+async fn raise_to_other_subjects(scan: Scan<'_>, inventory: &mut Inventory) -> bool {
+    // Its list of versions has shown them already.
+    if scan.reader.dialect().has_native_api() {
+        return true;
+    }
+    let Ok((Discard, whole)) = versions::read(Scan { only: None, ..scan }).await else { return false };
+    for (context, highest) in &mut inventory.highest_ids {
+        *highest = whole.highest_ids.get(context).copied().unwrap_or_default().max(*highest);
+    }
+    true
+}
+
+#[derive(Default)]
+struct Discard;
+
+impl Extend<ArchivedVersion> for Discard {
+    fn extend<I: IntoIterator<Item = ArchivedVersion>>(&mut self, _: I) {}
 }
 
 /// Removes the modes that only repeat a global READONLY_OVERRIDE. Returns whether the registry reported such modes.

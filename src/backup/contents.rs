@@ -7,9 +7,15 @@ use serde::{Deserialize, Serialize};
 
 use crate::ids::set::{Id, IdSet};
 use crate::ids::timeline::Declarations;
+use crate::registry::admin::LEVEL;
 use crate::registry::archive::model::{
-    ArchivedVersion, IMPORT, OwnSettings, VersionKey, context_scope, id_space, matches_any,
+    ALL_CONTEXTS, ArchivedVersion, GLOBAL, IMPORT, OwnSettings, VersionKey, context_scope, id_space, matches_any,
 };
+use crate::registry::settings::Settings;
+
+/// The warning for a backup that [lacks the inherited level](Summary::lacks_inherited_level).
+pub const UNKNOWN_LEVEL: &str = "this partial backup does not say which level its subjects inherited, so they get that of the \
+    target; back up again with an account that may read the global config, or set their levels yourself";
 
 /// The settings of each scope that has any.
 pub type Scopes = BTreeMap<String, OwnSettings>;
@@ -28,10 +34,16 @@ pub struct Summary {
     /// The patterns that selected a part of the registry. None for all of it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub only: Option<Vec<String>>,
+    /// For a part: the config that a subject without one inherited, by its context's scope. None before release 0.9.0.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub inherited: Option<BTreeMap<String, Settings>>,
     pub subjects: usize,
     pub versions: usize,
     /// The highest id that each context is known to have issued, by the context's scope.
     pub highest_ids: BTreeMap<String, i64>,
+    /// For a part of an Apicurio: the highest global id of all subjects.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub highest_global_id: Option<i64>,
     /// What the source could not tell.
     #[serde(default)]
     pub unknown: Vec<String>,
@@ -61,6 +73,25 @@ impl Summary {
     pub fn highest_id(&self) -> i64 {
         self.highest_ids.values().copied().max().unwrap_or_default()
     }
+
+    /// Whether it is a part that does not say which level its subjects inherited.
+    pub fn lacks_inherited_level(&self) -> bool {
+        self.only.is_some() && self.inherited.is_none()
+    }
+}
+
+/// The config that a subject without one has in each of these contexts. `scopes` must have their parents too.
+pub fn inherited_configs<'a>(
+    contexts: impl Iterator<Item = &'a str>,
+    scopes: &Scopes,
+    has_contexts: bool,
+) -> BTreeMap<String, Settings> {
+    let own = |scope: &str| scopes.get(scope).map(|own| own.config.clone()).filter(|config| !config.is_empty());
+    // A backup leaves out the scope above all contexts while that has only its default.
+    let default = || has_contexts.then(|| Settings::from([(LEVEL.to_owned(), "BACKWARD".into())]));
+    let top = if has_contexts { ALL_CONTEXTS } else { GLOBAL };
+    let config_of = |context| own(context).or_else(|| own(top)).or_else(default);
+    contexts.filter_map(|context| Some((context.to_owned(), config_of(context)?))).collect()
 }
 
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -114,6 +145,10 @@ impl Contents {
         if let Some(patterns) = &mut self.summary.only {
             patterns.extend(other.summary.only.into_iter().flatten());
         }
+        if let Some(inherited) = &mut self.summary.inherited {
+            *inherited = other.summary.inherited.into_iter().flatten().chain(std::mem::take(inherited)).collect();
+        }
+        self.summary.highest_global_id = self.summary.highest_global_id.max(other.summary.highest_global_id);
         self.recount();
     }
 
@@ -142,22 +177,37 @@ impl Contents {
         self.versions.iter().filter(|version| selected.contains(&(version.key(), version.id))).cloned().collect()
     }
 
-    /// The versions with one of these ids or of a matching subject, and all that they reference. Only the matching
-    /// subjects keep their settings, and no id is reserved.
+    /// The versions with one of these ids or of a matching subject, and all that they reference. The ids of the other
+    /// versions stay reserved. With patterns, each subject keeps its config, and a matching one also its mode.
     pub fn select(self, ids: &[i64], patterns: &[String]) -> Contents {
         let versions =
             self.with_references(|version| ids.contains(&version.id) || matches_any(patterns, &version.subject));
         let subjects: BTreeSet<_> = versions.iter().map(|version| &version.subject).collect();
         let mut ambiguous_ids = self.summary.ambiguous_ids;
         ambiguous_ids.retain(|ambiguous| versions.iter().any(|version| version.id == ambiguous.id));
+        // The statuses of a cluster have no settings.
+        let has_settings = !patterns.is_empty() && !self.summary.product.is_empty();
+        let inherited = match &self.summary.only {
+            _ if !has_settings => Some(BTreeMap::new()),
+            Some(_) => self.summary.inherited,
+            None => {
+                let contexts = subjects.iter().map(|subject| id_space(subject, self.summary.has_contexts));
+                Some(inherited_configs(contexts, &self.scopes, self.summary.has_contexts))
+            }
+        };
         let mut scopes = self.scopes;
-        scopes.retain(|scope, _| subjects.contains(scope) && matches_any(patterns, scope));
+        scopes.retain(|scope, own| {
+            own.mode.take_if(|_| !matches_any(patterns, scope));
+            !patterns.is_empty() && subjects.contains(scope) && *own != OwnSettings::default()
+        });
+        let global_ids = self.versions.iter().filter_map(|version| version.global_id);
         let summary = Summary {
             only: Some(patterns.to_vec()),
             subjects: subjects.len(),
             versions: versions.len(),
             ambiguous_ids,
-            highest_ids: BTreeMap::new(),
+            inherited,
+            highest_global_id: global_ids.max().max(self.summary.highest_global_id),
             ..self.summary
         };
         Contents { summary, versions, scopes }

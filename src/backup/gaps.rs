@@ -12,6 +12,8 @@ const ENCRYPTION_KEYS: &str = "the keys of encrypted fields, without which those
 /// What the reading of a registry has shown.
 pub struct Findings {
     pub knows_highest_ids: bool,
+    /// The backup is a part, and the other subjects could not be read.
+    pub lacks_other_ids: bool,
     pub has_encryption: bool,
     /// A global mode hid those of the subjects and contexts.
     pub are_modes_hidden: bool,
@@ -33,6 +35,10 @@ pub fn of(dialect: &Dialect, found: &Findings) -> Vec<String> {
         (
             found.lacks_mode_route,
             "modes, because the route /mode/SUBJECT is missing; check the gateway, if the registry has modes",
+        ),
+        (
+            found.lacks_other_ids,
+            "the highest id of the other subjects; restore with an --id-margin that reaches past it",
         ),
         (listing.may_be_filtered, HIDDEN_SUBJECTS),
         (

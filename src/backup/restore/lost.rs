@@ -6,8 +6,8 @@ use std::sync::Arc;
 use serde_json::{Value, json};
 
 use super::loss::Losses;
-use super::settings;
 use super::target::Target;
+use super::{inherited, settings};
 use crate::backup::compare::VersionState;
 use crate::backup::contents::Contents;
 use crate::registry::archive::model::{ArchivedVersion, describe_scope};
@@ -15,7 +15,9 @@ use crate::registry::archive::model::{ArchivedVersion, describe_scope};
 /// The scopes whose settings [`lost_settings`] needs.
 pub fn configured_scopes(wanted: &Contents, target: &Target) -> BTreeSet<String> {
     let fitted = settings::fit(wanted, target, &mut Losses::new());
-    fitted.into_iter().filter(|(_, settings)| !settings.config.is_empty()).map(|(scope, _)| scope).collect()
+    let configured = fitted.into_iter().filter(|(_, settings)| !settings.config.is_empty()).map(|(scope, _)| scope);
+    let inheriting = inherited::inheriting_subjects(wanted, target).into_keys();
+    configured.chain(inheriting.flat_map(|subject| target.lineage(subject)).map(str::to_owned)).collect()
 }
 
 /// One line for each loss. Modes are not compared, because a migration changes them on purpose.
@@ -29,6 +31,9 @@ pub fn lost_settings(wanted: &Contents, target: &Target) -> Vec<String> {
                 lost.push(format!("{} had {key} {had}, and has {found}", describe_scope(&scope)));
             }
         }
+    }
+    for inheritance in inherited::lost(wanted, target, &mut Losses::new()) {
+        lost.extend(inheritance.lines());
     }
     lost
 }

@@ -2,6 +2,7 @@
 
 pub mod apply;
 mod bundles;
+mod inherited;
 pub mod loss;
 pub mod lost;
 mod modes;

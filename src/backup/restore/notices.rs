@@ -7,7 +7,7 @@ use std::sync::Arc;
 use super::spares::RenumberedVersion;
 use super::target::{Method, Target};
 use crate::backup::compare::VersionState;
-use crate::backup::contents::Contents;
+use crate::backup::contents::{Contents, UNKNOWN_LEVEL};
 use crate::backup::placeholder::is_placeholder;
 use crate::registry::archive::model::{ArchivedVersion, VersionKey, describe_scope, digest};
 
@@ -15,6 +15,8 @@ use crate::registry::archive::model::{ArchivedVersion, VersionKey, describe_scop
 pub enum Notice {
     /// The backup has this scope in IMPORT mode.
     StaysInImportMode(String),
+    /// The backup is a part that does not have the level which its subjects inherited.
+    InheritedLevelIsUnknown,
     /// The number of imports that have a GUID. Only Confluent knows which texts it will respell.
     GuidsMayChange(usize),
     /// The number of imports from statuses that may stem from a revert. A status records no GUID.
@@ -43,6 +45,7 @@ impl fmt::Display for Notice {
                 "{} stays in IMPORT mode, because the backup was taken in it; set its mode to READWRITE when producers may register again",
                 describe_scope(scope)
             ),
+            Notice::InheritedLevelIsUnknown => f.write_str(UNKNOWN_LEVEL),
             Notice::GuidsMayChange(count) => write!(
                 f,
                 "GUIDs may change (at most {count}), because Confluent respells texts that an older release stored; --apply lists those that did"

@@ -12,7 +12,7 @@ use super::notices::{self, Notice};
 use super::spares::RenumberedVersion;
 use super::target::{Method, Target};
 use super::triage::{ImportPlan, Imports, VersionToUndelete, triage};
-use super::{reserve, settings};
+use super::{inherited, reserve, settings};
 use crate::backup::compare::{Conflict, Index, VersionState};
 use crate::backup::contents::Contents;
 use crate::registry::archive::model::{ArchivedVersion, GLOBAL, READWRITE, VersionKey, context_scope, is_subject};
@@ -26,6 +26,8 @@ pub struct Options {
     pub accepts_loss: bool,
     /// Whether a newer backup is damaged, so that the target may have lost ids even if it lacks no version.
     pub has_unknown_ids: bool,
+    /// Whether `--id` or `--subject` names versions. That those are missing is then no sign of further lost ids.
+    pub is_selection: bool,
 }
 
 /// Writes that may be sent concurrently.
@@ -72,7 +74,7 @@ impl Plan {
 }
 
 pub fn plan(wanted: &Contents, target: &Target, options: Options) -> Plan {
-    let needs_margin = options.has_unknown_ids || lacks_versions(wanted, target);
+    let needs_margin = options.has_unknown_ids || (!options.is_selection && lacks_versions(wanted, target));
     let placeholders = reserve::placeholders(wanted, target, options.id_margin, needs_margin);
     let ImportPlan {
         mut imports,
@@ -90,8 +92,16 @@ pub fn plan(wanted: &Contents, target: &Target, options: Options) -> Plan {
     let all_imports: Vec<_> = imports.iter().flat_map(Imports::versions).collect();
     let spares: Vec<_> = imports.iter().flat_map(|group| &group.spares).cloned().collect();
     let scopes = settings::fit(wanted, target, &mut losses);
-    let (configs, kept_configs) = settings::configs(&scopes, target);
+    let (mut configs, kept_configs) = settings::configs(&scopes, target);
     kept.extend(kept_configs);
+    for lost in inherited::lost(wanted, target, &mut losses) {
+        let write = Write::Config { scope: lost.subject.to_owned(), config: lost.config() };
+        if target.scopes.get(lost.subject).is_some_and(|own| !own.config.is_empty()) {
+            kept.extend(lost.lines());
+        } else if !target.has_rejected(&write) {
+            configs.push(write);
+        }
+    }
 
     let has_modes = target.method == Method::ImportMode;
     let mut modes = Modes::new(&scopes, target, wanted.summary.only.is_none());
@@ -123,6 +133,7 @@ pub fn plan(wanted: &Contents, target: &Target, options: Options) -> Plan {
     kept.extend(modes.kept);
     let mut notices: Vec<_> = modes.left_in_import.into_iter().map(Notice::StaysInImportMode).collect();
     notices.extend(notices::about_imports(wanted, target, &all_imports, &spares));
+    notices.extend(wanted.summary.lacks_inherited_level().then_some(Notice::InheritedLevelIsUnknown));
     let is_notable = |write: &&Write| matches!(write, Write::Mode { mode: Some(mode), .. } if mode != READWRITE);
     let final_modes = modes.finish_subjects.iter().chain(&modes.finish_contexts).filter(is_notable).cloned().collect();
 

@@ -155,10 +155,50 @@ fn a_whole_restore_writes_only_what_is_missing(#[case] backup: &str, #[case] fou
     assert_eq!(written(&planned(&contents(backup), &target(Implementation::Confluent, found))), expected);
 }
 
-#[test]
-fn a_part_locks_only_its_subjects_and_reserves_nothing() {
+fn planned_part(part: &Contents, target: &Target) -> Plan {
+    plan(part, target, Options { id_margin: 100, is_selection: true, ..Options::default() })
+}
+
+#[rstest]
+#[case::target_has_issued_every_id("c/1=3:C", "a=IMPORT b=IMPORT +b/1 +a/1 a= b=")]
+#[case::empty_target("", "a=IMPORT b=IMPORT reserved=IMPORT +reserved/103 -reserved/103 +b/1 +a/1 a= b= reserved=")]
+fn a_part_locks_only_its_subjects_and_reserves_the_ids_of_the_others(#[case] found: &str, #[case] expected: &str) {
     let part = contents("a/1=1:A>b b/1=2:B c/1=3:C a=FULL *=FULL").select(&[1], &[]);
-    assert_eq!(written(&planned(&part, &target(Implementation::Confluent, ""))), "a=IMPORT b=IMPORT +b/1 +a/1 a= b=");
+    assert_eq!(written(&planned_part(&part, &target(Implementation::Confluent, found))), expected);
+}
+
+/// `expected` has the config that is written, and what `verify` says before that.
+#[rstest]
+#[case::same_level("*=FULL", "*=FULL", json!([null, []]))]
+#[case::level_that_includes_it("*=BACKWARD", "*=FULL_TRANSITIVE", json!([null, []]))]
+#[case::none_is_included_in_all("*=NONE", "", json!([null, []]))]
+#[case::looser_level("*=FULL", "", json!([{"compatibility": "FULL"}, [r#"inherited compatibility "FULL", and has "BACKWARD""#]]))]
+#[case::other_direction("*=FORWARD", "*=BACKWARD", json!([{"compatibility": "FORWARD"}, [r#"inherited compatibility "FORWARD", and has "BACKWARD""#]]))]
+#[case::default_of_the_source("", "*=NONE", json!([{"compatibility": "BACKWARD"}, [r#"inherited compatibility "BACKWARD", and has "NONE""#]]))]
+#[case::settings_of_the_target_are_copied(
+    "*=FULL",
+    "*=NONE *=normalize",
+    json!([{"compatibility": "FULL", "normalize": true}, [r#"inherited compatibility "FULL", and has "NONE""#]])
+)]
+#[case::setting_of_the_source_keeps_the_stricter_level(
+    "*=BACKWARD *=normalize",
+    "*=FULL",
+    json!([{"compatibility": "FULL", "normalize": true}, ["inherited normalize true, and has none"]])
+)]
+#[case::own_config_inherits_nothing("*=FULL a=NONE", "a=NONE", json!([null, []]))]
+#[case::config_of_the_target_stays("*=FULL", "a=NONE", json!([null, [r#"inherited compatibility "FULL", and has "NONE""#]]))]
+fn a_part_keeps_what_its_subjects_inherited(
+    #[case] source: &str,
+    #[case] found: &str,
+    #[case] expected: serde_json::Value,
+) {
+    let part = contents(&format!("a/1=1:A {source}")).select(&[], &["a".to_owned()]);
+    let target = target(Implementation::Confluent, &format!("a/1=1:A {found}"));
+    let plan = planned_part(&part, &target);
+    let config =
+        plan.writes().find_map(|write| if let Write::Config { config, .. } = write { Some(config) } else { None });
+    let lost: Vec<_> = lost_settings(&part, &target).iter().map(|line| line.replace("subject \"a\" ", "")).collect();
+    assert_eq!(json!([config, lost]), expected);
 }
 
 #[rstest]

@@ -42,8 +42,8 @@ pub fn placeholders(wanted: &Contents, target: &Target, margin: u32, needs_margi
 /// placeholder back reveals the legacy id mode.
 fn global_id(wanted: &Contents, target: &Target, margin: u32, id: i64) -> Option<i64> {
     let highest = |versions: &[Arc<ArchivedVersion>]| versions.iter().filter_map(|version| version.global_id).max();
-    let reserved =
-        highest(&wanted.versions).unwrap_or_default().saturating_add(margin.into()).max(id).saturating_add(1);
+    let issued = highest(&wanted.versions).max(wanted.summary.highest_global_id);
+    let reserved = issued.unwrap_or_default().saturating_add(margin.into()).max(id).saturating_add(1);
     (target.method == Method::Native && highest(&target.versions) < Some(reserved)).then_some(reserved)
 }
 

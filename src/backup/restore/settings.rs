@@ -25,11 +25,8 @@ pub fn fit(wanted: &Contents, target: &Target, losses: &mut Losses) -> Scopes {
             lose(Loss::Settings);
             continue;
         }
-        let OwnSettings { mut config, mut mode } = settings.clone();
-        let import = target.dialect.import;
-        config.retain(|key, _| {
-            key == LEVEL || (import.keeps_settings && !import.unknown_settings.contains(&key.as_str()))
-        });
+        let mut config = storable(settings.config.clone(), target);
+        let mut mode = settings.mode.clone();
         let is_live = || wanted.versions.iter().any(|version| version.subject == *scope && !version.deleted);
         if target.dialect.import.level_needs_live_version && is_subject(scope) && !config.is_empty() && !is_live() {
             config.clear();
@@ -43,6 +40,13 @@ pub fn fit(wanted: &Contents, target: &Target, losses: &mut Losses) -> Scopes {
         fitted.insert(scope.clone(), OwnSettings { config, mode });
     }
     fitted
+}
+
+/// The part of a config that the target can hold.
+pub fn storable(mut config: Settings, target: &Target) -> Settings {
+    let import = target.dialect.import;
+    config.retain(|key, _| key == LEVEL || (import.keeps_settings && !import.unknown_settings.contains(&key.as_str())));
+    config
 }
 
 fn has_mode(target: &Target, mode: &str) -> bool {

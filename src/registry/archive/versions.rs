@@ -7,7 +7,7 @@ use futures::{StreamExt, TryStreamExt, stream};
 
 use crate::registry::RegistryError;
 use crate::registry::archive::apicurio::{ArtifactVersion, DEFAULT_GROUP};
-use crate::registry::archive::model::{ArchivedVersion, VersionKey, digest, id_space, matches_any};
+use crate::registry::archive::model::{ArchivedVersion, GLOBAL, VersionKey, digest, id_space, matches_any};
 use crate::registry::archive::reader::{ListedVersion, MAX_VERSIONS, PAGE, Reader};
 use crate::registry::products::ListMethod;
 use crate::schema::{CanonicalForm, Subject};
@@ -76,6 +76,8 @@ pub struct Inventory {
     pub count: usize,
     /// The highest id of each context, by its scope.
     pub highest_ids: BTreeMap<String, i64>,
+    /// Apicurio's highest global id, also among the subjects that are not selected.
+    pub highest_global_id: Option<i64>,
     pub has_guids: bool,
     /// The referenced versions that do not exist. Each has one referrer, and a live one if there is one.
     pub dangling: BTreeMap<VersionKey, Referrer>,
@@ -313,6 +315,10 @@ impl<S: Extend<ArchivedVersion>> VersionScan<'_, S> {
                 self.inventory.other_group = native.group_id.filter(|_| selected_group.is_none());
                 continue;
             }
+            // A part must not leave the ids of the other subjects free.
+            let highest = self.inventory.highest_ids.entry(GLOBAL.to_owned()).or_default();
+            *highest = native.content_id.max(*highest);
+            self.inventory.highest_global_id = self.inventory.highest_global_id.max(Some(native.global_id));
             let Ok(version) = native.version.parse() else {
                 if !self.is_selected(&native.artifact_id) {
                     continue;

@@ -12,6 +12,7 @@ mod guided;
 mod lost_settings;
 mod notices;
 pub mod operator;
+mod parts;
 mod placeholders;
 mod products;
 mod protection;

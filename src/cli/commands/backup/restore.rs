@@ -27,6 +27,11 @@ use crate::registry::archive::model::matches_any;
 use crate::registry::archive::versions::Scan;
 use crate::registry::products::{Dialect, ImportMethod};
 use crate::repository::error::CommandError;
+use crate::signals;
+
+/// The modes are not put back, because producers would then take the ids that are not restored yet.
+const STOPPED: &str = "the restore was stopped before its end, so the registry may lack ids and stay in IMPORT mode; \
+    keep the producers stopped, and run the same command again to finish it";
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, clap::ValueEnum)]
 enum RestoreFormat {
@@ -86,6 +91,17 @@ impl RestoreArguments {
 }
 
 pub async fn run(arguments: &RestoreArguments) -> Result<u8, CommandError> {
+    if !arguments.apply {
+        return restore(arguments).await;
+    }
+    let stop_requested = signals::stop_requested()?;
+    tokio::select! {
+        result = restore(arguments) => result,
+        () = stop_requested => Err(CommandError::Usage(STOPPED.to_owned())),
+    }
+}
+
+async fn restore(arguments: &RestoreArguments) -> Result<u8, CommandError> {
     if arguments.apply && arguments.output == RestoreFormat::Topic {
         return Err(CommandError::Usage("-o topic prints records for you to produce; remove --apply".into()));
     }
@@ -130,6 +146,7 @@ pub async fn run(arguments: &RestoreArguments) -> Result<u8, CommandError> {
         skips_conflicts: arguments.skip_conflicts,
         accepts_loss: arguments.accept_loss,
         has_unknown_ids: has_unknown_ids || !damaged_records.is_empty(),
+        is_selection: arguments.selects_part_of_backup(),
     };
     let unreadable = |error| read_error(connection, error);
     let mut target = read_listed(connection, scan, method).await.map_err(unreadable)?;

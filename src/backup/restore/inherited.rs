@@ -1,0 +1,80 @@
+//! Keeps the inherited level of a subject that is restored without its parent scopes. Pure.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde_json::{Value, json};
+
+use super::loss::{Loss, Losses};
+use super::settings::storable;
+use super::target::Target;
+use crate::backup::contents::{Contents, Scopes};
+use crate::backup::placeholder::is_placeholder;
+use crate::registry::admin::{LEVEL, level_of};
+use crate::registry::archive::model::{describe_scope, id_space};
+use crate::registry::settings::Settings;
+
+/// A subject for which the target does not have in force what it inherited in the source.
+pub struct LostInheritance<'a> {
+    pub subject: &'a str,
+    /// The inherited settings that are not in force.
+    lacking: Settings,
+    in_force: Settings,
+}
+
+impl LostInheritance<'_> {
+    /// A subject with a config inherits nothing, so that also has a copy of what is in force now.
+    pub fn config(&self) -> Settings {
+        self.in_force.clone().into_iter().chain(self.lacking.clone()).collect()
+    }
+
+    pub fn lines(&self) -> impl Iterator<Item = String> {
+        self.lacking.iter().map(|(key, had)| {
+            let found = self.in_force.get(key).map_or_else(|| "none".to_owned(), Value::to_string);
+            format!("{} inherited {key} {had}, and has {found}", describe_scope(self.subject))
+        })
+    }
+}
+
+/// The subjects of a partial backup that have no config of their own, each with what it inherited.
+pub fn inheriting_subjects<'a>(wanted: &'a Contents, target: &Target) -> BTreeMap<&'a str, &'a Settings> {
+    let Some(inherited) = &wanted.summary.inherited else { return BTreeMap::new() };
+    let versions = wanted.versions.iter().filter(|version| !is_placeholder(version));
+    let can_have_level = versions.filter(|version| !version.deleted || !target.dialect.import.level_needs_live_version);
+    let subjects: BTreeSet<_> = can_have_level.map(|version| version.subject.as_str()).collect();
+    let mut all = BTreeMap::new();
+    for subject in subjects {
+        let context = id_space(subject, wanted.summary.has_contexts);
+        let is_left_out = !context.is_empty() && !target.has_contexts;
+        if own_config(&wanted.scopes, subject).is_none()
+            && !is_left_out
+            && let Some(config) = inherited.get(context)
+        {
+            all.insert(subject, config);
+        }
+    }
+    all
+}
+
+pub fn lost<'a>(wanted: &'a Contents, target: &Target, losses: &mut Losses) -> Vec<LostInheritance<'a>> {
+    let mut all = Vec::new();
+    for (subject, inherited) in inheriting_subjects(wanted, target) {
+        let mut lacking = storable(inherited.clone(), target);
+        if lacking != *inherited {
+            losses.entry(Loss::Settings).or_default().push(describe_scope(subject));
+        }
+        let nearest = target.lineage(subject).into_iter().find_map(|scope| own_config(&target.scopes, scope));
+        let mut in_force = nearest.cloned().unwrap_or_default();
+        in_force.entry(LEVEL.to_owned()).or_insert_with(|| json!(target.dialect.import.default_level));
+
+        let includes_level = level_of(&in_force).zip(level_of(inherited)).is_some_and(|(now, had)| now.implies(had));
+        lacking.retain(|key, had| in_force.get(key) != Some(had) && !(key == LEVEL && includes_level));
+        if !lacking.is_empty() {
+            all.push(LostInheritance { subject, lacking, in_force });
+        }
+    }
+    all
+}
+
+fn own_config<'a>(scopes: &'a Scopes, scope: &str) -> Option<&'a Settings> {
+    scopes.get(scope).map(|own| &own.config).filter(|config| !config.is_empty())
+}
