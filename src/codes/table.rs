@@ -562,7 +562,7 @@ other_findings! {
         reporter: CommandLine, audience: Author,
         remedy: "nothing if the resource reports `RegistryNotFound` and has never used a registry; otherwise give it another name",
     }
-    /// A Schema with a deletion policy is no longer deployed, so its subject will be deleted.
+    /// A Schema with a deletion policy is renamed or no longer deployed, so its subject may be deleted.
     SUBJECT_DELETED = "SubjectDeleted" {
         reporter: CommandLine, audience: Author,
         remedy: "set `deletionPolicy: Retain` in an earlier commit, unless that is intended",

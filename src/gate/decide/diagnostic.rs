@@ -50,6 +50,9 @@ pub struct Diagnostic {
     /// The path by which an acknowledgement names it, if it is a break in a part of the input that got no verdict.
     #[serde(skip)]
     pub found_break: Option<FindingId>,
+    /// Whether it fails `check` by default, although other warnings with its code do not.
+    #[serde(skip)]
+    pub(super) is_known_fault: bool,
     /// Whether it fails `check` by default, or `failOn` in its registrar.yaml selects it.
     #[serde(skip)]
     pub(super) fails_project: bool,
@@ -83,6 +86,7 @@ impl Diagnostic {
             loss: None,
             id: None,
             found_break: None,
+            is_known_fault: false,
             fails_project: false,
         }
     }

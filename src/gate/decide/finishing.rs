@@ -157,7 +157,8 @@ pub fn with_effect(finding: Diagnostic, file: &str, subject: Option<&str>, fail_
 /// A warning that the change did not cause stops nobody else's work.
 fn is_known_fault(finding: &Diagnostic, projects: &Projects) -> bool {
     let Some(id) = finding.found_break else {
-        return KNOWN_FAULTS.contains(&finding.code.as_str()) && !finding.is_old && !finding.is_tentative;
+        let is_fault = finding.is_known_fault || KNOWN_FAULTS.contains(&finding.code.as_str());
+        return is_fault && !finding.is_old && !finding.is_tentative;
     };
     let mut entries = projects.all().iter().flat_map(|project| project.acknowledgements_of("*"));
     !entries.any(|entry| entry.code == finding.code && entry.path == Some(id.to_string()))

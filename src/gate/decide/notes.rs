@@ -1,10 +1,8 @@
 //! Lists what the verdicts of a unit had to assume or leave out.
 
 use super::case::Case;
-use super::removed::destructive_policy;
 use super::verdict::Action;
 use crate::api::Level;
-use crate::gate::facts::removals::Removal;
 use crate::gate::facts::unit::Facts;
 use crate::repository::paths;
 use crate::repository::project::Project;
@@ -18,7 +16,6 @@ const POLICIES_ONLY_WARN: &str =
 pub(super) fn of_unit(unit: &Facts<'_>, cases: &[Case<'_>], on_subjects: Option<String>) -> Vec<String> {
     let mut notes = unit.notes.clone();
     notes.extend(unchecked_consumers(cases));
-    notes.extend(unit.removals.iter().filter_map(renamed_schema));
     notes.extend(on_subjects);
     if !unit.is_live {
         notes.extend(assumptions(unit, cases).map(str::to_owned));
@@ -47,14 +44,6 @@ fn unchecked_consumers(cases: &[Case<'_>]) -> Option<String> {
         count => format!("{count} consumers"),
     };
     Some(format!("the versions that {whom} must read are not all known; add --registry to check them"))
-}
-
-fn renamed_schema(Removal { resource, subject, is_renamed }: &Removal) -> Option<String> {
-    let (policy, subject) = destructive_policy(resource).zip(subject.as_ref()).filter(|_| *is_renamed)?;
-    Some(format!(
-        "Schema {:?} is renamed; if it is pruned first, subject {subject:?} will be deleted ({policy:?}), so set Retain in an earlier commit",
-        resource.key.name
-    ))
 }
 
 fn assumptions(unit: &Facts<'_>, cases: &[Case<'_>]) -> Option<&'static str> {

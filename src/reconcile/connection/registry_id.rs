@@ -110,6 +110,17 @@ impl Address {
         self.is_same_tenant(other)
     }
 
+    /// Whether both may be one registry under two names, although [`is_same`](Self::is_same) says no.
+    pub(crate) fn may_be_same(&self, other: &Address) -> bool {
+        let are_told_apart = self.cluster_id.is_some()
+            || other.cluster_id.is_some()
+            || self.shares_server(other)
+            || differ(&self.declared, &other.declared)
+            || differ(&self.group, &other.group)
+            || differ(&self.environment, &other.environment);
+        !are_told_apart
+    }
+
     /// Whether both reach the same tenant through a common server.
     pub fn is_same_tenant(&self, other: &Address) -> bool {
         let is_same_group = match (&self.group, &other.group) {

@@ -8,7 +8,7 @@ use tokio::time::Instant;
 
 use super::state::Delete;
 use super::{SchemaState, consumers};
-use crate::api::{DeletionPolicy, LastApplied, Reason, Schema};
+use crate::api::{DeletionPolicy, LastApplied, ManagedKind, Mode, Reason, Role, Schema, SchemaRegistry};
 use crate::ids::account::IdAnswer;
 use crate::ids::known::in_status;
 use crate::reconcile::common::deletion::{DeletionError, open_as_owner};
@@ -23,6 +23,9 @@ use crate::schema::Subject;
 
 /// A slow or paused backup delays a deletion by at most this.
 const MAX_BACKUP_WAIT: Duration = Duration::from_secs(180);
+
+const MAY_BE_SHARED: &str = "another Schema has the same id and text for it, so its registry resource may be this registry \
+    under another name; set spec.identity on both, to one value for one registry and to different ones otherwise";
 
 /// The input of the planner.
 #[derive(Clone, Debug, Default)]
@@ -41,6 +44,10 @@ struct Observed {
     consumers: Vec<Consumer>,
     /// Whether a blocking consumer was deleted so recently that it may still be recreated.
     awaits_replacement: bool,
+    /// Whether a Schema of another registry resource has applied the same version, so that both may be one registry.
+    has_twin: bool,
+    /// The mode, if it forbids deletes. It is read only after a refusal.
+    frozen_by: Option<Mode>,
     /// The last delete that the registry accepted.
     accepted: Option<Delete>,
     /// For how long reads have not returned the subject.
@@ -59,6 +66,10 @@ enum Plan {
     ConfirmAbsence,
     /// The latest version, which has this number, is not the one that the resource applied.
     Foreign(i64),
+    /// The subject may belong to a Schema that reaches this registry under another name.
+    MayBeShared,
+    /// The registry refuses the delete in this mode.
+    Frozen(Mode),
     /// Another schema references the subject.
     Referenced,
     /// A blocking consumer reads or references the subject.
@@ -70,10 +81,20 @@ enum Plan {
 }
 
 fn plan(observed: &Observed) -> Plan {
+    match (next_step(observed), observed.frozen_by) {
+        (Plan::Write(_), Some(mode)) => Plan::Frozen(mode),
+        (plan, _) => plan,
+    }
+}
+
+fn next_step(observed: &Observed) -> Plan {
     if let Some(version) = observed.version
         && !observed.is_applied
     {
         return Plan::Foreign(version);
+    }
+    if observed.has_twin && observed.version.is_some() && observed.accepted.is_none() {
+        return Plan::MayBeShared;
     }
     let has_referrers = observed.referrers.as_ref().is_some_and(|referrers| *referrers != Referrers::default());
     if has_referrers {
@@ -158,6 +179,8 @@ pub async fn drive(
                     "its latest version ({version}) is not the one that this resource applied"
                 )));
             }
+            Plan::MayBeShared => return Err(DeletionError::Keep(MAY_BE_SHARED.to_owned())),
+            Plan::Frozen(mode) => return Err(DeletionError::Blocked(frozen_message(mode, &subject))),
             Plan::Consumed => return Err(DeletionError::Blocked(consumed_message(&observed.consumers))),
             Plan::AwaitReplacement => {
                 return Err(DeletionError::Blocked(
@@ -168,22 +191,22 @@ pub async fn drive(
                 return Err(DeletionError::Blocked(referenced_message(&observed.referrers.unwrap_or_default())));
             }
         };
-        sent.push(step);
-        state.own.deleted = send(step, &subject, &session, &mut writer).await?;
+        match writer.delete(&subject, step == Delete::Permanent).await? {
+            // The next round reads the mode.
+            WriteResult::ReadOnly(_) if !state.own.was_read_only => state.own.was_read_only = true,
+            result => {
+                sent.push(step);
+                state.own.deleted = accepted(step, result, &session)?;
+            }
+        }
     }
 }
 
-/// Sends one delete. Returns it if the registry accepted it, and None if the registry does not know the subject.
-async fn send(
-    step: Delete,
-    subject: &Subject,
-    session: &Session,
-    writer: &mut Writer,
-) -> Result<Option<Delete>, DeletionError> {
-    let is_permanent = step == Delete::Permanent;
-    let action = if is_permanent { "permanently delete the soft-deleted subject" } else { "delete it" };
+/// Returns the delete if the registry accepted it, and None if the registry does not know the subject.
+fn accepted(step: Delete, result: WriteResult, session: &Session) -> Result<Option<Delete>, DeletionError> {
+    let action = if step == Delete::Permanent { "permanently delete the soft-deleted subject" } else { "delete it" };
     let cannot = |why: &str| format!("registry {:?} cannot {action}: {why}", session.connection.registry.name);
-    match writer.delete(subject, is_permanent).await? {
+    match result {
         WriteResult::Done => Ok(Some(step)),
         WriteResult::Absent => Ok(None),
         WriteResult::Referenced => {
@@ -226,6 +249,7 @@ async fn observe(
         None => None,
     };
     let consumers = consumers::blocking(schema, subject, session);
+    let mode = if state.was_read_only { connection.mode(subject).await? } else { Mode::Readwrite };
 
     if version.is_none() {
         state.absent_since = Some(absent_since.unwrap_or_else(Instant::now));
@@ -239,6 +263,8 @@ async fn observe(
         referrers,
         consumers,
         awaits_replacement: session.env.replacement_wait(subject).is_some(),
+        has_twin: has_twin(applied, subject, session),
+        frozen_by: Some(mode).filter(|mode| !mode.takes_writes()),
         accepted: state.deleted,
         absent_for,
         is_purge_unrecorded: is_hard && writer.is_purge_unrecorded(subject),
@@ -254,6 +280,33 @@ async fn has_applied_schema(schema: &Schema, applied: &LastApplied, session: &Se
         Some(known) => Ok(read::served_or_error(&session.connection, &known).await? == IdAnswer::Same),
         None => Ok(false),
     }
+}
+
+/// Without a cluster id, one registry under two names looks like two, and each can have an owner of the subject.
+fn has_twin(applied: &LastApplied, subject: &Subject, session: &Session) -> bool {
+    let env = &session.env;
+    let own_address = env.address(&session.connection.resource);
+    let may_be_this_registry = |registry: &SchemaRegistry| {
+        registry.spec.role != Some(Role::Replica) && own_address.may_be_same(&env.address(registry))
+    };
+    let has_same_version = |other: &Schema| {
+        let theirs = other.status.as_ref().and_then(|status| status.last_applied.as_ref());
+        other.metadata.deletion_timestamp.is_none()
+            && theirs.is_some_and(|theirs| theirs.id == applied.id && theirs.fingerprint == applied.fingerprint)
+    };
+    let claims = env.index().claims(ManagedKind::Schema).claims_on(subject.without_default_context());
+    claims.iter().any(|claim| {
+        env.with_schema(&claim.object, has_same_version) == Some(true)
+            && env.with_registry(&claim.registry, may_be_this_registry) == Some(true)
+    })
+}
+
+fn frozen_message(mode: Mode, subject: &Subject) -> String {
+    let until = format!("the mode is {mode}, and the subject is deleted once that ends");
+    if mode == Mode::ReadonlyOverride {
+        return until;
+    }
+    format!("{until}; to end it, apply a SubjectConfig with {{subject: {:?}, mode: READWRITE}}", subject.as_str())
 }
 
 fn consumed_message(all: &[Consumer]) -> String {
@@ -326,6 +379,10 @@ mod tests {
     #[case::absent_for_long(absent(10, true, None), Plan::AlreadyDeleted)]
     #[case::foreign_version(Observed { is_applied: false, ..live() }, Plan::Foreign(2))]
     #[case::foreign_soft_deleted_version(Observed { is_applied: false, ..soft_deleted() }, Plan::Foreign(2))]
+    #[case::twin(Observed { has_twin: true, ..live() }, Plan::MayBeShared)]
+    #[case::twin_of_a_soft_deleted_subject(Observed { has_twin: true, ..soft_deleted() }, Plan::MayBeShared)]
+    #[case::frozen(Observed { frozen_by: Some(Mode::Readonly), ..live() }, Plan::Frozen(Mode::Readonly))]
+    #[case::frozen_and_gone(Observed { frozen_by: Some(Mode::Readonly), ..absent(10, true, None) }, Plan::AlreadyDeleted)]
     #[case::live_referrer(referenced_by(&["user"], &[]), Plan::Referenced)]
     #[case::hidden_referrer(referenced_by(&[], &[7]), Plan::Referenced)]
     #[case::blocking_consumer(read_by_a_consumer(live()), Plan::Consumed)]

@@ -79,6 +79,8 @@ pub struct SchemaState {
     pub(crate) journal: Journal,
     /// The last delete that the registry accepted.
     pub(crate) deleted: Option<Delete>,
+    /// Whether the registry has refused a delete as read-only.
+    pub(crate) was_read_only: bool,
     /// Since when a subject that is to be deleted has been absent.
     pub(crate) absent_since: Option<Instant>,
     /// A write that has not been read back.

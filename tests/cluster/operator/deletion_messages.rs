@@ -74,3 +74,26 @@ async fn association_with_a_topic_is_named_and_the_subject_is_deleted_after_it()
     assert_eq!(stage.registry.versions(&stage.subject("orders")).await, [0; 0]);
     stage.end_without_vetting().await;
 }
+
+#[tokio::test]
+async fn deletion_of_a_read_only_subject_stalls_with_the_line_that_lets_it_go_on() {
+    let (stage, fake) = Stage::with_fake("frozen-deletion", Flavour::Confluent).await;
+    let subject = stage.subject("orders");
+    stage.apply_schema("orders", V1, json!({"deletionPolicy": "SoftDelete"})).await;
+    stage.until_version("orders", 1).await;
+    stage.registry.set_mode(&subject, "READONLY").await;
+
+    stage.start_deleting("Schema", "orders").await;
+
+    let line = format!("{{subject: {subject:?}, mode: READWRITE}}");
+    stage.until_message("Schema", "orders", &line).await;
+    let stalled =
+        stage.kubectl("get rschema orders --output=jsonpath={.status.conditions[?(@.type==\"Stalled\")].status}");
+    assert_eq!(stalled.await, "True");
+    fake.until_count("GET /mode/{}", fake.count("GET /mode/{}") + 2).await;
+    assert_eq!(fake.count(DELETE), 1);
+    stage.apply(&stage.resource("SubjectConfig", "thaw", json!({"subject": subject, "mode": "READWRITE"}))).await;
+    stage.until_gone("Schema", "orders").await;
+    assert!(stage.registry.versions(&subject).await.is_empty());
+    stage.end_without_vetting().await;
+}

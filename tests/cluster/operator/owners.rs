@@ -41,3 +41,38 @@ async fn correcting_a_forgotten_resource_does_not_take_the_subject_from_its_owne
     stage.until_schema_is("forgotten", "True", "EarlierVersion").await;
     stage.end().await;
 }
+
+#[rstest::rstest]
+#[case::one_registry_under_two_names("two-names", true)]
+#[case::two_registries_with_identities("two-identities", false)]
+#[tokio::test]
+async fn subject_is_kept_while_another_schema_may_have_it_in_the_same_registry(
+    #[case] name: &str,
+    #[case] is_one: bool,
+) {
+    let fake = Fake::start(Flavour::Karapace).await;
+    let other = if is_one { fake.another_node().await } else { Fake::start(Flavour::Karapace).await };
+    let first = Stage::bare(shared().await, &format!("{name}-a"), &fake.url()).await;
+    let second = Stage::bare(shared().await, &format!("{name}-b"), &other.url()).await;
+    for (stage, identity) in [(&first, "a"), (&second, "b")] {
+        stage
+            .connect_and_wait(if is_one { json!({}) } else { json!({"identity": format!("{name}-{identity}")}) })
+            .await;
+    }
+    let subject = first.subject("orders");
+    first.register("orders", V1, 1).await;
+    second.apply_schema("copy", V1, json!({"subject": subject, "deletionPolicy": "HardDelete"})).await;
+    second.until_version("copy", 1).await;
+
+    second.delete("Schema", "copy").await;
+
+    if is_one {
+        let event = second.until_event("Schema", "copy", "Warning LeftInRegistry").await;
+        assert!(event.contains("spec.identity"), "{event}");
+    } else {
+        assert!(second.registry.versions(&subject).await.is_empty());
+    }
+    assert_eq!(first.registry.versions(&subject).await, [1]);
+    second.end_without_vetting().await;
+    first.end_without_vetting().await;
+}

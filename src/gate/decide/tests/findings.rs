@@ -37,6 +37,7 @@ fn rows() -> Vec<Row> {
         row("new consumer that cannot read", &int, &with_int(reader("c", "string")), "a Unchanged; c Rejected Unreadable"),
         row("no answer of the registry", &int, &long, "a Unknown Planned").with(|facts| _ = predict(facts, ExpectedAction::Unknown)),
         row("removed", &int, &[], "a Remove"),
+        row("renamed with a deletion policy", &[schema("a", "int", "subject: s, deletionPolicy: HardDelete")], &[schema("b", "int", "subject: s")], "b Unchanged SubjectDeleted"),
         row("removed with its subject", &[schema("a", "int", "deletionPolicy: SoftDelete")], &[], "a Remove SubjectDeleted"),
 
         // The exceptions.

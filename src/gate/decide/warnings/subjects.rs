@@ -6,6 +6,7 @@ use crate::gate::compare::engine::Compatibility;
 use crate::gate::decide::case::{Case, Exception};
 use crate::gate::decide::diagnostic::Diagnostic;
 use crate::gate::decide::moved_files::is_moved_import;
+use crate::gate::decide::removed::destructive_policy;
 use crate::gate::decide::rule::Rule;
 use crate::gate::decide::verdict::Action;
 use crate::gate::facts::removals::keeps_subject;
@@ -17,6 +18,7 @@ use crate::repository::resources::resource::{Resource, Role, Usage};
 pub const RULES: &[Rule] = &[
     Rule::One(changed_subject),
     Rule::One(edited_rename),
+    Rule::One(destructive_rename),
     Rule::One(unused_part),
     Rule::One(shared_subject),
     Rule::One(conflicting_copy),
@@ -101,6 +103,20 @@ fn edited_rename(case: &Case<'_>) -> Option<Diagnostic> {
         old.resource.key.name
     );
     Some(Diagnostic::warning(Reason::NotAdopted, message, case.at("/metadata/name")))
+}
+
+/// A deployer may prune the old Schema before it applies the new one, and the operator waits for no successor.
+fn destructive_rename(case: &Case<'_>) -> Option<Diagnostic> {
+    let subject = &case.placed()?.subject;
+    let mut renamed = case.unit.removals.iter().filter(|old| old.is_renamed && old.subject.as_ref() == Some(subject));
+    let (old, policy) = renamed.find_map(|old| Some((&old.resource, destructive_policy(&old.resource)?)))?;
+    let message = format!(
+        "this Schema replaces {:?}, whose {policy:?} deletes subject {subject:?} if it is pruned first; set \
+         deletionPolicy: Retain in it, and rename it only after that change is deployed",
+        old.key.name
+    );
+    let warning = Diagnostic::warning(codes::SUBJECT_DELETED, message, case.at("/metadata/name"));
+    Some(Diagnostic { is_known_fault: true, ..warning })
 }
 
 /// A new Schema is incompatible with another file that declares the same subject.

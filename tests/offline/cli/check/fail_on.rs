@@ -177,3 +177,19 @@ async fn text_in_a_values_file_fails_only_if_it_breaks_each_level_there(#[case] 
 
     workspace.expect(CHECK, code, "warning[FileSkipped]").await;
 }
+
+#[tokio::test]
+async fn rename_of_a_schema_with_a_deletion_policy_fails_until_retain_is_deployed() {
+    let schema =
+        |name, policy| manifest(name, &format!("subject: orders\n  deletionPolicy: {policy}"), &avro("id:int"));
+    let workspace = committed(&[("orders.yaml", &schema("old", "HardDelete"))]);
+
+    workspace.write("orders.yaml", schema("new", "Retain"));
+    workspace.expect(CHECK, 1, "warning[SubjectDeleted]").await;
+
+    workspace.write("orders.yaml", schema("old", "Retain"));
+    workspace.expect(CHECK, 0, "").await;
+    workspace.commit();
+    workspace.write("orders.yaml", schema("new", "HardDelete"));
+    workspace.expect(CHECK, 0, "0 warnings").await;
+}
