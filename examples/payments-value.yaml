@@ -7,7 +7,7 @@ metadata:
 spec:
   subject: Shop_Payments-value
   schemaType: PROTOBUF
-  normalize: true  # so that Protobuf serializers find it on Confluent; see docs/guides/clients.md
+  normalize: true  # so that classes from protoc find it on Confluent; see docs/guides/clients.md
   schema: |
     syntax = "proto3";
     package com.example.shop;

@@ -6,7 +6,7 @@ metadata:
   name: refunds-value
 spec:
   schemaType: PROTOBUF
-  normalize: true  # so that Protobuf serializers find it on Confluent; see docs/guides/clients.md
+  normalize: true  # so that classes from protoc find it on Confluent; see docs/guides/clients.md
   references:
     - name: shop/money.proto
       schemaRef: {name: money}

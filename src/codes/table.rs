@@ -376,7 +376,7 @@ other_findings! {
     /// Confluent stores the version without normalization, so producers may not find it.
     NOT_NORMALIZED = "NotNormalized" {
         reporter: Operator, audience: Author,
-        remedy: "set `normalize: [PROTOBUF]` or `spec.normalize: true`, and `normalize.schemas=true` in the producers; see [clients](../guides/clients.md#protobuf)",
+        remedy: "set `normalize: [PROTOBUF]` or `spec.normalize: true`, and `normalize.schemas=true` in producers with classes from protoc; see [clients](../guides/clients.md#protobuf)",
     }
     /// A producer would not find its version. For example, a Protobuf import has another subject than its path, the
     /// registry has another spelling, or new metadata or a setting hides an earlier version.

@@ -37,7 +37,8 @@ impl<'a> Causes<'a> {
         let places_of_errors: HashSet<_> = errors().map(|error| error.location.to_string()).collect();
         for (entry, finding) in report.findings() {
             // `generate` fails until that error is corrected.
-            if has_invalid_schema && finding.code == codes::STALE_OUTPUT && !report.is_verbose {
+            let awaits_correction = has_invalid_schema && finding.code == codes::STALE_OUTPUT;
+            if (awaits_correction || finding.is_only_verbose) && !report.is_verbose {
                 continue;
             }
             match audience(report, entry, finding, &places_of_errors) {

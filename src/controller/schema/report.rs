@@ -7,7 +7,7 @@ use kube::runtime::controller::Action;
 use kube::{Api, Resource, ResourceExt};
 
 use super::consumers;
-use crate::api::{LevelVerdict, Reason, Schema, SchemaStatus};
+use crate::api::{AdviceStatus, LevelVerdict, Reason, Schema, SchemaStatus};
 use crate::codes::{self, BREAKS_DELETED_VERSION, UNDECLARED_LEVEL_NONE};
 use crate::controller::api_failures::log_failure;
 use crate::controller::context::Context;
@@ -15,6 +15,7 @@ use crate::controller::report::events::Transition;
 use crate::controller::report::state_event::state_event;
 use crate::controller::report::status_write::{self, Importance};
 use crate::controller::report::{level_events, outcome};
+use crate::reconcile::producer::obstacle::LOOKUP_PATH;
 use crate::reconcile::schema::drive::SchemaOutcome;
 use crate::reconcile::schema::report::advice::deserves_event;
 use crate::reconcile::schema::report::status::{self, applied_from};
@@ -193,7 +194,13 @@ fn new_advice(SchemaOutcome { before, plan, .. }: &SchemaOutcome, next: &SchemaS
         // The advice on a pending change has had no event.
         let was_pending = before.candidate != next.candidate && advice.code.parse::<codes::Code>().is_ok();
         let Some(row) = codes::find(&advice.code) else { continue };
-        if (was_pending || !before.advice.contains(advice)) && events.iter().all(|event| event.reason != row.code) {
+        // That advice names the id, which each version changes.
+        let is_same = |known: &AdviceStatus| {
+            known == advice
+                || (advice.path.as_deref() == Some(LOOKUP_PATH)
+                    && (&known.code, &known.path) == (&advice.code, &advice.path))
+        };
+        if (was_pending || !before.advice.iter().any(is_same)) && events.iter().all(|event| event.reason != row.code) {
             events.push(Transition { warning: true, reason: row.code, note: advice.message.clone() });
         }
     }

@@ -38,6 +38,9 @@ pub struct Diagnostic {
     /// Whether `--fail-on` does not select it even by its code.
     #[serde(skip)]
     pub(super) never_fails: bool,
+    /// Whether the default output does not even count it.
+    #[serde(skip)]
+    pub is_only_verbose: bool,
     /// Whether it is a violation of the compatibility level.
     #[serde(skip)]
     pub is_violation: bool,
@@ -82,6 +85,7 @@ impl Diagnostic {
             is_old: false,
             is_tentative: false,
             never_fails: false,
+            is_only_verbose: false,
             is_violation: false,
             loss: None,
             id: None,

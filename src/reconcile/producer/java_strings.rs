@@ -7,6 +7,10 @@ use super::obstacle::LookupProblem;
 
 pub const JAVA_STRING: &str = "avro.java.string";
 
+/// What `export`, `init` and the advice say about a registered text with the property.
+pub const NEEDS_JAVA_STRINGS: &str =
+    "the registered text has avro.java.string, so Java producers find it only without avro.remove.java.properties";
+
 pub fn has_java_strings(text: &str) -> bool {
     text.contains(&format!("\"{JAVA_STRING}\""))
 }

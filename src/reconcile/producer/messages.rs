@@ -1,10 +1,11 @@
 //! The advice for each obstacle: its cause, and a remedy. Pure.
 
+use super::java_strings::NEEDS_JAVA_STRINGS;
 use super::obstacle::LookupProblem;
 use super::running_builds::NORMALIZE;
 use crate::api::{AdviceStatus, SchemaType};
+use crate::codes::NOT_NORMALIZED;
 use crate::reconcile::one_line;
-use crate::registry::products::dialect::MissedLookup;
 
 /// Below the CRD's limits.
 const MAX_MESSAGE: usize = 900;
@@ -100,6 +101,7 @@ impl LookupProblem {
                  classes that are generated with stringType=String do not find it (40403)"
                     .to_owned()
             }
+            LookupProblem::JavaStringsRegistered => NEEDS_JAVA_STRINGS.to_owned(),
             LookupProblem::SomeJavaStrings => {
                 "only some strings have avro.java.string, so classes that are generated with \
                  stringType=String do not find this schema (40403)"
@@ -115,16 +117,13 @@ impl LookupProblem {
                  text has LF, so generated classes do not find it (40403)"
                     .to_owned()
             }
-            LookupProblem::MissedByRegistry { registry, kind, .. } => {
-                let schema = match kind {
-                    MissedLookup::AnyProtobuf => "most Protobuf schemas",
-                    MissedLookup::ProtobufWithComment => "a Protobuf schema with a comment",
-                    MissedLookup::ProtobufWithMap => "a Protobuf schema with a map",
-                    MissedLookup::AvroWithReferences => "an Avro schema with references",
-                };
-                let languages = if *kind == MissedLookup::AvroWithReferences { "Java" } else { "Java and Python" };
-                format!("the lookups of Confluent's {languages} serializers do not find {schema} in {registry} (40403)")
+            LookupProblem::ProtobufNeedsId { .. } => {
+                "Java and Python producers may not find a Protobuf schema by its text in this registry (40403)"
+                    .to_owned()
             }
+            LookupProblem::AvroReferencesMissed { registry, .. } => format!(
+                "the lookups of Confluent's Java serializers do not find an Avro schema with references in {registry} (40403)"
+            ),
         }
     }
 
@@ -138,7 +137,7 @@ impl LookupProblem {
                  syntax and package under that subject, which Apicurio also needs as a reference; the clients guide \
                  has a way without a stub; then acknowledge this advice"
             ),
-            LookupProblem::DottedOptions(merged) => format!("write {merged}, or {GIVE_PROTOBUF_ID}"),
+            LookupProblem::DottedOptions(merged) => format!("{GIVE_PROTOBUF_ID}; for Java classes from protoc, it is enough to write {merged}"),
             LookupProblem::SurplusReference { .. } => "remove it from spec.references".to_owned(),
             LookupProblem::ImportNotFound { .. } => "set spec.normalize: true on the import's Schema (or edit that, if it \
                  is set), and follow: Always on the references that lead to it"
@@ -157,7 +156,7 @@ impl LookupProblem {
                 "if it is sent, add a Schema with this text and that subject".to_owned()
             }
             LookupProblem::NeedsNormalization | LookupProblem::Respelled { normalizing_helps: true, .. } => {
-                "set spec.normalize: true, and then normalize.schemas=true in the producers".to_owned()
+                format!("set spec.normalize: true, and then {}", self.setting_for_normalized_text())
             }
             LookupProblem::StoredUnnormalized(SchemaType::Avro) => {
                 "set that only in the builds of the next version".to_owned()
@@ -196,6 +195,7 @@ impl LookupProblem {
                 "once it is registered, set avro.remove.java.properties=true in the producers that are built from it"
                     .to_owned()
             }
+            LookupProblem::JavaStringsRegistered => "leave that setting out, and acknowledge this advice".to_owned(),
             LookupProblem::SomeJavaStrings => {
                 "put it on the type of every string and map; or remove it everywhere, and set \
                  avro.remove.java.properties=true in the new builds"
@@ -207,10 +207,23 @@ impl LookupProblem {
             LookupProblem::CrlfInComment => {
                 "save the IDL files with LF, and add \"*.avdl text eol=lf\" to .gitattributes".to_owned()
             }
-            LookupProblem::MissedByRegistry { kind: MissedLookup::AvroWithReferences, .. } => "write the shared types into \
+            LookupProblem::AvroReferencesMissed { .. } => "write the shared types into \
                  the text, as avroTypes: Inline in registrar.yaml does, or give those producers the id of their own version"
                 .to_owned(),
-            LookupProblem::MissedByRegistry { .. } => format!("{GIVE_PROTOBUF_ID}; Go and Node need no change"),
+            LookupProblem::ProtobufNeedsId { id, .. } => {
+                let id = id.map_or_else(|| "the id that lookup prints".to_owned(), |id| format!("its id {}", id.0));
+                format!("give them {id}, as the clients guide shows, and acknowledge this advice")
+            }
+        }
+    }
+
+    /// What the producers need once the text is normalized.
+    pub fn setting_for_normalized_text(&self) -> &'static str {
+        if self.code() == NOT_NORMALIZED {
+            // buf adds a `json_name` to each field, which normalization keeps.
+            "normalize.schemas=true in the producers; classes from buf generate need their id instead"
+        } else {
+            "normalize.schemas=true in the producers"
         }
     }
 }

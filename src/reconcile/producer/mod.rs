@@ -5,7 +5,6 @@
 pub mod java_strings;
 pub mod lookup;
 pub mod messages;
-pub mod missed_lookups;
 pub mod obstacle;
 pub mod requests;
 pub mod running_builds;

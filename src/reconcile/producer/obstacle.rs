@@ -2,7 +2,10 @@
 
 use crate::api::SchemaType;
 use crate::codes::{NOT_FINDABLE, NOT_NORMALIZED};
-use crate::registry::products::dialect::MissedLookup;
+use crate::schema::SchemaId;
+
+/// The path of the advice that giving the producers their id ends.
+pub const LOOKUP_PATH: &str = "lookup";
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum LookupProblem {
@@ -70,16 +73,24 @@ pub enum LookupProblem {
     JavaStringsAdded,
     /// The latest version has `avro.java.string`, and the new text does not.
     JavaStringsDropped,
+    /// The registered text has `avro.java.string`, which the usual settings remove from a lookup.
+    JavaStringsRegistered,
     /// Some strings have `avro.java.string`, and others do not.
     SomeJavaStrings,
     /// The subject of a plain file is only its path.
     UnnamedSubject,
     /// An Avro IDL file has CRLF inside a doc comment.
     CrlfInComment,
-    /// The registry is known not to find this kind of schema.
-    MissedByRegistry {
+    /// Only Confluent matches a Protobuf text with the one that a serializer rebuilds from its class.
+    ProtobufNeedsId {
+        /// None before the text is registered, and in commands, where one warning covers many subjects.
+        id: Option<SchemaId>,
+        /// Whether the change gives the subject its first Protobuf version.
+        is_new: bool,
+    },
+    /// The registry does not find an Avro schema with references.
+    AvroReferencesMissed {
         registry: &'static str,
-        kind: MissedLookup,
         /// Whether the lookup still finds the previous version, if there is one.
         is_new: bool,
     },
@@ -108,7 +119,10 @@ impl LookupProblem {
             LookupProblem::HiddenBySetting { setting, .. } => Some(setting),
             LookupProblem::HiddenByContract { .. } | LookupProblem::ImportRenumbered => Some("metadata"),
             LookupProblem::StoredNormalized => Some("normalize.schemas"),
-            LookupProblem::MissedByRegistry { .. } | LookupProblem::DottedOptions(_) => Some("lookup"),
+            LookupProblem::JavaStringsRegistered => Some("avro.java.string"),
+            LookupProblem::ProtobufNeedsId { .. }
+            | LookupProblem::AvroReferencesMissed { .. }
+            | LookupProblem::DottedOptions(_) => Some(LOOKUP_PATH),
             _ => None,
         }
     }
@@ -122,7 +136,18 @@ impl LookupProblem {
                 | LookupProblem::NormalizationEnds
                 | LookupProblem::JavaStringsAdded
                 | LookupProblem::JavaStringsDropped
-                | LookupProblem::MissedByRegistry { is_new: true, .. }
+                | LookupProblem::ProtobufNeedsId { is_new: true, .. }
+                | LookupProblem::AvroReferencesMissed { is_new: true, .. }
+        )
+    }
+
+    /// Whether it only says which settings the producers have needed all along. No change is at fault for that.
+    pub fn is_standing(&self) -> bool {
+        matches!(
+            self,
+            LookupProblem::JavaStringsRegistered
+                | LookupProblem::ProtobufNeedsId { is_new: false, .. }
+                | LookupProblem::AvroReferencesMissed { is_new: false, .. }
         )
     }
 }

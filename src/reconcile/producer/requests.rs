@@ -8,12 +8,13 @@ use std::sync::OnceLock;
 
 use super::java_strings::has_some_java_strings;
 use super::obstacle::LookupProblem;
+use super::running_builds::is_import_path;
 use crate::api::SchemaType;
 use crate::reconcile::history::references::NamedReference;
 use crate::registry::Stored;
 use crate::schema::protobuf::{self, Body, FieldType};
 use crate::schema::spelling::{depends_on_normalization, merged_spelling_of_dotted_options};
-use crate::schema::{Subject, Version};
+use crate::schema::{SchemaId, Subject, Version};
 
 pub struct Requests {
     /// Each import comes before the files that import it.
@@ -69,6 +70,23 @@ impl Requests {
             if !all.contains(&obstacle) {
                 all.push(obstacle);
             }
+        }
+        all
+    }
+
+    /// The obstacles of a Protobuf schema on a registry other than Confluent, where its producers need the id. With that,
+    /// no spelling matters, but Java still needs a subject for each import.
+    pub fn obstacles_outside_confluent(&self, id: Option<SchemaId>, is_new: bool) -> Vec<LookupProblem> {
+        let mut all = self.obstacles();
+        all.retain(|obstacle| {
+            matches!(
+                obstacle,
+                LookupProblem::ImportWithoutReference { .. } | LookupProblem::ImportUnderOtherSubject { .. }
+            )
+        });
+        // No record carries the id of an import.
+        if !is_import_path(&self.own.expected.subject) {
+            all.push(LookupProblem::ProtobufNeedsId { id, is_new });
         }
         all
     }

@@ -282,7 +282,6 @@ impl Scenario {
             has_same_text: false,
             is_respelled: false,
             has_java_strings: false,
-            is_missed_by_lookups: false,
             is_java_variant: false,
             stored: None,
         });
@@ -310,7 +309,6 @@ impl Scenario {
                 has_same_text: false,
                 is_respelled: false,
                 has_java_strings: false,
-                is_missed_by_lookups: false,
                 is_java_variant: false,
                 stored: None,
             })

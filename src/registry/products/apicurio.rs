@@ -1,8 +1,7 @@
 //! Apicurio Registry, through its `ccompat` API. Whole lists and imports need its native API.
 
 use super::dialect::{
-    BlockingReferrers, Capabilities, Dialect, IdWithoutVersion, Import, ImportMethod, ListMethod, ListingRules,
-    MissedLookup, Quirks,
+    BlockingReferrers, Capabilities, Dialect, IdWithoutVersion, Import, ImportMethod, ListMethod, ListingRules, Quirks,
 };
 use crate::api::Level;
 use crate::compat::model::profile::APICURIO_3;
@@ -29,7 +28,6 @@ pub(super) fn dialect(release: Option<Release>) -> Dialect {
             rejects_dangling_urls: true,
             fails_on_newer_drafts: true,
             guesses_schema_type: true,
-            missed_lookups: &[MissedLookup::AnyProtobuf],
             deleted_referrer_blocks_subject: true,
             lists_purged_referrers: true,
             ..assumed.quirks

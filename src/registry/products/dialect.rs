@@ -145,8 +145,8 @@ pub(crate) struct Quirks {
     pub needs_ascii_in_protobuf: bool,
     /// It normalizes and looks up schemas exactly as Confluent's serializers expect.
     pub normalizes_like_confluent: bool,
-    /// The schemas that it does not find when Confluent's Java and Python serializers look them up.
-    pub missed_lookups: &'static [MissedLookup],
+    /// A Java class looks its Avro schema up with the shared types inlined, and it matches no version with references.
+    pub misses_avro_with_references: bool,
     /// It resolves the unqualified name of a referenced subject in the referrer's context.
     pub resolves_references_in_context: bool,
     /// It also looks a schema up in other contexts, and calls it invalid if its references are not there.
@@ -167,15 +167,6 @@ impl Quirks {
     pub(crate) fn is_unset_global(&self, level: Level) -> bool {
         self.checks_nothing_by_default && level == Level::None
     }
-}
-
-/// A kind of schema that a serializer sends in another spelling than the registered one.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum MissedLookup {
-    AnyProtobuf,
-    ProtobufWithComment,
-    ProtobufWithMap,
-    AvroWithReferences,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,8 +1,7 @@
 //! Karapace, which Aiven also runs.
 
 use super::dialect::{
-    BlockingReferrers, Capabilities, Dialect, FeatureProbe, Import, ImportMethod, ListMethod, ListingRules,
-    MissedLookup, Quirks,
+    BlockingReferrers, Capabilities, Dialect, FeatureProbe, Import, ImportMethod, ListMethod, ListingRules, Quirks,
 };
 use crate::compat::model::profile::KARAPACE_6;
 use crate::registry::profile::ChosenProfile;
@@ -34,11 +33,7 @@ pub(super) fn dialect(release: Option<Release>) -> Dialect {
             one_type_per_text: true,
             may_freeze_on_protobuf: true,
             needs_ascii_in_protobuf: true,
-            missed_lookups: &[
-                MissedLookup::ProtobufWithComment,
-                MissedLookup::ProtobufWithMap,
-                MissedLookup::AvroWithReferences,
-            ],
+            misses_avro_with_references: true,
             deletes_referenced_subjects: true,
             ..assumed.quirks
         },

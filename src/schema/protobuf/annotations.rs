@@ -13,22 +13,6 @@ pub struct Comments<'a> {
 
 impl<'a> Comments<'a> {
     pub fn of(text: &'a str) -> Comments<'a> {
-        let mut comments = Comments::all(text);
-        comments.spans.retain(|span| text[span.clone()].lines().any(is_prose));
-        comments
-    }
-
-    /// Whether there is a comment on a type, or inside or after one. Comments on the first statements do not count.
-    pub fn any_after_header(text: &'a str) -> bool {
-        Comments::all(text).spans.iter().any(|span| {
-            let mut rest = Scanner::new(&text[span.end..]);
-            let is_on_header = rest.skip_layout().is_ok()
-                && ["syntax", "package", "import"].iter().any(|keyword| rest.rest().starts_with(keyword));
-            !is_on_header
-        })
-    }
-
-    fn all(text: &'a str) -> Comments<'a> {
         let (mut scanner, mut comments) = (Scanner::new(text), Comments { text, spans: Vec::new() });
         while let Some(next) = scanner.rest().chars().next() {
             let (start, rest) = (scanner.at(), scanner.rest());
@@ -42,6 +26,7 @@ impl<'a> Comments<'a> {
                 scanner.take(next.len_utf8());
             }
         }
+        comments.spans.retain(|span| text[span.clone()].lines().any(is_prose));
         comments
     }
 

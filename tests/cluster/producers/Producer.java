@@ -83,8 +83,9 @@ public final class Producer {
 
   private Object run() throws Exception {
     String client = job.get("client").asText();
-    if (client.equals("ProtobufClass")) {
-      Message message = protobufSample(protobufClass().newBuilderForType());
+    if (client.startsWith("ProtobufClass")) {
+      boolean usesBuf = client.endsWith("FromBuf");
+      Message message = protobufSample(protobufClass(usesBuf).newBuilderForType());
       byte[] bytes = write(new KafkaProtobufSerializer<>(), message);
       Message read = read(new KafkaProtobufDeserializer<>(), bytes);
       return result(JsonFormat.printer().print(message), JsonFormat.printer().print(read));
@@ -222,11 +223,14 @@ public final class Producer {
     }
   }
 
-  private Message protobufClass() throws Exception {
+  private Message protobufClass(boolean usesBuf) throws Exception {
     var command = new ArrayList<>(List.of("protoc", "-I" + directory, "--java_out=" + directory));
     command.addAll(files(".proto"));
-    if (new ProcessBuilder(command).inheritIO().start().waitFor() != 0) {
-      throw new IllegalStateException("protoc failed");
+    var buf = List.of("buf", "generate", "--template", JSON.writeValueAsString(Map.of(
+        "version", "v2", "plugins", List.of(Map.of("protoc_builtin", "java", "out", ".")))));
+    var generator = new ProcessBuilder(usesBuf ? buf : command).directory(directory.toFile());
+    if (generator.inheritIO().start().waitFor() != 0) {
+      throw new IllegalStateException("the classes were not generated");
     }
     ClassLoader loader = compile();
     for (String file : files(".class")) {

@@ -112,9 +112,11 @@ impl Schema {
             Schema::Protobuf | Schema::ProtobufWithCustomOption => "Protobuf",
             Schema::Json => "JSON Schema",
         };
-        let has_choice = self.is_protobuf() && (client, role) == (Client::Python, "producer");
-        let needs_id = has_choice && (!is_on_confluent || self == Schema::ProtobufWithCustomOption);
-        format!("{format} {role}{}", if needs_id { " on Karapace" } else { "" })
+        // Python's second recipe runs wherever its heading allows it.
+        if is_on_confluent && (self, client, role) == (Schema::Protobuf, Client::Python, "producer") {
+            return "Protobuf without an id".to_owned();
+        }
+        format!("{format} {role}")
     }
 }
 

@@ -28,7 +28,7 @@ fn row(name: &str) -> Row {
         heading: "Avro",
     };
     let alone = |client, file, text, heading| Row { client, file, text, other_files: Vec::new(), heading };
-    let protobuf = |text| alone(Client::ProtobufClass, "parcels-value.proto", text, "Protobuf on Confluent");
+    let protobuf = |text| alone(Client::ProtobufClass, "parcels-value.proto", text, "Protobuf without an id");
     let json = |client| alone(client, "parcels-value.json", texts::json_schema, "JSON Schema");
     match name {
         "class" => avro(Client::AvroClass),

@@ -38,6 +38,44 @@ async fn a_plain_new_avro_schema_needs_no_lookup() {
     stage.end_without_vetting().await;
 }
 
+#[tokio::test]
+async fn outside_confluent_a_protobuf_schema_names_its_id_and_gets_one_event() {
+    let (stage, _fake) = Stage::with_fake("needs-id", Flavour::Karapace).await;
+    for (version, optional) in (1..).zip([&[][..], &["note"]]) {
+        stage.apply_schema("parcels", &texts::protobuf_fee(optional), json!({"schemaType": "PROTOBUF"})).await;
+        let parcels = stage.until_version("parcels", version).await;
+        let own_id = format!("give them its id {},", parcels.object["status"]["ownId"]);
+        assert!(parcels.advice("NotFindable").is_some_and(|advice| advice.contains(&own_id)), "{parcels}");
+    }
+
+    let acknowledge = json!([{"code": "NotFindable", "path": "lookup", "reason": "producers have their ids"}]);
+    let spec = json!({"schemaType": "PROTOBUF", "acknowledge": acknowledge});
+    stage.apply_schema("parcels", &texts::protobuf_fee(&["note"]), spec).await;
+    until_advice_is(&stage, "Schema", false).await;
+
+    stage.until_event("Schema", "parcels", "Warning NotFindable").await;
+    let events = stage.events("Schema", "parcels").await;
+    assert_eq!(events.iter().filter(|event| event.contains("NotFindable")).count(), 1, "{events:?}");
+    stage.end_without_vetting().await;
+}
+
+#[tokio::test]
+async fn adopted_text_with_java_strings_names_the_setting_to_leave_out() {
+    let (stage, _fake) = start("adopted-java-strings").await;
+    let text = texts::avro(json!({"name": "id", "type": {"type": "string", "avro.java.string": "String"}}), &[]);
+    stage.registry.register(&stage.subject("parcels"), "AVRO", &text).await.ok();
+
+    stage.apply_schema("parcels", &text, json!({})).await;
+
+    let parcels = stage.until_version("parcels", 1).await;
+    let advice = parcels.advice("NotFindable");
+    assert!(advice.is_some_and(|advice| advice.contains("only without avro.remove.java.properties")), "{parcels}");
+    let acknowledge = json!([{"code": "NotFindable", "path": "avro.java.string", "reason": "no producer has it"}]);
+    stage.apply_schema("parcels", &text, json!({"acknowledge": acknowledge})).await;
+    until_advice_is(&stage, "Schema", false).await;
+    stage.end_without_vetting().await;
+}
+
 #[rstest::rstest]
 #[case("revert-by-name", json!({"name": "post/fee.proto", "schemaRef": {"name": "fee"}, "follow": "Always"}))]
 #[case("revert-by-subject", json!({"name": "post/fee.proto", "subject": "post/fee.proto", "version": "latest", "follow": "Always"}))]

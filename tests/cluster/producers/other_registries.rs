@@ -1,17 +1,22 @@
-//! Java producers on Karapace and Apicurio, whose lookups miss some schemas.
+//! Java producers on Karapace and Apicurio, whose lookups miss some schemas, and with classes from buf, whose lookups
+//! miss all.
 
 use reqwest::Method;
 use serde_json::json;
+use test_support::fake::Flavour;
 use test_support::harness::Registry;
+use test_support::harness::workspace::Workspace;
 
-use super::project::{Project, Server, printed_lines, with_project_on};
+use super::project::{LOOK_UP, NORMALIZE, Project, Server, printed_lines, with_project_on};
 use super::recording::{Build, Client};
 use super::texts::{self, AVRO_FEE};
+use crate::backup::support::flags;
+use crate::cli::apply::registry;
 
-const MISSED: &str = "warning[NotFindable]: the lookups of Confluent's Java and Python serializers do not find";
+const NEEDS_ID: &str = "warning[NotFindable]: Java and Python producers may not find a Protobuf schema by its text";
 const NO_WARNINGS: &str = "; 0 warnings";
 const OPTIONS: &str = "buf/validate/validate.proto";
-const SCHEMAS: [&str; 6] = ["shared_type", "json", "options", "comment", "map", "import"];
+const SCHEMAS: [&str; 4] = ["shared_type", "json", "ordinary", "import"];
 
 fn write(project: &mut Project, schema: &str, optional: &[&str]) -> (Client, &'static str) {
     let protobuf = match schema {
@@ -24,9 +29,7 @@ fn write(project: &mut Project, schema: &str, optional: &[&str]) -> (Client, &'s
             project.write_schema("parcels-value.json", &texts::json_schema(optional));
             return (Client::PlainPojo, "JSON Schema");
         }
-        "options" => texts::protobuf_with_options(optional),
-        "comment" => texts::protobuf("// A parcel.", "Parcel", "string id = 1;", optional),
-        "map" => texts::protobuf_with_map(optional),
+        "ordinary" => texts::ordinary_protobuf(optional),
         _ => {
             project.write_schema("post/fee.proto", &texts::protobuf("// A fee.", "Fee", "int64 cents = 1;", &[]));
             texts::protobuf_with_fee(optional)
@@ -44,19 +47,14 @@ async fn build(project: &Project, client: Client, printed: &str, heading: &str) 
     }
 }
 
-async fn first_version_and_added_field(project: &mut Project, schema: &str, is_missed: bool) {
+async fn first_version_and_added_field(project: &mut Project, schema: &str) {
     let (client, heading) = write(project, schema, &[]);
     let printed = project.workspace.expect("init", 0, "").await;
-    let expected = if is_missed { MISSED } else { NO_WARNINGS };
+    let expected = if client == Client::ProtobufClass { NEEDS_ID } else { NO_WARNINGS };
     let applied = project.apply(expected).await;
     assert!(applied.matches("warning[").count() <= 1, "{applied}");
     if client == Client::ProtobufClass {
-        let with_lookup = build(project, client, &printed, "Protobuf on Confluent").await;
-        if is_missed {
-            project.expect_not_found(&with_lookup).await;
-        } else {
-            project.expect_right_values(&with_lookup).await;
-        }
+        project.expect_not_found(&project.build(client, &[LOOK_UP, NORMALIZE]).await).await;
     }
     let first = build(project, client, &printed, heading).await;
     project.expect_right_values(&first).await;
@@ -70,8 +68,7 @@ async fn first_version_and_added_field(project: &mut Project, schema: &str, is_m
 #[tokio::test]
 async fn printed_settings_work_on_karapace() {
     for schema in SCHEMAS {
-        let is_missed = ["comment", "map", "import"].contains(&schema);
-        let test = async |project: &mut Project| first_version_and_added_field(project, schema, is_missed).await;
+        let test = async |project: &mut Project| first_version_and_added_field(project, schema).await;
         with_project_on(Server::Karapace, &format!("karapace-java-{schema}"), test).await;
     }
 }
@@ -98,10 +95,69 @@ async fn printed_settings_work_on_apicurio() {
     let registry = Registry::start_with("producers-java", &[]).await;
     registry.set_global_level("BACKWARD").await;
     for schema in SCHEMAS {
-        let is_missed = !["shared_type", "json"].contains(&schema);
-        let test = async |project: &mut Project| first_version_and_added_field(project, schema, is_missed).await;
+        let test = async |project: &mut Project| first_version_and_added_field(project, schema).await;
         with_project_on(Server::ApicurioForJava(&registry.url()), &format!("apicurio-java-{schema}"), test).await;
     }
+}
+
+#[tokio::test]
+async fn classes_from_buf_start_with_all_that_init_prints() {
+    with_project_on(Server::Confluent, "java-buf", async |project| {
+        project.workspace.write("buf.yaml", "version: v2\nmodules: [{path: schemas}]");
+        write(project, "ordinary", &[]);
+        let printed = project.workspace.expect("init", 0, "(buf module)").await;
+        project.apply(NO_WARNINGS).await;
+        let client = Client::ProtobufClassFromBuf;
+        project.expect_not_found(&project.build(client, &[LOOK_UP, NORMALIZE]).await).await;
+        assert!(!printed.contains(NORMALIZE), "{printed}");
+        let first = build(project, client, &printed, "Protobuf").await;
+        project.expect_right_values(&first).await;
+
+        write(project, "ordinary", &["note"]);
+        project.merge(&[NO_WARNINGS]).await;
+        project.expect_right_values(&build(project, client, &printed, "Protobuf").await).await;
+        project.expect_right_values(&first).await;
+    })
+    .await;
+}
+
+#[rstest::rstest]
+#[case(Flavour::Karapace)]
+#[case(Flavour::Redpanda)]
+#[tokio::test]
+async fn need_for_the_id_is_printed_once_and_then_stops_nothing(#[case] flavour: Flavour) {
+    let (workspace, fake) = (Workspace::new(), registry(flavour).await);
+    let run = async |command: &str, code, part: &str| {
+        workspace.expect(&format!("{command} {}", flags(&fake.url())), code, part).await
+    };
+    let commit = |topic: &str, optional: &[&str]| {
+        workspace.write(&format!("schemas/{topic}-value.proto"), texts::protobuf_fee(optional));
+        workspace.commit();
+    };
+    workspace.write("registrar.yaml", "include: [schemas]");
+    commit("fees", &[]);
+    commit("tolls", &[]);
+    run("apply --new-registry", 0, "2 new; 1 warning").await;
+
+    for command in ["check", "plan", "apply"] {
+        let output = run(&format!("{command} --fail-on advice"), 0, NO_WARNINGS).await;
+        assert!(!output.contains("NotFindable"), "{output}");
+    }
+    run("plan --verbose", 0, NEEDS_ID).await;
+    commit("fees", &["note"]);
+    run("apply --fail-on NotFindable", 0, "before this change: 1 NotFindable").await;
+
+    commit("fares", &[]);
+    run("apply --fail-on NotFindable", 1, NEEDS_ID).await;
+    let entry = r#"{subject: "*", code: NotFindable, path: lookup, reason: producers have their ids}"#;
+    workspace.write("registrar.yaml", format!("include: [schemas]\nacknowledge: [{entry}]"));
+    workspace.commit();
+    assert!(
+        !run("apply --against-git HEAD~2 --fail-on NotFindable --verbose", 0, "1 new").await.contains("NotFindable")
+    );
+
+    workspace.remove("registrar.yaml");
+    assert!(!run("init", 0, "use.schema.id=ID").await.contains(NORMALIZE));
 }
 
 /// The latest version has another type for the field, so the build needs the id of its own.

@@ -20,6 +20,8 @@ pub enum Client {
     AvroClassWithStrings,
     GenericRecord,
     ProtobufClass,
+    /// From `buf generate`, which gives each field a `json_name`.
+    ProtobufClassFromBuf,
     PlainPojo,
     /// It has its schema in `@Schema`.
     AnnotatedPojo,

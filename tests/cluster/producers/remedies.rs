@@ -2,6 +2,7 @@
 
 use rstest::rstest;
 use serde_json::json;
+use test_support::harness::workspace::Workspace;
 
 use super::project::{LOOK_UP, NORMALIZE, OWN_ID, with_project};
 use super::recording::Build;
@@ -274,6 +275,26 @@ async fn adopting_a_text_without_java_strings_names_the_setting() {
         let build = project.build(AvroClassWithStrings, &[LOOK_UP]).await;
         project.expect_not_found(&build).await;
         project.expect_right_values(&build.with("avro.remove.java.properties=true")).await;
+    })
+    .await;
+}
+
+#[tokio::test]
+async fn adopting_a_text_with_java_strings_names_the_setting_to_leave_out() {
+    const ONLY_WITHOUT: &str = "find it only without avro.remove.java.properties";
+    with_project("adopted-java-strings", async |project| {
+        project.write_schema("parcels-value.avsc", &texts::avro_with_id(&[]));
+        project.expect_right_values(&project.build(AvroClassWithStrings, &[]).await).await;
+        let build = project.build(AvroClassWithStrings, &[LOOK_UP]).await;
+        project.expect_not_found(&build.with("avro.remove.java.properties=true")).await;
+        project.expect_right_values(&build).await;
+
+        project.run("init", ONLY_WITHOUT).await;
+
+        project.workspace = Workspace::new();
+        project.run("export --dir exported", ONLY_WITHOUT).await;
+        project.run("plan exported --verbose", ONLY_WITHOUT).await;
+        assert!(!project.run("plan exported --fail-on advice", NO_WARNINGS).await.contains("NotFindable"));
     })
     .await;
 }

@@ -78,6 +78,16 @@ pub fn protobuf_with_map(optional: &[&str]) -> String {
     protobuf("", "Parcel", "map<string, string> labels = 1;", optional)
 }
 
+/// It has no comment and no map.
+pub fn ordinary_protobuf(optional: &[&str]) -> String {
+    let header = r#"import "google/protobuf/timestamp.proto";
+enum State { STATE_UNSPECIFIED = 0; STATE_SENT = 1; }
+message Stop { string city = 1; }"#;
+    let fields = r#"string parcel_id = 1; reserved 2, 6 to 8; reserved "old_name";
+google.protobuf.Timestamp sent_at = 3; State state = 4; Stop last_stop = 5;"#;
+    protobuf(header, "Parcel", fields, optional)
+}
+
 /// Its keys are not sorted, so normalization changes it.
 pub fn json_schema(optional: &[&str]) -> String {
     let more: String = optional.iter().map(|name| format!(r#", "{name}": {{"type": "string"}}"#)).collect();

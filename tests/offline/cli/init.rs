@@ -193,6 +193,25 @@ async fn init_writes_only_the_keys_that_the_formats_need(
     assert!(printed.contains("check --render --against-git origin/main") && !printed.contains("apply"), "{printed}");
 }
 
+#[rstest]
+#[case::protoc("Makefile", true)]
+#[case::buf_module("proto/buf.yaml", false)]
+#[case::buf_template("buf.gen.yaml", false)]
+#[tokio::test]
+async fn init_prints_the_lookup_of_protobuf_only_without_buf(#[case] file: &str, #[case] looks_up: bool) {
+    let workspace = committed(&[
+        ("proto/money-value.proto", MONEY),
+        (file, "version: v2"),
+        ("pom.xml", "<project/>"),
+        ("setup.py", ""),
+    ]);
+
+    let printed = workspace.expect("init", 0, "use.schema.id=ID").await;
+
+    assert!(printed.contains("OwnIdClient"), "{printed}");
+    assert_eq!(printed.matches("normalize.schemas").count(), if looks_up { 2 } else { 0 }, "{printed}");
+}
+
 #[tokio::test]
 async fn init_prints_only_the_settings_of_the_languages_that_use_kafka() {
     let workspace = committed(&[

@@ -9,13 +9,15 @@ use futures::{StreamExt, stream};
 use serde_json::{Value, json};
 use wildmatch::WildMatch;
 
-use crate::api::{Reason, SubjectConfigSpec};
+use crate::api::{Reason, SchemaType, SubjectConfigSpec};
 use crate::cli::connect::{RegistryFlags, warn_if_subjects_may_be_hidden};
 use crate::cli::output::print_diagnostic;
 use crate::cli::output::{self, files, message_line};
+use crate::compat::diff::listed;
 use crate::gate::progress::progress_bar;
 use crate::reconcile::connection::session::Session;
 use crate::reconcile::failure::RegistryFailure;
+use crate::reconcile::producer::java_strings::{NEEDS_JAVA_STRINGS, has_java_strings};
 use crate::reconcile::settings::found;
 use crate::registry::admin::{Section, SettingsScope};
 use crate::registry::settings::Settings;
@@ -63,11 +65,15 @@ pub async fn run(arguments: &ExportArguments) -> Result<u8, CommandError> {
     let versions: HashMap<_, _> =
         all.iter().map(|exported| (exported.subject.as_str(), exported.latest.version)).collect();
     let (mut validator, mut texts) = (Validator::new(), BTreeMap::new());
+    let mut with_java_strings = Vec::new();
     for one in &all {
         let resources = resources_for_subject(one, &versions, arguments);
         if let Some((field, why)) = resources.iter().find_map(|resource| validator.validate(resource).pop()) {
             skipped.push(format!("{:?}: {field}: {why}", one.subject.as_str()));
             continue;
+        }
+        if one.latest.schema_type == SchemaType::Avro && has_java_strings(&one.latest.text) {
+            with_java_strings.push(format!("{:?}", one.subject.as_str()));
         }
         texts.insert(
             arguments.dir.join(resource_name(one.subject.as_str()) + ".yaml"),
@@ -90,6 +96,10 @@ pub async fn run(arguments: &ExportArguments) -> Result<u8, CommandError> {
     texts.iter().try_for_each(|(path, text)| files::write_atomically(path, text))?;
     for (path, loss) in changed.iter().filter_map(|(path, loss)| Some((path.display(), loss.as_ref()?))) {
         print_diagnostic(&format!("warning: {}", message_line(&format!("{path}: discarded {loss}"))));
+    }
+    if !with_java_strings.is_empty() {
+        let warning = format!("{}: {NEEDS_JAVA_STRINGS}; leave that setting out", listed(&with_java_strings));
+        print_diagnostic(&format!("warning: {}", message_line(&warning)));
     }
     skipped
         .iter()

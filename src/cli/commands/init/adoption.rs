@@ -9,6 +9,7 @@ use super::rules::SubjectRule;
 use crate::api::{Level, SchemaType};
 use crate::cli::connect::{RegistryFlags, warn_if_subjects_may_be_hidden};
 use crate::gate::remote::block_on;
+use crate::reconcile::producer::java_strings::NEEDS_JAVA_STRINGS;
 use crate::registry::StoredReference;
 use crate::repository::error::CommandError;
 use crate::repository::project::{RuleReference, names_a_subject};
@@ -120,6 +121,10 @@ impl Adoption {
         ))
     }
 
+    pub fn is_on_confluent(&self) -> bool {
+        self.registered.is_confluent
+    }
+
     /// The level that subjects inherit, unless `check` assumes it anyway.
     pub fn global_level(&self) -> Option<Level> {
         self.registered.global_level.filter(|level| *level != Level::Backward)
@@ -223,6 +228,9 @@ impl Adoption {
         let mut parts = vec![format!("{}, version {version}{level}", subject.name)];
         if self.has_only_generated_text(found) {
             parts.push("that is the text of its generated class, with avro.java.string or inlined types".to_owned());
+        }
+        if subject.schema_type == SchemaType::Avro && subject.has_java_strings {
+            parts.push(NEEDS_JAVA_STRINGS.to_owned());
         }
         if subject.inherits_level {
             parts.push("it inherits that level, which apply will set on the subject".to_owned());

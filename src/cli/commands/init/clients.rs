@@ -34,6 +34,8 @@ pub enum Schemas {
     All,
     Unions,
     ExceptUnions,
+    /// Protobuf that a lookup by text finds. buf adds a `json_name` to each field, and other registries miss many files.
+    FromProtocOnConfluent,
 }
 
 pub const CLIENTS: [&Client; 4] = [&JAVA, &GO, &NODE, &PYTHON];
@@ -65,7 +67,14 @@ pub const JAVA: Client = Client {
             Protobuf,
             &[LOOK_UP, "use.schema.id=ID", "use.latest.version=true", "latest.compatibility.strict=false"],
         ),
-        recipe("Protobuf on Confluent, without an id", Protobuf, &[LOOK_UP, NORMALIZE]),
+        Recipe {
+            schemas: Schemas::FromProtocOnConfluent,
+            ..recipe(
+                "Protobuf without an id, only for classes from protoc on Confluent",
+                Protobuf,
+                &[LOOK_UP, NORMALIZE],
+            )
+        },
         // A class without `@Schema` sends a schema that is derived from its fields, which no lookup finds.
         recipe(
             "JSON Schema",
@@ -207,17 +216,9 @@ const PYTHON: Client = Client {
                 r#"deserializer = AvroDeserializer(reader_client, conf={"subject.name.strategy.type": "TOPIC"})"#,
             ],
         ),
-        recipe(
-            "Protobuf producer on Confluent",
-            Protobuf,
-            &[
-                PYTHON_PRODUCER,
-                r#"serializer = ProtobufSerializer(Order, client, config | {"normalize.schemas": True})"#,
-            ],
-        ),
         // The setting `use.schema.id` fails in this client.
         recipe(
-            "Protobuf producer on Karapace and Apicurio, or with custom options",
+            "Protobuf producer",
             Protobuf,
             &[
                 "class OwnIdClient(SchemaRegistryClient):",
@@ -227,6 +228,17 @@ const PYTHON: Client = Client {
                 "serializer = ProtobufSerializer(Order, OwnIdClient(client.config()), config)",
             ],
         ),
+        Recipe {
+            schemas: Schemas::FromProtocOnConfluent,
+            ..recipe(
+                "Protobuf without an id, only for classes from protoc on Confluent that set no custom option",
+                Protobuf,
+                &[
+                    PYTHON_PRODUCER,
+                    r#"serializer = ProtobufSerializer(Order, client, config | {"normalize.schemas": True})"#,
+                ],
+            )
+        },
         recipe(
             "Protobuf reader",
             Protobuf,

@@ -243,8 +243,10 @@ impl Layout {
             Some(adoption) => adoption.normalizes(format),
             None => is_new_project && (declarations.normalizes || format == SchemaType::Protobuf),
         };
+        let builds = builds_in(&disk, &listing, &modules);
+        let may_be_confluent = adoption.as_ref().is_none_or(Adoption::is_on_confluent);
         layout.recipe =
-            Recipe::new(&schemas, &layout.subjects, &usages, normalizes, has_references, &builds_in(&disk, &listing));
+            Recipe::new(&schemas, &layout.subjects, &usages, normalizes, has_references, &builds, may_be_confluent);
         if adoption.is_none() {
             let has_rule = |member: &&Member| layout.subjects.iter().any(|rule| rule.path == member.path);
             layout.files_without_rule =
@@ -257,7 +259,7 @@ impl Layout {
     }
 }
 
-fn builds_in<'a>(disk: &Disk, listing: &'a TreeListing) -> Builds<'a> {
+fn builds_in<'a>(disk: &Disk, listing: &'a TreeListing, modules: &Modules) -> Builds<'a> {
     let mentions_kafka = |path: &&PathBuf| {
         let text = || disk.text(path, MAX_MIB).and_then(Result::ok).unwrap_or_default().to_lowercase();
         CLIENTS.iter().any(|client| client.build_files.contains(&paths::file_name(path)))
@@ -266,6 +268,8 @@ fn builds_in<'a>(disk: &Disk, listing: &'a TreeListing) -> Builds<'a> {
     Builds {
         file_names: listing.keys().map(|path| paths::file_name(path)).collect(),
         with_kafka: listing.keys().filter(mentions_kafka).map(|path| paths::file_name(path)).collect(),
+        uses_buf: !modules.roots.is_empty()
+            || listing.keys().any(|path| paths::file_name(path).starts_with("buf.gen.")),
     }
 }
 

@@ -27,6 +27,8 @@ pub struct Recipe {
     /// The formats that `normalize` lists.
     normalized: Vec<SchemaType>,
     has_unnormalized_protobuf: bool,
+    /// Whether a lookup by text may find a Protobuf schema.
+    may_look_up_protobuf: bool,
     references_avro_types: bool,
     /// The files that are only registered inside others.
     inlined_files: Vec<String>,
@@ -45,6 +47,8 @@ pub struct Builds<'a> {
     pub file_names: HashSet<&'a str>,
     /// The names of the build files that mention Kafka or Confluent.
     pub with_kafka: HashSet<&'a str>,
+    /// Whether it has a buf module, or a template for `buf generate`.
+    pub uses_buf: bool,
 }
 
 /// Files whose clients have the same settings.
@@ -62,17 +66,22 @@ impl Recipe {
         normalizes: impl Fn(SchemaType) -> bool,
         references_avro_types: bool,
         builds: &Builds<'_>,
+        may_be_confluent: bool,
     ) -> Recipe {
         let has = |format| schemas.iter().any(|schema| schema.body.schema_type == format);
         // Without any file the format is open, and the first one should be right.
         let may_have = |format| has(format) || schemas.is_empty();
         let is_listed = |format: &SchemaType| normalizes(*format) && may_have(*format);
+        let may_look_up_protobuf = may_be_confluent && !builds.uses_buf;
         let mut recipe = Recipe {
             normalized: [SchemaType::Avro, SchemaType::Json, SchemaType::Protobuf]
                 .into_iter()
                 .filter(is_listed)
                 .collect(),
-            has_unnormalized_protobuf: has(SchemaType::Protobuf) && !normalizes(SchemaType::Protobuf),
+            has_unnormalized_protobuf: may_look_up_protobuf
+                && has(SchemaType::Protobuf)
+                && !normalizes(SchemaType::Protobuf),
+            may_look_up_protobuf,
             references_avro_types: references_avro_types && has(SchemaType::Avro),
             ..Recipe::default()
         };
@@ -100,7 +109,7 @@ impl Recipe {
         let mut groups = Vec::<Group>::new();
         for recipe in client.recipes {
             let is_normalized = self.normalized.contains(&recipe.format);
-            for schema in written.iter().filter(|schema| is_for(recipe, schema)) {
+            for schema in written.iter().filter(|schema| self.is_for(recipe, schema)) {
                 let mut settings: Vec<_> = recipe.lines.iter().map(|line| (*line).to_owned()).collect();
                 if recipe.lines.contains(&REMOVE_JAVA_STRINGS) {
                     settings.retain(|line| line != REMOVE_JAVA_STRINGS || !with_java_strings.contains(&*schema.name));
@@ -123,6 +132,16 @@ impl Recipe {
             }
         }
         groups
+    }
+
+    fn is_for(&self, recipe: &clients::Recipe, schema: &SchemaFile) -> bool {
+        schema.body.schema_type == recipe.format
+            && match recipe.schemas {
+                Schemas::All => true,
+                Schemas::Unions => is_union(schema),
+                Schemas::ExceptUnions => !is_union(schema),
+                Schemas::FromProtocOnConfluent => self.may_look_up_protobuf,
+            }
     }
 
     /// Whether commits probably change a schema together with its producer.
@@ -230,15 +249,6 @@ fn is_open_model(schema: &SchemaFile) -> bool {
 
 fn is_union(schema: &SchemaFile) -> bool {
     schema.body.text.trim_start().starts_with('[')
-}
-
-fn is_for(recipe: &clients::Recipe, schema: &SchemaFile) -> bool {
-    schema.body.schema_type == recipe.format
-        && match recipe.schemas {
-            Schemas::All => true,
-            Schemas::Unions => is_union(schema),
-            Schemas::ExceptUnions => !is_union(schema),
-        }
 }
 
 /// The setting for a file whose known subject is named after its record.

@@ -26,6 +26,7 @@ pub struct RegistryContents {
     pub subjects: Vec<RegisteredSubject>,
     pub matches: Vec<Match>,
     pub global_level: Option<Level>,
+    pub is_confluent: bool,
     /// The subjects that were left to Kafka Streams.
     pub of_streams: Vec<String>,
 }
@@ -55,6 +56,7 @@ pub async fn read(
         subjects: Vec::new(),
         matches: Vec::new(),
         global_level: session.server.global.level.filter(|level| !session.quirks().is_unset_global(*level)),
+        is_confluent: session.quirks().normalizes_like_confluent,
         of_streams,
     };
     for (subject, versions) in found.into_iter().flatten() {

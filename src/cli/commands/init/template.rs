@@ -88,7 +88,10 @@ pub fn render_project_file(layout: &Layout, releases: Option<&str>, directory: &
             "`apply` first registers the texts of these git tags, for the producers that use them.",
             releases.map(|pattern| format!("releases: {}", quoted(pattern))),
         ),
-        ("The producers of these formats need normalize.schemas=true.", layout.recipe.normalize_line()),
+        (
+            "These formats are registered in a standard form, which producers without an id must ask for too.",
+            layout.recipe.normalize_line(),
+        ),
         (
             "The build or the registry references shared types. Go and Node readers can misread those; see \"Shared types\" in the manual.",
             layout.recipe.references_avro_types().then(|| "avroTypes: References".to_owned()),

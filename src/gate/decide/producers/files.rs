@@ -14,8 +14,14 @@ use crate::repository::resources::kind::Kind;
 use crate::repository::resources::resource::Role;
 use crate::schema::spelling::depends_on_normalization;
 
-/// Compares the lookups that a serializer would send with what the resources would register.
-pub fn predicted_obstacles(placed: &PlacedSchema, snapshot: &Snapshot, is_on_confluent: bool) -> Vec<LookupProblem> {
+/// Compares the lookups that a serializer would send with what the resources would register. `is_new` says
+/// that the change adds the subject.
+pub fn predicted_obstacles(
+    placed: &PlacedSchema,
+    snapshot: &Snapshot,
+    is_on_confluent: bool,
+    is_new: bool,
+) -> Vec<LookupProblem> {
     let schema_is_normalized = placed.resource.schema().is_some_and(is_normalized);
     // Most Avro and JSON texts can have no obstacle, and are not parsed again.
     let is_self_contained = snapshot.stored.schema_type != SchemaType::Protobuf && snapshot.references.is_empty();
@@ -32,7 +38,9 @@ pub fn predicted_obstacles(placed: &PlacedSchema, snapshot: &Snapshot, is_on_con
     }
     let requests = Requests::of(&with_references(&snapshot.stored, placed.resource.schema(), snapshot), &referenced);
 
-    let mut obstacles = requests.obstacles();
+    let needs_id = !is_on_confluent && snapshot.stored.schema_type == SchemaType::Protobuf;
+    let mut obstacles =
+        if needs_id { requests.obstacles_outside_confluent(None, is_new) } else { requests.obstacles() };
     // If the subject's settings normalize every request, the producer's spelling does not matter.
     if is_on_confluent && normalizes(&declared_settings(placed, None)) != Some(true) {
         obstacles.extend(requests.normalization_obstacle(schema_is_normalized));

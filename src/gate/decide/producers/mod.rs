@@ -62,18 +62,25 @@ pub fn warnings(cases: &[Case<'_>]) -> HashMap<ResourceId, Vec<Diagnostic>> {
     let mut subjects = HashMap::<_, Vec<_>>::new();
     let mut first_occurrences = Vec::new();
     for (case, lookups) in &found {
-        for (advice, is_old) in &lookups.advice {
-            let with_message = subjects.entry((&advice.message, is_old)).or_default();
-            first_occurrences.extend(with_message.is_empty().then_some((case, advice, is_old)));
+        for (advice, prominence) in &lookups.advice {
+            let with_message = subjects.entry((&advice.message, prominence)).or_default();
+            first_occurrences.extend(with_message.is_empty().then_some((case, advice, prominence)));
             with_message.push(format!("{:?}", lookups.placed.subject));
         }
     }
     let mut all = HashMap::<_, Vec<_>>::new();
-    for (case, advice, is_old) in first_occurrences {
-        let others = &subjects[&(&advice.message, is_old)][1..];
+    for (case, advice, prominence) in first_occurrences {
+        let others = &subjects[&(&advice.message, prominence)][1..];
         let also = if others.is_empty() { String::new() } else { format!(" (also for {})", listed(others)) };
         let warning = Diagnostic::warning(&advice.code, advice.message.clone() + &also, case.at_text());
-        all.entry(case.resource().id).or_default().push(Diagnostic { is_old: *is_old, ..warning });
+        let is_old = *prominence != Prominence::Printed;
+        let is_only_verbose = *prominence == Prominence::OnlyVerbose;
+        all.entry(case.resource().id).or_default().push(Diagnostic {
+            is_old,
+            never_fails: is_old,
+            is_only_verbose,
+            ..warning
+        });
     }
 
     let mut predicted = obstacles_by_config(found.iter().map(|(_, lookups)| lookups));
@@ -93,8 +100,16 @@ pub fn warnings(cases: &[Case<'_>]) -> HashMap<ResourceId, Vec<Diagnostic>> {
 struct Lookups<'a> {
     placed: &'a PlacedSchema,
     obstacles: Vec<LookupProblem>,
-    /// The advice that is not acknowledged. The flag is true if the cause is older than the change.
-    advice: Vec<(AdviceStatus, bool)>,
+    /// The advice that is not acknowledged.
+    advice: Vec<(AdviceStatus, Prominence)>,
+}
+
+/// How the default output shows a warning. Only a printed one can fail a run.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+enum Prominence {
+    Printed,
+    Counted,
+    OnlyVerbose,
 }
 
 /// None if the change does not touch the Schema.
@@ -108,11 +123,17 @@ fn lookups_of<'a>(case: &Case<'a>) -> Option<Lookups<'a>> {
     }
 
     let obstacles = obstacles_of(case, placed, &snapshot, change.as_ref());
-    let is_old = |obstacle: &LookupProblem| matches!(obstacle, LookupProblem::MissedByRegistry { is_new: false, .. });
+    let prominence = |obstacle: &LookupProblem| match obstacle {
+        _ if !obstacle.is_standing() => Prominence::Printed,
+        // The commands that adopt such a text have said it, and `init` prints the settings for a file that has it.
+        LookupProblem::JavaStringsRegistered => Prominence::OnlyVerbose,
+        _ if is_unchanged => Prominence::OnlyVerbose,
+        _ => Prominence::Counted,
+    };
     let mut advice: Vec<_> =
-        obstacles.iter().map(|obstacle| (remedies::advice(obstacle, placed), is_old(obstacle))).collect();
+        obstacles.iter().map(|obstacle| (remedies::advice(obstacle, placed), prominence(obstacle))).collect();
     if let Some(change) = change.filter(|_| is_unchanged && !case.assessed.has_finding(REFERENCE_BEHIND)) {
-        advice.extend(change.references_left_behind().into_iter().map(|advice| (advice, false)));
+        advice.extend(change.references_left_behind().into_iter().map(|advice| (advice, Prominence::Printed)));
     }
     let acknowledged = &placed.resource.schema()?.spec.acknowledge;
     advice.retain(|(advice, _)| !acknowledged.iter().any(|known| acknowledges(known, advice)));
@@ -132,7 +153,9 @@ fn obstacles_of(
             Some(declared) => declared == ImplementationChoice::Confluent,
         };
     let mut obstacles = written::observed_obstacles(case).unwrap_or_else(|| {
-        let of_files = is_for_a_registry(case).then(|| files::predicted_obstacles(placed, snapshot, is_on_confluent));
+        let is_new = case.own_action() == Action::Create;
+        let of_files =
+            is_for_a_registry(case).then(|| files::predicted_obstacles(placed, snapshot, is_on_confluent, is_new));
         of_files.into_iter().chain(change.filter(|_| is_on_confluent).map(SchemaChange::obstacles)).flatten().collect()
     });
     if is_for_a_registry(case) {

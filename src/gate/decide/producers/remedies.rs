@@ -46,15 +46,16 @@ fn remedy_in_project(obstacle: &LookupProblem, placed: &PlacedSchema) -> Option<
             let subjects = subjects_of(file, project).into_iter().chain([subject.clone()]);
             format!("if it is sent, {}", suggest_rules(file, project, subjects))
         }
-        LookupProblem::MissedByRegistry { .. } if keeps_references_despite_inlining(placed) => {
+        LookupProblem::AvroReferencesMissed { .. } if keeps_references_despite_inlining(placed) => {
             "set use.schema.id in those producers to the id of their own version".to_owned()
         }
         LookupProblem::SurplusReference { name } => {
             format!("in registrar.yaml, add {name:?} to exclude, or remove it from the references of its rule")
         }
         LookupProblem::NeedsNormalization | LookupProblem::Respelled { normalizing_helps: true, .. } => format!(
-            "set normalize: [{}] in registrar.yaml, and then normalize.schemas=true in the producers",
-            formats_with(format, project)
+            "set normalize: [{}] in registrar.yaml, and then {}",
+            formats_with(format, project),
+            obstacle.setting_for_normalized_text()
         ),
         LookupProblem::StoredNormalized => format!(
             "if normalize: true is meant only for Protobuf, write normalize: [PROTOBUF] in registrar.yaml before this \

@@ -10,7 +10,6 @@ use super::hidden_versions;
 use crate::api::{ManagedKind, Schema, SchemaType};
 use crate::reconcile::producer::java_strings::{change_of_java_strings, has_java_strings};
 use crate::reconcile::producer::lookup::{self, Answer, LookupResult, NoAnswerReason};
-use crate::reconcile::producer::missed_lookups;
 use crate::reconcile::producer::obstacle::LookupProblem;
 use crate::reconcile::producer::requests::Requests;
 use crate::reconcile::producer::running_builds::{NORMALIZE, contract_setting, is_import_path, normalizes};
@@ -32,6 +31,7 @@ pub async fn observe(
     let requests = lookup::requests_for(session, target.as_stored()).await?;
     let producer = Producer { target, requests, declared: declared_settings(schema, target) };
     let mut found = match observed.latest() {
+        latest if producer.format() == SchemaType::Protobuf && !producer.is_on_confluent() => producer.needs_id(latest),
         Some(latest) if latest.is_spec() && !observed.settings.normalize_due => {
             producer.check_registered(latest, was_just_registered).await?
         }
@@ -39,10 +39,17 @@ pub async fn observe(
     };
     let is_declared =
         |subject: &str| !session.env.claimants(ManagedKind::Schema, subject, &session.registry_id()).is_empty();
-    if let Some(miss) = producer.known_miss(observed.latest()) {
+    if let Some(miss) = producer.missed_avro_references(observed.latest()) {
         // No spelling would be found.
         found.obstacles.retain(|obstacle| !matches!(obstacle, LookupProblem::Respelled { .. }));
         found.obstacles.push(miss);
+    }
+    let is_registered = observed.latest().is_some_and(|latest| latest.is_spec() && latest.has_java_strings);
+    if is_registered
+        && producer.format() == SchemaType::Avro
+        && !found.obstacles.contains(&LookupProblem::SomeJavaStrings)
+    {
+        found.obstacles.push(LookupProblem::JavaStringsRegistered);
     }
     found.obstacles.extend(hidden_versions::observe(observed, target, state).await?);
     found.obstacles.extend(producer.requests.messages_without_subject(is_declared));
@@ -84,17 +91,31 @@ impl Producer<'_> {
         Ok(Findability { obstacles, ..Findability::default() })
     }
 
-    /// No request can show such a miss, because ours have the registered spelling.
-    fn known_miss(&self, latest: Option<&Latest>) -> Option<LookupProblem> {
-        let session = &self.target.session;
-        let kind = missed_lookups::first_that_applies(session.quirks().missed_lookups, &self.requests.own.expected)?;
-        let is_new = !latest.is_some_and(|latest| latest.is_spec() || latest.is_missed_by_lookups);
-        Some(LookupProblem::MissedByRegistry { registry: session.server.dialect().name, kind, is_new })
+    /// Our lookups have the file's spelling and not a serializer's, so they would prove nothing, and none is sent.
+    fn needs_id(&self, latest: Option<&Latest>) -> Findability {
+        let is_for_status = self.target.session.env.run.stores_statuses;
+        let id = latest.filter(|latest| is_for_status && latest.is_spec()).map(|latest| latest.id);
+        let is_new = latest.is_none_or(|latest| latest.schema_type != SchemaType::Protobuf);
+        Findability { obstacles: self.requests.obstacles_outside_confluent(id, is_new), ..Findability::default() }
+    }
+
+    /// No request can show this miss, because ours have the references.
+    fn missed_avro_references(&self, latest: Option<&Latest>) -> Option<LookupProblem> {
+        let (session, own) = (&self.target.session, &self.requests.own.expected);
+        // The producers of a union take its id.
+        let is_union = own.text.trim_start().starts_with('[');
+        let has_shared_types = self.format() == SchemaType::Avro && !own.references.is_empty() && !is_union;
+        (has_shared_types && session.quirks().misses_avro_with_references).then(|| {
+            LookupProblem::AvroReferencesMissed {
+                registry: session.server.dialect().name,
+                is_new: !latest.is_some_and(|latest| latest.is_spec() || latest.refers),
+            }
+        })
     }
 
     /// Looks up the imports of a new text, unless a dry run has only planned one of them.
     async fn check_imports(&self) -> LookupResult<Option<LookupProblem>> {
-        if self.requests.imports.is_empty() || self.target.has_planned_reference() || !self.is_on_confluent() {
+        if self.requests.imports.is_empty() || self.target.has_planned_reference() {
             return Ok(None);
         }
         match self.send(self.normalizes_lookups()).await? {
@@ -134,8 +155,7 @@ impl Producer<'_> {
     /// Whether the lookup could miss, and so is worth a request.
     fn may_miss(&self, latest: &Latest, was_just_registered: bool) -> bool {
         if !self.is_on_confluent() {
-            // Some registries compare the comments and the white space of Protobuf too.
-            return (latest.is_respelled || self.format() == SchemaType::Protobuf) && !was_just_registered;
+            return latest.is_respelled && !was_just_registered;
         }
         match self.format() {
             SchemaType::Protobuf => true,

@@ -11,7 +11,6 @@ use crate::api::{Adoption, Level, Management, Mode, VerdictChoice};
 use crate::reconcile::Result;
 use crate::reconcile::connection::id_check::guard;
 use crate::reconcile::producer::java_strings::has_java_strings;
-use crate::reconcile::producer::missed_lookups;
 use crate::reconcile::schema::observed::{Latest, Sameness, SubjectSnapshot};
 use crate::reconcile::schema::state::MatchingVersions;
 use crate::reconcile::schema::update::SubjectRead;
@@ -347,8 +346,6 @@ async fn locate(
         is_respelled: sameness != Sameness::Other
             && !is_spelled_alike(stored.schema_type, &stored.text, &target.candidate.text),
         has_java_strings: has_java_strings(&stored.text),
-        is_missed_by_lookups: missed_lookups::first_that_applies(target.session.quirks().missed_lookups, stored)
-            .is_some(),
         is_java_variant: sameness == Sameness::Other
             && contract.holds()
             && form.is_some_and(|form| is_equal_without_java_properties(form, &target.form)),

@@ -84,8 +84,6 @@ pub struct Latest {
     pub(crate) is_respelled: bool,
     /// Whether it has the property of classes that were generated with `stringType=String`.
     pub(crate) has_java_strings: bool,
-    /// Whether the registry is known not to find it for Java and Python serializers.
-    pub(crate) is_missed_by_lookups: bool,
     /// Whether it differs from the spec only by `avro.java.*` properties.
     pub(crate) is_java_variant: bool,
     /// Its fingerprint, if it parses and differs from the spec's.
