@@ -177,11 +177,28 @@ impl Contents {
         self.versions.iter().filter(|version| selected.contains(&(version.key(), version.id))).cloned().collect()
     }
 
+    /// The matching subjects and all that they reference. Without its later versions, a shared type would have another latest one.
+    fn with_referenced_subjects(&self, patterns: &[String]) -> HashSet<String> {
+        let mut referenced = HashMap::<_, Vec<_>>::new();
+        for version in &self.versions {
+            referenced.entry(&version.subject).or_default().extend(version.referenced().map(|key| key.subject));
+        }
+        let mut pending: Vec<_> =
+            referenced.keys().filter(|subject| matches_any(patterns, subject)).copied().cloned().collect();
+        let mut selected = HashSet::new();
+        while let Some(subject) = pending.pop() {
+            pending.extend(referenced.remove(&subject).into_iter().flatten());
+            selected.insert(subject);
+        }
+        selected
+    }
+
     /// The versions with one of these ids or of a matching subject, and all that they reference. The ids of the other
     /// versions stay reserved. With patterns, each subject keeps its config, and a matching one also its mode.
     pub fn select(self, ids: &[i64], patterns: &[String]) -> Contents {
+        let whole_subjects = self.with_referenced_subjects(patterns);
         let versions =
-            self.with_references(|version| ids.contains(&version.id) || matches_any(patterns, &version.subject));
+            self.with_references(|version| ids.contains(&version.id) || whole_subjects.contains(&version.subject));
         let subjects: BTreeSet<_> = versions.iter().map(|version| &version.subject).collect();
         let mut ambiguous_ids = self.summary.ambiguous_ids;
         ambiguous_ids.retain(|ambiguous| versions.iter().any(|version| version.id == ambiguous.id));

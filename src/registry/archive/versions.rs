@@ -294,7 +294,9 @@ impl<S: Extend<ArchivedVersion>> VersionScan<'_, S> {
     async fn read_references(&mut self) -> Result<(), ReadError> {
         let mut tried = HashSet::new();
         while let Some(key) = self.inventory.dangling.keys().find(|key| !tried.contains(*key)).cloned() {
-            for version in read_subject(self.scan.reader, key.subject.clone(), Some(key.version)).await? {
+            // A part has a referenced subject whole, so that it keeps its latest version.
+            let number = self.scan.only.is_none().then_some(key.version);
+            for version in read_subject(self.scan.reader, key.subject.clone(), number).await? {
                 self.add(version)?;
             }
             tried.insert(key);
@@ -347,7 +349,8 @@ impl<S: Extend<ArchivedVersion>> VersionScan<'_, S> {
             while let Some(version) = all.try_next().await? {
                 self.add(version.ok_or(ReadError::Unstable)?)?;
             }
-            keys = self.inventory.dangling.keys().cloned().collect();
+            let referenced: HashSet<_> = self.inventory.dangling.keys().map(|key| &key.subject).collect();
+            keys = unread.keys().filter(|key| referenced.contains(&key.subject)).cloned().collect();
         }
     }
 }

@@ -34,6 +34,7 @@ async fn two_units_move_to_apicurio_with_their_levels_and_ids(#[values(true, fal
     add(&source, "money", "Money", "id:int").await;
     source.set_level("money", "FULL").await;
     add_referrer(&source, "shop.refunds", "Money", "money").await;
+    add(&source, "money", "Money", "id:int note:int=0").await;
     add(&source, "shop.orders", "Order", "id:int").await;
     // Far above the margin that the ids of the first unit would get.
     fake.ids_from(5_000);
@@ -44,6 +45,7 @@ async fn two_units_move_to_apicurio_with_their_levels_and_ids(#[values(true, fal
     move_unit(&source, &target, "shop", is_in_backup).await;
 
     assert!(!accepts_a_break(&target, "shop.orders", "Order").await);
+    assert_eq!(target.versions("money").await, [1, 2]);
     assert_eq!(target.level("money").await.as_deref(), Some("FULL"));
     assert!(add(&target, "shop.new", "New", "id:int").await > later_id);
 
