@@ -91,7 +91,7 @@ async fn read_back(
     for write in stage.iter().flatten() {
         match write {
             Write::Mode { scope, .. } | Write::Config { scope, .. } => _ = scopes.insert(scope.clone()),
-            Write::Import(_) | Write::SoftDelete(_) | Write::Bundle(_) => has_versions = true,
+            Write::Import(_) | Write::SoftDelete(_) | Write::Bundle(_) | Write::Append(_) => has_versions = true,
         }
     }
     if has_versions {

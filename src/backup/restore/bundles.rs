@@ -11,7 +11,7 @@ use crate::registry::import::canonical::canonical_text;
 /// Apicurio imports about 70 versions a second, and refuses a file with more than about 2,900.
 const PREFERRED_SIZE: usize = 200;
 
-/// `stored` are the versions that the target has. Versions that share a subject or an id stay in one bundle.
+/// `stored` are the versions that the target has, followed by any that it will get. Versions that share a subject or an id stay in one bundle.
 pub fn bundles(imports: &[Arc<ArchivedVersion>], stored: &[Arc<ArchivedVersion>]) -> Vec<Bundle> {
     let content = |version: &ArchivedVersion| digest(&(&version.schema, &version.references));
     let mut first_ids = HashMap::new();

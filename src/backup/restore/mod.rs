@@ -1,5 +1,6 @@
 //! Restores versions with their ids: read the target, plan, write, and read back until nothing is left to do.
 
+mod appended;
 pub mod apply;
 mod bundles;
 mod inherited;

@@ -2,9 +2,10 @@
 //!
 //! The plan depends on no record of earlier runs, so it continues an interrupted restore wherever that stopped.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashSet};
 use std::sync::Arc;
 
+use super::appended::{self, appended_subjects};
 use super::bundles::bundles;
 use super::loss::Losses;
 use super::modes::{ModeWrites, Modes, live_note, mode_note, spare_note};
@@ -16,6 +17,7 @@ use super::{inherited, reserve, settings};
 use crate::backup::compare::{Conflict, Index, VersionState};
 use crate::backup::contents::Contents;
 use crate::registry::archive::model::{ArchivedVersion, GLOBAL, READWRITE, VersionKey, context_scope, is_subject};
+use crate::registry::import::apicurio::Bundle;
 use crate::registry::import::write::Write;
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -76,6 +78,7 @@ impl Plan {
 pub fn plan(wanted: &Contents, target: &Target, options: Options) -> Plan {
     let needs_margin = options.has_unknown_ids || (!options.is_selection && lacks_versions(wanted, target));
     let placeholders = reserve::placeholders(wanted, target, options.id_margin, needs_margin);
+    let appended = appended_subjects(wanted, target);
     let ImportPlan {
         mut imports,
         renumbered,
@@ -84,9 +87,9 @@ pub fn plan(wanted: &Contents, target: &Target, options: Options) -> Plan {
         conflicts,
         unrestored,
         mut losses,
-        skipped,
+        mut skipped,
         mut kept,
-    } = triage(wanted, &placeholders, target);
+    } = triage(wanted, &placeholders, target, &appended);
     let reserving = imports.remove(0);
     let reservations: Vec<_> = reserving.versions().collect();
     let all_imports: Vec<_> = imports.iter().flat_map(Imports::versions).collect();
@@ -140,7 +143,12 @@ pub fn plan(wanted: &Contents, target: &Target, options: Options) -> Plan {
     let stage = |parts: Vec<Vec<Batch>>| parts.into_iter().flatten().filter(|batch| !batch.is_empty()).collect();
     let is_wide = |write: &&Write| matches!(write, Write::Mode { scope, .. } if !is_subject(scope));
     let lock_contexts: Batch = modes.enter_import.iter().filter(is_wide).cloned().collect();
-    let reserve_ids = import_batches(&[reserving], target);
+    let (reserve_ids, import_versions) = if target.method == Method::Native {
+        let versions = native_batches(&all_imports, &appended, target, &mut skipped);
+        (bundle_batches(bundles(&reservations, &target.versions)), versions)
+    } else {
+        (import_batches(&[reserving], target), import_batches(&imports, target))
+    };
     let lock = match target.method {
         Method::ImportMode if !lock_contexts.is_empty() => vec![modes.add_notes.clone(), lock_contexts],
         Method::Native => reserve_ids.clone(),
@@ -149,7 +157,7 @@ pub fn plan(wanted: &Contents, target: &Target, options: Options) -> Plan {
     Plan {
         lock,
         protect: stage(vec![vec![modes.add_notes, modes.enter_import], reserve_ids, placeholder_deletes]),
-        fill: stage(vec![spare_repairs, import_batches(&imports, target), deletes, vec![configs]]),
+        fill: stage(vec![spare_repairs, import_versions, deletes, vec![configs]]),
         finish: stage(vec![vec![modes.finish_subjects, modes.finish_contexts, modes.remove_notes]]),
         present,
         imports: all_imports,
@@ -186,11 +194,40 @@ fn finish_spares(renumbered: &[RenumberedVersion], target: &Target, modes: &mut 
     batches
 }
 
+fn bundle_batches(bundles: impl IntoIterator<Item = Bundle>) -> Vec<Batch> {
+    bundles.into_iter().map(|bundle| vec![Write::Bundle(bundle)]).collect()
+}
+
+/// Apicurio's imports, then the missing texts of the `appended` subjects, and then their versions.
+fn native_batches(
+    imports: &[Arc<ArchivedVersion>],
+    appended: &HashSet<String>,
+    target: &Target,
+    skipped: &mut Vec<String>,
+) -> Vec<Batch> {
+    let (to_append, bundled): (Vec<_>, Vec<_>) =
+        imports.iter().cloned().partition(|version| appended.contains(&version.subject));
+    let order = appended::order(to_append, target);
+    skipped.extend(
+        order
+            .blocked
+            .iter()
+            .map(|version| format!("{} (id {}) follows a version that is left out", version.key(), version.id)),
+    );
+
+    let mut known_ids: HashSet<_> =
+        target.versions.iter().chain(&target.unlisted).chain(&bundled).map(|version| version.id).collect();
+    let new_texts: Vec<_> =
+        order.rounds.iter().flatten().filter(|version| known_ids.insert(version.id)).cloned().collect();
+    // A text's hash depends on those that it references, whichever way they come.
+    let all = [&target.versions, imports].concat();
+    let of_texts = bundles(&new_texts, &all).into_iter().map(|bundle| Bundle { has_only_texts: true, ..bundle });
+    let mut batches = bundle_batches(bundles(&bundled, &all).into_iter().chain(of_texts));
+    batches.extend(order.rounds.into_iter().map(|round| round.into_iter().map(Write::Append).collect()));
+    batches
+}
+
 fn import_batches(groups: &[Imports], target: &Target) -> Vec<Batch> {
-    if target.method == Method::Native {
-        let versions: Vec<_> = groups.iter().flat_map(Imports::versions).collect();
-        return bundles(&versions, &target.versions).into_iter().map(|bundle| vec![Write::Bundle(bundle)]).collect();
-    }
     let import_all = |versions: &[Arc<ArchivedVersion>]| versions.iter().cloned().map(Write::Import).collect::<Batch>();
     let mut batches = Vec::new();
     for group in groups {

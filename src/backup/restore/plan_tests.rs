@@ -114,7 +114,9 @@ fn written(plan: &Plan) -> String {
         Write::Config { scope, .. } => format!("config({})", short_name(scope)),
         Write::Import(version) => format!("+{}/{}", short_name(&version.subject), version.version),
         Write::SoftDelete(key) => format!("-{}/{}", short_name(&key.subject), key.version),
+        Write::Bundle(bundle) if bundle.has_only_texts => format!("texts({})", bundle.versions.len()),
         Write::Bundle(bundle) => format!("bundle({})", bundle.versions.len()),
+        Write::Append(version) => format!("append({}/{})", version.subject, version.version),
     };
     plan.writes().map(word).collect::<Vec<_>>().join(" ")
 }
@@ -153,6 +155,27 @@ fn written(plan: &Plan) -> String {
 #[case::backup_was_in_import_mode("a/1=1:A *=IMPORT", "a/1=1:A *=IMPORT", "")]
 fn a_whole_restore_writes_only_what_is_missing(#[case] backup: &str, #[case] found: &str, #[case] expected: &str) {
     assert_eq!(written(&planned(&contents(backup), &target(Implementation::Confluent, found))), expected);
+}
+
+#[rstest]
+#[case::shared_id("a/1=1:A", "b/1=1:A", "append(a/1)")]
+#[case::shared_id_among_others("a/1=1:A a/2=2:B c/1=3:C", "b/1=1:A", "bundle(1) texts(1) append(a/1) append(a/2)")]
+#[case::text_comes_with_another_subject("a/1=1:A a/2=2:B c/1=2:B", "b/1=1:A", "bundle(1) append(a/1) append(a/2)")]
+#[case::newer_version("a/1=1:A a/2=2:B", "a/1=1:A", "texts(1) append(a/2)")]
+#[case::reference_comes_first(
+    "a/1=1:A>c a/2=2:B c/1=3:C",
+    "b/1=2:B d/1=3:C",
+    "texts(1) append(c/1) append(a/1) append(a/2)"
+)]
+#[case::text_has_two_ids("a/1=1:A", "b/1=1:A c/1=2:A", "")]
+#[case::soft_deleted_version("a/1=1:A!", "b/1=1:A", "")]
+fn apicurio_gets_one_by_one_what_its_import_cannot_add(
+    #[case] backup: &str,
+    #[case] found: &str,
+    #[case] expected: &str,
+) {
+    let target = target(Implementation::Apicurio, &format!("{found} z/1=500:Z"));
+    assert_eq!(written(&planned(&contents(backup), &target)), expected);
 }
 
 fn planned_part(part: &Contents, target: &Target) -> Plan {
@@ -231,7 +254,7 @@ fn the_placeholder_is_above_every_issued_id(
 #[case::alias(Implementation::Confluent, "a/1=1:A", "a=alias", "Alias")]
 #[case::would_purge(Implementation::Confluent, "a/2=1:A", "a/1=1:A!", "PurgesDeleted")]
 #[case::shared_id(Implementation::Confluent, "a/1=1:A", "b/1=1:A", "")]
-#[case::shared_id_on_apicurio(Implementation::Apicurio, "a/1=1:A", "b/1=1:A", "ContentExists")]
+#[case::shared_id_on_apicurio(Implementation::Apicurio, "a/2=1:A", "b/1=1:A", "ContentExists")]
 fn an_import_that_would_change_the_target_is_a_conflict(
     #[case] product: Implementation,
     #[case] backup: &str,
@@ -254,7 +277,7 @@ fn an_import_that_would_change_the_target_is_a_conflict(
 #[case::deleted_referrer_on_karapace(Implementation::Karapace, "a/1=1:A! b/1=2:B!>a", "", "Text Deletion")]
 #[case::context(Implementation::Apicurio, ":.eu:a/1=1:A b/1=1:B>:.eu:a", "", "Context Reference")]
 #[case::settings(Implementation::Apicurio, "a/1=1:A a=normalize a=READONLY *=READWRITE", "", "Settings Mode")]
-#[case::newer_version_on_apicurio(Implementation::Apicurio, "a/1=1:A a/2=2:B", "a/1=1:A", "NotLatest")]
+#[case::newer_version_on_apicurio(Implementation::Apicurio, "a/1=1:A a/3=2:B", "a/1=1:A", "NotLatest")]
 #[case::older_version_on_apicurio(Implementation::Apicurio, "a/1=1:A a/2=2:B", "a/2=2:B", "")]
 fn what_the_target_cannot_hold_is_a_loss(
     #[case] product: Implementation,

@@ -81,8 +81,8 @@ fn record(
     tolerates_rejections: bool,
     target: &mut Target,
 ) -> Result<(), RestoreError> {
-    // A plan cannot leave out a bundle, so it would only be sent again.
-    let is_optional = tolerates_rejections && !matches!(write, Write::Bundle(_));
+    // A plan cannot leave out a bundle, so it would only be sent again. The version after an appended one would take its number.
+    let is_optional = tolerates_rejections && !matches!(write, Write::Bundle(_) | Write::Append(_));
     let needs_lock = corrects_an_import(write, target);
     if let (Write::Import(version), Ok(Answer::Accepted)) = (write, &answer) {
         target.imported.insert(version.key());

@@ -40,6 +40,6 @@ fn record(write: &Write) -> Option<(String, Value)> {
             let key = format!(r#"{{"keytype":"CONFIG","subject":{subject},"magic":0}}"#);
             Some((key, json!({"compatibilityLevel": config.get(LEVEL)?})))
         }
-        Write::Mode { .. } | Write::SoftDelete(_) | Write::Bundle(_) => None,
+        Write::Mode { .. } | Write::SoftDelete(_) | Write::Bundle(_) | Write::Append(_) => None,
     }
 }

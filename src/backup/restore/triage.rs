@@ -68,8 +68,14 @@ enum SkipReason {
     Skipped(String),
 }
 
-pub fn triage(wanted: &Contents, placeholders: &[Arc<ArchivedVersion>], target: &Target) -> ImportPlan {
-    let mut rules = Rules::new(wanted, target);
+/// The versions of the `appended` subjects are not bound by the limits of Apicurio's import.
+pub fn triage(
+    wanted: &Contents,
+    placeholders: &[Arc<ArchivedVersion>],
+    target: &Target,
+    appended: &HashSet<String>,
+) -> ImportPlan {
+    let mut rules = Rules::new(wanted, target, appended);
     let mut triage = ImportPlan::default();
     let mut versions: Vec<_> = wanted.versions.iter().map(with_current_text).collect();
     versions
@@ -147,6 +153,7 @@ impl ImportPlan {
 struct Rules<'a> {
     wanted: &'a Contents,
     target: &'a Target,
+    appended: &'a HashSet<String>,
     /// What the backup has.
     source: Index,
     /// What the target has.
@@ -165,7 +172,7 @@ struct Rules<'a> {
 }
 
 impl<'a> Rules<'a> {
-    fn new(wanted: &'a Contents, target: &'a Target) -> Self {
+    fn new(wanted: &'a Contents, target: &'a Target, appended: &'a HashSet<String>) -> Self {
         let latest_of = |versions: &'a [Arc<ArchivedVersion>]| {
             let mut sorted: Vec<&ArchivedVersion> = versions.iter().map(Arc::as_ref).collect();
             sorted.sort_by_key(|version| (!version.deleted, version.version));
@@ -187,6 +194,7 @@ impl<'a> Rules<'a> {
         Rules {
             wanted,
             target,
+            appended,
             planned: stored.clone(),
             stored,
             source,
@@ -196,6 +204,11 @@ impl<'a> Rules<'a> {
             deleted_ids: deleted.map(|version| (version.subject.as_str(), version.id)).collect(),
             pinned,
         }
+    }
+
+    /// Whether it goes through Apicurio's import.
+    fn is_bundled(&self, version: &ArchivedVersion) -> bool {
+        self.target.method == Method::Native && !self.appended.contains(&version.subject)
     }
 
     fn ends_deleted(&self, version: &ArchivedVersion) -> bool {
@@ -330,7 +343,7 @@ impl<'a> Rules<'a> {
             ConflictKind::Alias
         } else if self.target.dialect.import.purges_deleted_twins && has_deleted_twin {
             ConflictKind::PurgesDeleted
-        } else if self.target.dialect.has_native_api() && self.stored.with_id_of(version).is_some() {
+        } else if self.is_bundled(version) && self.stored.with_id_of(version).is_some() {
             ConflictKind::ContentExists
         } else {
             return None;
@@ -369,7 +382,7 @@ impl<'a> Rules<'a> {
                 Loss::Text,
             ),
             (version.deleted != is_deleted, Loss::Deletion),
-            (target.method == Method::Native && is_above_latest && !is_deleted, Loss::NotLatest),
+            (self.is_bundled(version) && is_above_latest && !is_deleted, Loss::NotLatest),
         ];
         let is_unchanged =
             metadata == version.metadata && rule_set == version.rule_set && version.deleted == is_deleted;

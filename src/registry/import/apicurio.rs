@@ -25,6 +25,8 @@ const UNPACK_FOLDER: &str = "apicurio-import_";
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Bundle {
     pub versions: Vec<Arc<ArchivedVersion>>,
+    /// Whether it brings only their texts with their ids, and no subject.
+    pub has_only_texts: bool,
     /// The ids whose content also has another id. Apicurio skips content with a known hash, so they get another hash.
     pub duplicates: BTreeSet<i64>,
     /// The canonical texts of the ids that have references. Apicurio hashes the others correctly by itself.
@@ -55,7 +57,8 @@ pub(super) fn zip(bundle: &Bundle, group: Option<&str>) -> ZipResult<Vec<u8>> {
         zip.start_file(name, SimpleFileOptions::default())?;
         Ok(zip.write_all(bytes)?)
     };
-    let manifest = json!({"exportVersion": "3.0", "systemName": OWNER, "systemVersion": env!("CARGO_PKG_VERSION")});
+    // Apicurio reads the file in an older format if the system's version starts with 1 or 2.
+    let manifest = json!({"exportVersion": "3.0", "systemName": OWNER, "systemVersion": "3.0.0"});
     add("manifest.Manifest.json".to_owned(), manifest.to_string().as_bytes())?;
 
     let by_id: BTreeMap<_, _> = bundle.versions.iter().map(|version| (version.id, version)).collect();
@@ -65,6 +68,9 @@ pub(super) fn zip(bundle: &Bundle, group: Option<&str>) -> ZipResult<Vec<u8>> {
         add(format!("content/{id}.Content.data"), version.schema.as_bytes())?;
     }
 
+    if bundle.has_only_texts {
+        return Ok(zip.finish()?.into_inner());
+    }
     let mut by_subject = BTreeMap::<_, BTreeMap<_, _>>::new();
     for version in &bundle.versions {
         by_subject.entry(&version.subject).or_default().insert(version.version, version);
@@ -97,19 +103,34 @@ pub(super) fn zip(bundle: &Bundle, group: Option<&str>) -> ZipResult<Vec<u8>> {
     Ok(zip.finish()?.into_inner())
 }
 
-fn content(version: &ArchivedVersion, group: Option<&str>, bundle: &Bundle) -> Value {
-    let native = |reference: &'_ ArchivedReference| {
-        let artifact_id = version.target_of(reference).subject;
-        let native = NativeReference {
-            group_id: group,
-            artifact_id,
-            version: reference.version.to_string(),
-            name: &reference.name,
-        };
-        serde_json::to_string(&native).unwrap_or_default()
+fn native_references<'a>(version: &'a ArchivedVersion, group: Option<&'a str>) -> Vec<NativeReference<'a>> {
+    let native = |reference: &'a ArchivedReference| NativeReference {
+        group_id: group.filter(|group| *group != DEFAULT_GROUP),
+        artifact_id: version.target_of(reference).subject,
+        version: reference.version.to_string(),
+        name: &reference.name,
     };
-    let references: Vec<_> = version.references.iter().map(native).collect();
-    let references = (!references.is_empty()).then(|| format!("[{}]", references.join(",")));
+    version.references.iter().map(native).collect()
+}
+
+fn content_type(version: &ArchivedVersion) -> &'static str {
+    if version.schema_type == SchemaType::Protobuf { "application/x-protobuf" } else { "application/json" }
+}
+
+/// The request that creates a version, and its subject if that is new.
+pub(super) fn new_version(version: &ArchivedVersion, group: Option<&str>) -> Value {
+    let references = native_references(version, group);
+    let content = json!({"content": version.schema, "contentType": content_type(version), "references": references});
+    json!({
+        "artifactId": version.subject,
+        "artifactType": version.schema_type,
+        "firstVersion": {"version": version.version.to_string(), "content": content},
+    })
+}
+
+fn content(version: &ArchivedVersion, group: Option<&str>, bundle: &Bundle) -> Value {
+    let references = native_references(version, group);
+    let references = (!references.is_empty()).then(|| serde_json::to_string(&references).unwrap_or_default());
     let hash = |text: &str, salt: &str| {
         let hash = Sha256::new_with_prefix(text).chain_update(references.as_deref().unwrap_or_default());
         hex::encode(hash.chain_update(salt).finalize())
@@ -127,7 +148,7 @@ fn content(version: &ArchivedVersion, group: Option<&str>, bundle: &Bundle) -> V
         "contentHash": hash(&version.schema, &salt),
         "canonicalHash": canonical_hash,
         "artifactType": version.schema_type,
-        "contentType": if version.schema_type == SchemaType::Protobuf { "application/x-protobuf" } else { "application/json" },
+        "contentType": content_type(version),
         "serializedReferences": references,
     })
 }
@@ -146,6 +167,9 @@ pub(super) fn refusal(body: &[u8]) -> Option<String> {
     let reason = Some(one_line(&problem.detail)).filter(|reason| !reason.is_empty())?;
     if reason.contains(UNPACK_FOLDER) {
         return Some(format!("{reason}; give Apicurio a writable apicurio.import.work-dir, which is /tmp by default"));
+    }
+    if reason.starts_with("RuleViolationException") {
+        return Some(format!("{reason}; set the subject's level to NONE for this restore, and back afterwards"));
     }
     Some(reason)
 }

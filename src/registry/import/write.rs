@@ -7,8 +7,9 @@ use serde_json::{Value, json};
 
 use super::apicurio::{self, Bundle};
 use crate::registry::admin::{MODE, Section, WriteResult, written};
-use crate::registry::archive::apicurio::NATIVE;
+use crate::registry::archive::apicurio::{DEFAULT_GROUP, NATIVE};
 use crate::registry::archive::model::{Addressed, ArchivedVersion, VersionKey, describe_scope};
+use crate::registry::base_url::segment;
 use crate::registry::calls::Route;
 use crate::registry::client::Client;
 use crate::registry::error::RegistryError;
@@ -35,6 +36,8 @@ pub enum Write {
     SoftDelete(VersionKey),
     /// Imports versions through Apicurio's native API.
     Bundle(Bundle),
+    /// Creates the next version of a subject through that API. It gets the id that Apicurio has for its text.
+    Append(Arc<ArchivedVersion>),
 }
 
 /// The registry's answer. Success proves nothing until the write has been read back.
@@ -58,10 +61,12 @@ impl fmt::Display for Write {
             }
             Write::Import(version) => write!(f, "import {} with id {}", version.key(), version.id),
             Write::SoftDelete(key) => write!(f, "soft-delete {key}"),
-            Write::Bundle(bundle) => match bundle.versions.len() {
-                1 => write!(f, "import 1 version through the native API"),
-                count => write!(f, "import {count} versions through the native API"),
-            },
+            Write::Bundle(bundle) => {
+                let noun = if bundle.has_only_texts { "text" } else { "version" };
+                let count = bundle.versions.len();
+                write!(f, "import {count} {noun}{} through the native API", if count == 1 { "" } else { "s" })
+            }
+            Write::Append(version) => write!(f, "create {} with id {}", version.key(), version.id),
         }
     }
 }
@@ -107,6 +112,7 @@ impl Client {
                 if reply.code() == Some(ALREADY_SOFT_DELETED) { WriteResult::Done } else { written(&reply)? }
             }
             Write::Bundle(bundle) => return self.import_bundle(bundle).await,
+            Write::Append(version) => return self.append(version).await,
         };
         Ok(match written {
             WriteResult::Done => Answer::Accepted,
@@ -148,6 +154,23 @@ impl Client {
             // Confluent Cloud's quota.
             422 if reply.code() == Some(403) => Ok(Answer::Rejected(reply.about_schema())),
             _ if reply.rejects_content() || reply.is_known_conflict() => Ok(Answer::Rejected(reply.about_schema())),
+            _ => Err(reply.write_error()),
+        }
+    }
+
+    async fn append(&self, version: &ArchivedVersion) -> Result<Answer, RegistryError> {
+        let group = self.group()?;
+        let path = format!("{NATIVE}/groups/{}/artifacts", segment(group.as_deref().unwrap_or(DEFAULT_GROUP)));
+        let body = apicurio::new_version(version, group.as_deref());
+        let route = Route("POST", "/groups/{group}/artifacts");
+        let reply = self.request(route, &path, "ifExists=CREATE_VERSION", Some(body)).await?;
+        match reply.status {
+            200..300 => {
+                let created = reply.object::<Value>().map_err(|_| reply.unreadable_write())?;
+                let id = created["version"]["contentId"].as_i64().ok_or_else(|| reply.unreadable_write())?;
+                Ok(if id == version.id { Answer::Accepted } else { Answer::OtherId(id) })
+            }
+            400 | 409 | 500 => apicurio::refusal(&reply.body).map(Answer::Rejected).ok_or_else(|| reply.write_error()),
             _ => Err(reply.write_error()),
         }
     }

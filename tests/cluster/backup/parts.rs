@@ -19,7 +19,7 @@ async fn move_unit(source: &Plain, target: &Plain, unit: &str, is_in_backup: boo
     let (in_backup, in_restore) = selecting(unit, is_in_backup);
     let workspace = Workspace::new();
     workspace.expect(&format!("backup --to {FILE} {}{in_backup}", flags(source.url())), 0, "Backed up").await;
-    workspace.expect(&restore(target.url(), &format!("--apply --accept-loss{in_restore}")), 0, "Restored").await;
+    workspace.expect(&restore(target.url(), &format!("--apply{in_restore}")), 0, "Restored").await;
     workspace
 }
 
@@ -36,9 +36,12 @@ async fn two_units_move_to_apicurio_with_their_levels_and_ids(#[values(true, fal
     add_referrer(&source, "shop.refunds", "Money", "money").await;
     add(&source, "money", "Money", "id:int note:int=0").await;
     add(&source, "shop.orders", "Order", "id:int").await;
+    let key_id = add(&source, "shop.orders-key", "Key", "id:int").await;
     // Far above the margin that the ids of the first unit would get.
     fake.ids_from(5_000);
     let later_id = add(&source, "billing.invoices", "Invoice", "id:int").await;
+    add(&source, "billing.invoices-key", "Key", "id:int").await;
+    add_referrer(&source, "billing.refunds", "Money", "money").await;
     let server = Registry::start_with(&format!("units-{is_in_backup}"), &[]).await;
     let target = Plain::new(&server.url());
 
@@ -49,8 +52,16 @@ async fn two_units_move_to_apicurio_with_their_levels_and_ids(#[values(true, fal
     assert_eq!(target.level("money").await.as_deref(), Some("FULL"));
     assert!(add(&target, "shop.new", "New", "id:int").await > later_id);
 
+    let second_key_id = add(&source, "billing.invoices-key", "Key", "id:int region:int=0").await;
+    let newest_money_id = add(&source, "money", "Money", "id:int note:int=0 more:int=0").await;
+
     let workspace = move_unit(&source, &target, "billing", is_in_backup).await;
 
+    let id_of = async |subject, version| target.version(subject, version).await.unwrap()["id"].clone();
+    assert_eq!(id_of("billing.invoices-key", "1").await, key_id);
+    assert_eq!(id_of("billing.invoices-key", "latest").await, second_key_id);
+    assert_eq!(id_of("money", "latest").await, newest_money_id);
+    assert_eq!(id_of("billing.refunds", "latest").await, id_of("shop.refunds", "latest").await);
     assert!(!accepts_a_break(&target, "billing.invoices", "Invoice").await);
     assert_eq!(add(&target, "billing.invoices", "Invoice", "id:int").await, later_id);
     assert_eq!(target.get("/config").await["compatibilityLevel"], "NONE");
