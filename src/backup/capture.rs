@@ -84,7 +84,7 @@ pub async fn capture(
     }
     let knows_highest_ids = raise_highest_ids(reader, &mut inventory).await?;
     let lacks_other_ids =
-        scan.only.is_some() && !knows_highest_ids && !raise_to_other_subjects(scan, &mut inventory).await;
+        scan.only.is_some() && !knows_highest_ids && !raise_to_other_subjects(scan, &mut inventory).await?;
     let ambiguous_ids = ambiguous::read(reader, &inventory).await?;
 
     let mut names: BTreeSet<_> = inventory.subjects.keys().cloned().collect();
@@ -118,7 +118,7 @@ pub async fn capture(
         has_contexts: reader.has_contexts(),
         only: scan.only.map(<[String]>::to_vec),
         inherited,
-        highest_global_id: inventory.highest_global_id.filter(|_| scan.only.is_some()),
+        highest_global_id: inventory.highest_global_id,
         subjects: inventory.subjects.len(),
         versions: inventory.count,
         unknown: gaps::of(&reader.dialect(), &findings),
@@ -152,16 +152,25 @@ async fn read_inherited(
 
 /// Raises the highest ids of a part to those of all subjects, where the registry reports them in no other way. Returns
 /// false if the other subjects cannot be read, which may be why only a part is backed up.
-async fn raise_to_other_subjects(scan: Scan<'_>, inventory: &mut Inventory) -> bool {
+async fn raise_to_other_subjects(scan: Scan<'_>, inventory: &mut Inventory) -> Result<bool, ReadError> {
     // Its list of versions has shown them already.
     if scan.reader.dialect().has_native_api() {
-        return true;
+        return Ok(true);
     }
-    let Ok((Discard, whole)) = versions::read(Scan { only: None, ..scan }).await else { return false };
+    let whole = match versions::read::<Discard>(Scan { only: None, ..scan }).await {
+        Ok((_, whole)) => whole,
+        Err(
+            ReadError::Registry(RegistryError::Forbidden { .. } | RegistryError::SubjectRefused { .. })
+            | ReadError::TooLarge,
+        ) => {
+            return Ok(false);
+        }
+        Err(error) => return Err(error),
+    };
     for (context, highest) in &mut inventory.highest_ids {
         *highest = whole.highest_ids.get(context).copied().unwrap_or_default().max(*highest);
     }
-    true
+    Ok(true)
 }
 
 #[derive(Default)]

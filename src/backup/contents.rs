@@ -15,7 +15,8 @@ use crate::registry::settings::Settings;
 
 /// The warning for a backup that [lacks the inherited level](Summary::lacks_inherited_level).
 pub const UNKNOWN_LEVEL: &str = "this partial backup does not say which level its subjects inherited, so they get that of the \
-    target; back up again with an account that may read the global config, or set their levels yourself";
+    target, and it may lack the highest id of the others; back up again with an account that may read the global config, \
+    or else set their levels yourself, and restore with an --id-margin that reaches past every id of the source";
 
 /// The settings of each scope that has any.
 pub type Scopes = BTreeMap<String, OwnSettings>;

@@ -6,10 +6,13 @@
 use std::io;
 use std::net::{IpAddr, SocketAddr};
 
-use hickory_resolver::config::LookupIpStrategy;
+use hickory_resolver::config::{LookupIpStrategy, ResolverConfig};
 use hickory_resolver::lookup_ip::LookupIp;
+use hickory_resolver::net::NetError;
+use hickory_resolver::net::runtime::TokioRuntimeProvider;
 use hickory_resolver::proto::op::Query;
 use hickory_resolver::proto::rr::{Name, RecordType};
+use hickory_resolver::system_conf::read_system_conf;
 use hickory_resolver::{Hosts, TokioResolver};
 
 use super::network::is_in_pod;
@@ -29,12 +32,21 @@ pub async fn resolve(host: &str) -> io::Result<Vec<SocketAddr>> {
     let mut addresses = in_hosts_file(&Hosts::from_system().unwrap_or_default(), &name);
     if addresses.is_empty() {
         // Built for each lookup, so that nothing is cached and an edit of resolv.conf counts.
-        let mut builder = TokioResolver::builder_tokio().map_err(io::Error::other)?;
-        builder.options_mut().ip_strategy = LookupIpStrategy::Ipv4AndIpv6;
-        let resolver = builder.build().map_err(io::Error::other)?;
+        let resolver = resolver().map_err(io::Error::other)?;
         addresses.extend(resolver.lookup_ip(name).await.map_err(io::Error::other)?.iter());
     }
     Ok(addresses.into_iter().map(|address| SocketAddr::new(address, 0)).collect())
+}
+
+/// Asks all name servers at once, so that a dead one costs no timeout. A name is absent only if none of them knows it.
+fn resolver() -> Result<TokioResolver, NetError> {
+    let (config, mut options) = read_system_conf()?;
+    let (domain, search, mut servers) = config.into_parts();
+    servers.iter_mut().for_each(|server| server.trust_negative_responses = false);
+    options.num_concurrent_reqs = servers.len();
+    options.ip_strategy = LookupIpStrategy::Ipv4AndIpv6;
+    let config = ResolverConfig::from_parts(domain, search, servers);
+    TokioResolver::builder_with_config(config, TokioRuntimeProvider::default()).with_options(options).build()
 }
 
 /// The resolver itself would first ask DNS for the search domains, and for the address family that the file lacks.

@@ -10,7 +10,7 @@ use super::target::Target;
 use crate::backup::contents::{Contents, Scopes};
 use crate::backup::placeholder::is_placeholder;
 use crate::registry::admin::{LEVEL, level_of};
-use crate::registry::archive::model::{describe_scope, id_space};
+use crate::registry::archive::model::{describe_scope, id_space, matches_any};
 use crate::registry::settings::Settings;
 
 /// A subject for which the target does not have in force what it inherited in the source.
@@ -62,10 +62,7 @@ pub fn lost<'a>(wanted: &'a Contents, target: &Target, losses: &mut Losses) -> V
         if lacking != *inherited {
             losses.entry(Loss::Settings).or_default().push(describe_scope(subject));
         }
-        let nearest = target.lineage(subject).into_iter().find_map(|scope| own_config(&target.scopes, scope));
-        let mut in_force = nearest.cloned().unwrap_or_default();
-        in_force.entry(LEVEL.to_owned()).or_insert_with(|| json!(target.dialect.import.default_level));
-
+        let in_force = in_force(subject, target);
         let includes_level = level_of(&in_force).zip(level_of(inherited)).is_some_and(|(now, had)| now.implies(had));
         lacking.retain(|key, had| in_force.get(key) != Some(had) && !(key == LEVEL && includes_level));
         if !lacking.is_empty() {
@@ -73,6 +70,24 @@ pub fn lost<'a>(wanted: &'a Contents, target: &Target, losses: &mut Losses) -> V
         }
     }
     all
+}
+
+/// Whether a part may give a subject this config. One that it only references, and that the target has, is not the user's
+/// choice. Its level may only tighten, which completes an interrupted move.
+pub fn may_configure(subject: &str, config: &Settings, wanted: &Contents, target: &Target) -> bool {
+    let patterns = wanted.summary.only.as_ref().filter(|_| wanted.summary.inherited.is_some());
+    let is_only_referenced = patterns.is_some_and(|patterns| !matches_any(patterns, subject));
+    if !is_only_referenced || target.versions.iter().all(|version| version.subject != subject) {
+        return true;
+    }
+    level_of(config).zip(level_of(&in_force(subject, target))).is_some_and(|(new, now)| new != now && new.implies(now))
+}
+
+fn in_force(subject: &str, target: &Target) -> Settings {
+    let nearest = target.lineage(subject).into_iter().find_map(|scope| own_config(&target.scopes, scope));
+    let mut config = nearest.cloned().unwrap_or_default();
+    config.entry(LEVEL.to_owned()).or_insert_with(|| json!(target.dialect.import.default_level));
+    config
 }
 
 fn own_config<'a>(scopes: &'a Scopes, scope: &str) -> Option<&'a Settings> {

@@ -5,6 +5,8 @@
 use std::collections::{BTreeSet, HashSet};
 use std::sync::Arc;
 
+use serde_json::json;
+
 use super::appended::{self, appended_subjects};
 use super::bundles::bundles;
 use super::loss::Losses;
@@ -16,7 +18,9 @@ use super::triage::{ImportPlan, Imports, VersionToUndelete, triage};
 use super::{inherited, reserve, settings};
 use crate::backup::compare::{Conflict, Index, VersionState};
 use crate::backup::contents::Contents;
-use crate::registry::archive::model::{ArchivedVersion, GLOBAL, READWRITE, VersionKey, context_scope, is_subject};
+use crate::registry::archive::model::{
+    ArchivedVersion, GLOBAL, READWRITE, VersionKey, context_scope, describe_scope, is_subject,
+};
 use crate::registry::import::apicurio::Bundle;
 use crate::registry::import::write::Write;
 
@@ -28,8 +32,8 @@ pub struct Options {
     pub accepts_loss: bool,
     /// Whether a newer backup is damaged, so that the target may have lost ids even if it lacks no version.
     pub has_unknown_ids: bool,
-    /// Whether `--id` or `--subject` names versions. That those are missing is then no sign of further lost ids.
-    pub is_selection: bool,
+    /// Whether a target that has issued the highest id needs no margin, even if it lacks versions.
+    pub trusts_issued_ids: bool,
 }
 
 /// Writes that may be sent concurrently.
@@ -76,7 +80,7 @@ impl Plan {
 }
 
 pub fn plan(wanted: &Contents, target: &Target, options: Options) -> Plan {
-    let needs_margin = options.has_unknown_ids || (!options.is_selection && lacks_versions(wanted, target));
+    let needs_margin = options.has_unknown_ids || (!options.trusts_issued_ids && lacks_versions(wanted, target));
     let placeholders = reserve::placeholders(wanted, target, options.id_margin, needs_margin);
     let appended = appended_subjects(wanted, target);
     let ImportPlan {
@@ -105,6 +109,17 @@ pub fn plan(wanted: &Contents, target: &Target, options: Options) -> Plan {
             configs.push(write);
         }
     }
+    configs.retain(|write| match write {
+        Write::Config { scope, config } if !inherited::may_configure(scope, config, wanted, target) => {
+            kept.push(format!(
+                "{} is only referenced, and does not get the config {}",
+                describe_scope(scope),
+                json!(config)
+            ));
+            false
+        }
+        _ => true,
+    });
 
     let has_modes = target.method == Method::ImportMode;
     let mut modes = Modes::new(&scopes, target, wanted.summary.only.is_none());

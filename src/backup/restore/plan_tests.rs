@@ -179,7 +179,7 @@ fn apicurio_gets_one_by_one_what_its_import_cannot_add(
 }
 
 fn planned_part(part: &Contents, target: &Target) -> Plan {
-    plan(part, target, Options { id_margin: 100, is_selection: true, ..Options::default() })
+    plan(part, target, Options { id_margin: 100, trusts_issued_ids: true, ..Options::default() })
 }
 
 #[rstest]
@@ -188,6 +188,21 @@ fn planned_part(part: &Contents, target: &Target) -> Plan {
 fn a_part_locks_only_its_subjects_and_reserves_the_ids_of_the_others(#[case] found: &str, #[case] expected: &str) {
     let part = contents("a/1=1:A>b b/1=2:B c/1=3:C a=FULL *=FULL").select(&[1], &[]);
     assert_eq!(written(&planned_part(&part, &target(Implementation::Confluent, found))), expected);
+}
+
+#[rstest]
+#[case::new_subject_gets_its_config("b=NONE", "", "config(b)")]
+#[case::existing_one_is_not_loosened("b=NONE", "b/1=2:B", "")]
+#[case::existing_one_keeps_inheriting("b=BACKWARD b=normalize", "b/1=2:B", "")]
+#[case::interrupted_move_is_completed("b=FULL", "b/1=2:B", "config(b)")]
+fn a_part_loosens_no_subject_that_it_only_references(
+    #[case] source: &str,
+    #[case] found: &str,
+    #[case] expected: &str,
+) {
+    let part = contents(&format!("a/1=1:A>b b/1=2:B {source}")).select(&[], &["a".to_owned()]);
+    let writes = written(&planned_part(&part, &target(Implementation::Confluent, found)));
+    assert_eq!(writes.split(' ').find(|write| write.starts_with("config")).unwrap_or_default(), expected);
 }
 
 /// `expected` has the config that is written, and what `verify` says before that.

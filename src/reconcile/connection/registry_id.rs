@@ -111,10 +111,9 @@ impl Address {
     }
 
     /// Whether both may be one registry under two names, although [`is_same`](Self::is_same) says no.
+    /// An identity on only one of them proves nothing, because the other may just lack it so far.
     pub(crate) fn may_be_same(&self, other: &Address) -> bool {
         let are_told_apart = self.cluster_id.is_some()
-            || other.cluster_id.is_some()
-            || self.shares_server(other)
             || differ(&self.declared, &other.declared)
             || differ(&self.group, &other.group)
             || differ(&self.environment, &other.environment);

@@ -264,7 +264,7 @@ async fn observe(
         consumers,
         awaits_replacement: session.env.replacement_wait(subject).is_some(),
         has_twin: has_twin(applied, subject, session),
-        frozen_by: Some(mode).filter(|mode| !mode.takes_writes()),
+        frozen_by: Some(mode).filter(|mode| matches!(mode, Mode::Readonly | Mode::ReadonlyOverride)),
         accepted: state.deleted,
         absent_for,
         is_purge_unrecorded: is_hard && writer.is_purge_unrecorded(subject),
@@ -306,7 +306,10 @@ fn frozen_message(mode: Mode, subject: &Subject) -> String {
     if mode == Mode::ReadonlyOverride {
         return until;
     }
-    format!("{until}; to end it, apply a SubjectConfig with {{subject: {:?}, mode: READWRITE}}", subject.as_str())
+    format!(
+        "{until}; to end it, set the mode in its SubjectConfig, or add one with {{subject: {:?}, mode: READWRITE}}",
+        subject.as_str()
+    )
 }
 
 fn consumed_message(all: &[Consumer]) -> String {

@@ -76,7 +76,7 @@ pub struct Inventory {
     pub count: usize,
     /// The highest id of each context, by its scope.
     pub highest_ids: BTreeMap<String, i64>,
-    /// Apicurio's highest global id, also among the subjects that are not selected.
+    /// For a part of an Apicurio: the highest global id of all subjects.
     pub highest_global_id: Option<i64>,
     pub has_guids: bool,
     /// The referenced versions that do not exist. Each has one referrer, and a live one if there is one.
@@ -310,6 +310,12 @@ impl<S: Extend<ArchivedVersion>> VersionScan<'_, S> {
         let group = selected_group.as_deref().unwrap_or(DEFAULT_GROUP);
         let (mut unread, mut probe) = (BTreeMap::new(), None);
         for native in list_artifact_versions(reader).await? {
+            // A part must not leave the ids of the other subjects free. All groups share them.
+            if self.scan.only.is_some() {
+                let highest = self.inventory.highest_ids.entry(GLOBAL.to_owned()).or_default();
+                *highest = native.content_id.max(*highest);
+                self.inventory.highest_global_id = self.inventory.highest_global_id.max(Some(native.global_id));
+            }
             // The Confluent API serves neither drafts nor other kinds of artifact.
             let schema_type = native.artifact_type.parse().ok().filter(|_| native.state != "DRAFT");
             let Some(schema_type) = schema_type else { continue };
@@ -317,10 +323,6 @@ impl<S: Extend<ArchivedVersion>> VersionScan<'_, S> {
                 self.inventory.other_group = native.group_id.filter(|_| selected_group.is_none());
                 continue;
             }
-            // A part must not leave the ids of the other subjects free.
-            let highest = self.inventory.highest_ids.entry(GLOBAL.to_owned()).or_default();
-            *highest = native.content_id.max(*highest);
-            self.inventory.highest_global_id = self.inventory.highest_global_id.max(Some(native.global_id));
             let Ok(version) = native.version.parse() else {
                 if !self.is_selected(&native.artifact_id) {
                     continue;

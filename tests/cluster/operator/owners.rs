@@ -43,21 +43,23 @@ async fn correcting_a_forgotten_resource_does_not_take_the_subject_from_its_owne
 }
 
 #[rstest::rstest]
-#[case::one_registry_under_two_names("two-names", true)]
-#[case::two_registries_with_identities("two-identities", false)]
+#[case::one_registry_under_two_names("two-names", true, "")]
+#[case::one_url_with_an_identity_on_one_side("one-identity", true, "a")]
+#[case::two_registries_with_identities("two-identities", false, "ab")]
 #[tokio::test]
 async fn subject_is_kept_while_another_schema_may_have_it_in_the_same_registry(
     #[case] name: &str,
     #[case] is_one: bool,
+    #[case] with_identity: &str,
 ) {
     let fake = Fake::start(Flavour::Karapace).await;
     let other = if is_one { fake.another_node().await } else { Fake::start(Flavour::Karapace).await };
     let first = Stage::bare(shared().await, &format!("{name}-a"), &fake.url()).await;
-    let second = Stage::bare(shared().await, &format!("{name}-b"), &other.url()).await;
+    let url = if with_identity == "a" { fake.url() } else { other.url() };
+    let second = Stage::bare(shared().await, &format!("{name}-b"), &url).await;
     for (stage, identity) in [(&first, "a"), (&second, "b")] {
-        stage
-            .connect_and_wait(if is_one { json!({}) } else { json!({"identity": format!("{name}-{identity}")}) })
-            .await;
+        let identity = with_identity.contains(identity).then(|| format!("{name}-{identity}"));
+        stage.connect_and_wait(identity.map_or(json!({}), |identity| json!({"identity": identity}))).await;
     }
     let subject = first.subject("orders");
     first.register("orders", V1, 1).await;

@@ -29,6 +29,8 @@ use crate::registry::products::{Dialect, ImportMethod};
 use crate::repository::error::CommandError;
 use crate::signals;
 
+const DEFAULT_ID_MARGIN: u32 = 1000;
+
 /// The modes are not put back, because producers would then take the ids that are not restored yet.
 const STOPPED: &str = "the restore was stopped before its end, so the registry may lack ids and stay in IMPORT mode; \
     keep the producers stopped, and run the same command again to finish it";
@@ -72,9 +74,9 @@ pub struct RestoreArguments {
     /// Restores although the registry cannot hold everything.
     #[arg(long)]
     accept_loss: bool,
-    /// How many ids above the highest known one are never issued, because messages may carry them.
-    #[arg(long, value_name = "N", default_value_t = 1000, value_parser = clap::value_parser!(u32).range(..=100_000_000))]
-    id_margin: u32,
+    /// How many ids above the highest known one are never issued, because messages may carry them. Default: 1000.
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(..=100_000_000))]
+    id_margin: Option<u32>,
     /// The output format.
     #[arg(long, short, value_enum, default_value_t)]
     output: RestoreFormat,
@@ -142,11 +144,12 @@ async fn restore(arguments: &RestoreArguments) -> Result<u8, CommandError> {
         progress: &|done, total| counter.show(done, total),
     };
     let options = Options {
-        id_margin: arguments.id_margin,
+        id_margin: arguments.id_margin.unwrap_or(DEFAULT_ID_MARGIN),
         skips_conflicts: arguments.skip_conflicts,
         accepts_loss: arguments.accept_loss,
         has_unknown_ids: has_unknown_ids || !damaged_records.is_empty(),
-        is_selection: arguments.selects_part_of_backup(),
+        // That named versions are missing is no sign of further lost ids.
+        trusts_issued_ids: arguments.selects_part_of_backup() && arguments.id_margin.is_none(),
     };
     let unreadable = |error| read_error(connection, error);
     let mut target = read_listed(connection, scan, method).await.map_err(unreadable)?;

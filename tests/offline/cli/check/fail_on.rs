@@ -190,6 +190,10 @@ async fn rename_of_a_schema_with_a_deletion_policy_fails_until_retain_is_deploye
     workspace.write("orders.yaml", schema("old", "Retain"));
     workspace.expect(CHECK, 0, "").await;
     workspace.commit();
-    workspace.write("orders.yaml", schema("new", "HardDelete"));
-    workspace.expect(CHECK, 0, "0 warnings").await;
+    // The rename, and its revert.
+    for name in ["new", "old"] {
+        workspace.write("orders.yaml", schema(name, "Retain"));
+        workspace.expect(CHECK, 0, "0 warnings").await;
+        workspace.commit();
+    }
 }
