@@ -48,6 +48,8 @@ pub enum ConflictKind {
     PurgesDeleted,
     /// Apicurio imports a version only together with new content.
     ContentExists,
+    /// The same in a move from another product, where a registration would give the version another number.
+    SharedId,
 }
 
 impl fmt::Display for Conflict {
@@ -77,6 +79,10 @@ impl fmt::Display for Conflict {
             ConflictKind::PurgesDeleted => {
                 write!(f, "importing {key} would permanently delete a soft-deleted version that also has id {id}")
             }
+            ConflictKind::SharedId => write!(
+                f,
+                "Apicurio already has id {id}, and cannot give it to {key} under that number; restore all subjects with that id together, into an empty Apicurio"
+            ),
             ConflictKind::ContentExists => write!(
                 f,
                 "Apicurio already has the content of id {id}, and cannot import {key} for it; registering that text again gives it this id"

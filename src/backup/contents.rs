@@ -178,6 +178,15 @@ impl Contents {
         self.versions.iter().filter(|version| selected.contains(&(version.key(), version.id))).cloned().collect()
     }
 
+    /// For a part, patterns that also match the subjects which it only references. A registry may have those without
+    /// their referrers.
+    pub fn patterns_with_references(&self) -> Option<Vec<String>> {
+        let patterns = self.summary.only.as_ref()?;
+        let subjects: BTreeSet<_> = self.versions.iter().map(|version| &version.subject).collect();
+        let referenced = subjects.into_iter().filter(|subject| !matches_any(patterns, subject));
+        Some(patterns.iter().chain(referenced).cloned().collect())
+    }
+
     /// The matching subjects and all that they reference. Without its later versions, a shared type would have another latest one.
     fn with_referenced_subjects(&self, patterns: &[String]) -> HashSet<String> {
         let mut referenced = HashMap::<_, Vec<_>>::new();

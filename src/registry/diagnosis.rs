@@ -8,8 +8,9 @@ use rustls::pki_types::alg_id;
 use rustls::{AlertDescription, CertificateError};
 use url::Url;
 
+use super::dns::is_in_pod;
 use super::error::Cause;
-use super::network::{LinkLocalError, PROXY, host_and_port, is_in_pod};
+use super::network::{LinkLocalError, PROXY, host_and_port};
 
 /// The handshake only improves a message, so it must not delay that for long.
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(2);

@@ -15,7 +15,9 @@ use hickory_resolver::proto::rr::{Name, RecordType};
 use hickory_resolver::system_conf::read_system_conf;
 use hickory_resolver::{Hosts, TokioResolver};
 
-use super::network::is_in_pod;
+pub fn is_in_pod() -> bool {
+    std::env::var_os("KUBERNETES_SERVICE_HOST").is_some()
+}
 
 /// Only the system knows a laptop's VPN or mDNS. A pod has neither, so every build resolves alike there.
 pub fn replaces_system_resolver() -> bool {

@@ -141,10 +141,6 @@ pub(crate) fn http_client(
         .build()
 }
 
-pub(crate) fn is_in_pod() -> bool {
-    std::env::var_os("KUBERNETES_SERVICE_HOST").is_some()
-}
-
 #[cfg(test)]
 mod tests {
     use rstest::rstest;

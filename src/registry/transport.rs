@@ -61,6 +61,8 @@ pub(super) struct Call {
 
 enum Body {
     Json(Vec<u8>),
+    /// For Apicurio's native API, which refuses the media type of the Confluent API.
+    PlainJson(Vec<u8>),
     /// A file for Apicurio's import.
     Zip {
         bytes: Vec<u8>,
@@ -71,7 +73,10 @@ enum Body {
 impl Call {
     fn as_question(&self, channel: &Channel) -> Question {
         let headers = channel.headers.iter().map(|(name, value)| (name.to_string(), value.as_bytes().to_vec()));
-        let body = self.body.as_ref().map(|(Body::Json(bytes) | Body::Zip { bytes, .. })| bytes.clone());
+        let body = self
+            .body
+            .as_ref()
+            .map(|(Body::Json(bytes) | Body::PlainJson(bytes) | Body::Zip { bytes, .. })| bytes.clone());
         Question { method: self.route.method(), url: self.urls[0].clone(), headers: headers.collect(), body }
     }
 }
@@ -86,6 +91,18 @@ impl Client {
         body: Option<serde_json::Value>,
     ) -> Result<Reply, RegistryError> {
         let body = body.map(|body| Body::Json(body.to_string().into_bytes()));
+        self.send(Call { route, urls: self.urls(|base| base.call(path, query)), body }).await
+    }
+
+    /// Sends JSON to Apicurio's native API.
+    pub(super) async fn send_native(
+        &self,
+        route: Route,
+        path: &str,
+        query: &str,
+        body: &serde_json::Value,
+    ) -> Result<Reply, RegistryError> {
+        let body = Some(Body::PlainJson(body.to_string().into_bytes()));
         self.send(Call { route, urls: self.urls(|base| base.call(path, query)), body }).await
     }
 
@@ -332,6 +349,7 @@ impl Client {
         request = match &call.body {
             None => request,
             Some(Body::Json(body)) => request.header(CONTENT_TYPE, JSON).body(body.clone()),
+            Some(Body::PlainJson(body)) => request.header(CONTENT_TYPE, "application/json").body(body.clone()),
             Some(Body::Zip { bytes, has_global_ids }) => request
                 .header(CONTENT_TYPE, "application/zip")
                 .header("X-Registry-Preserve-GlobalId", has_global_ids.to_string())

@@ -28,6 +28,12 @@ pub fn appended_subjects(wanted: &Contents, target: &Target) -> HashSet<String> 
             && stored.with_id_of(version).is_none_or(|found| content(found) == content(version))
     };
 
+    // A version is created live, and Apicurio deletes none that is referenced.
+    let referenced: HashSet<_> = wanted.versions.iter().flat_map(|version| version.referenced()).collect();
+    let keeps_its_state = |version: &ArchivedVersion| {
+        version.global_id.is_none() && !(version.deleted && referenced.contains(&version.key()))
+    };
+
     let highest_numbers = highest_numbers(target);
     let mut missing = BTreeMap::<_, Vec<_>>::new();
     for version in &wanted.versions {
@@ -41,9 +47,8 @@ pub fn appended_subjects(wanted: &Contents, target: &Target) -> HashSet<String> 
         let is_needed = highest.is_some() || versions.iter().any(|version| stored.with_id_of(version).is_some());
         let mut with_numbers = versions.iter().zip(highest.unwrap_or_default() + 1..);
         is_needed
-            && with_numbers.all(|(version, next)| {
-                version.version == next && !version.deleted && version.global_id.is_none() && gets_its_id(version)
-            })
+            && with_numbers
+                .all(|(version, next)| version.version == next && keeps_its_state(version) && gets_its_id(version))
     });
     missing.into_keys().map(str::to_owned).collect()
 }

@@ -238,7 +238,11 @@ fn native_batches(
     let all = [&target.versions, imports].concat();
     let of_texts = bundles(&new_texts, &all).into_iter().map(|bundle| Bundle { has_only_texts: true, ..bundle });
     let mut batches = bundle_batches(bundles(&bundled, &all).into_iter().chain(of_texts));
-    batches.extend(order.rounds.into_iter().map(|round| round.into_iter().map(Write::Append).collect()));
+    for round in order.rounds {
+        let deletes =
+            round.iter().filter(|version| version.deleted).map(|version| Write::SoftDelete(version.key())).collect();
+        batches.extend([round.into_iter().map(Write::Append).collect(), deletes]);
+    }
     batches
 }
 

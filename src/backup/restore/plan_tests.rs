@@ -168,7 +168,7 @@ fn a_whole_restore_writes_only_what_is_missing(#[case] backup: &str, #[case] fou
     "texts(1) append(c/1) append(a/1) append(a/2)"
 )]
 #[case::text_has_two_ids("a/1=1:A", "b/1=1:A c/1=2:A", "")]
-#[case::soft_deleted_version("a/1=1:A!", "b/1=1:A", "")]
+#[case::soft_deleted_version("a/1=1:A! a/2=2:B", "b/1=1:A", "texts(1) append(a/1) -a/1 append(a/2)")]
 fn apicurio_gets_one_by_one_what_its_import_cannot_add(
     #[case] backup: &str,
     #[case] found: &str,
@@ -269,7 +269,7 @@ fn the_placeholder_is_above_every_issued_id(
 #[case::alias(Implementation::Confluent, "a/1=1:A", "a=alias", "Alias")]
 #[case::would_purge(Implementation::Confluent, "a/2=1:A", "a/1=1:A!", "PurgesDeleted")]
 #[case::shared_id(Implementation::Confluent, "a/1=1:A", "b/1=1:A", "")]
-#[case::shared_id_on_apicurio(Implementation::Apicurio, "a/2=1:A", "b/1=1:A", "ContentExists")]
+#[case::shared_id_on_apicurio(Implementation::Apicurio, "a/2=1:A", "b/1=1:A", "SharedId")]
 fn an_import_that_would_change_the_target_is_a_conflict(
     #[case] product: Implementation,
     #[case] backup: &str,

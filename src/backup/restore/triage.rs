@@ -206,6 +206,11 @@ impl<'a> Rules<'a> {
         }
     }
 
+    fn is_from_other_product(&self) -> bool {
+        let source = &self.wanted.summary.product;
+        !source.is_empty() && *source != self.target.dialect.name
+    }
+
     /// Whether it goes through Apicurio's import.
     fn is_bundled(&self, version: &ArchivedVersion) -> bool {
         self.target.method == Method::Native && !self.appended.contains(&version.subject)
@@ -344,7 +349,7 @@ impl<'a> Rules<'a> {
         } else if self.target.dialect.import.purges_deleted_twins && has_deleted_twin {
             ConflictKind::PurgesDeleted
         } else if self.is_bundled(version) && self.stored.with_id_of(version).is_some() {
-            ConflictKind::ContentExists
+            if self.is_from_other_product() { ConflictKind::SharedId } else { ConflictKind::ContentExists }
         } else {
             return None;
         };
@@ -364,7 +369,6 @@ impl<'a> Rules<'a> {
         let (target, source) = (self.target, &self.wanted.summary.product);
         let metadata = target.storable_metadata(version);
         let rule_set = target.storable_rules(version);
-        let is_other_product = !source.is_empty() && *source != target.dialect.name;
         // The backup's text may be older than the setting.
         let mut configs = target.lineage(&version.subject).into_iter().filter_map(|scope| target.scopes.get(scope));
         let nearest = configs.find(|settings| !settings.config.is_empty());
@@ -378,7 +382,8 @@ impl<'a> Rules<'a> {
             (version.guid.is_some() && !target.dialect.listing.has_guids, Loss::Guid),
             (version.global_id.is_some() && target.method != Method::Native, Loss::GlobalId),
             (
-                (is_other_product && !target.dialect.import.keeps_texts) || (normalizes && !source.is_empty()),
+                (self.is_from_other_product() && !target.dialect.import.keeps_texts)
+                    || (normalizes && !source.is_empty()),
                 Loss::Text,
             ),
             (version.deleted != is_deleted, Loss::Deletion),

@@ -175,7 +175,7 @@ fn every_code_gives_the_example_and_the_remedy_of_its_row() {
         let row = code.finding();
         let advice = example(code).into_iter().find(|advice| advice.code == code);
         let (path, message) = (expected_path(code).into(), row.example.unwrap().into());
-        let advice = advice.map(|advice| advice.misreading(None));
+        let advice = advice.map(|advice| Advice { misread: None, id: None, ..advice });
         assert_eq!(advice, Some(Advice::new(code, path, message, Some(row.remedy.into()))));
     }
 }

@@ -9,7 +9,7 @@ use crate::reconcile::InputError;
 use crate::reconcile::interface::{NamedReference, contract, pinned_version};
 use crate::registry::Stored;
 use crate::registry::contract::Contract;
-use crate::registry::network::is_in_pod;
+use crate::registry::dns::is_in_pod;
 use crate::repository::error::CommandError;
 use crate::repository::inventory::Inventory;
 use crate::repository::past::revision::PlacedSchema;

@@ -20,7 +20,9 @@ pub enum InputError {
         "reference {reference:?}: Schema {schema:?} does not exist in this namespace; create it, or correct schemaRef"
     )]
     SchemaNotFound { reference: String, schema: String },
-    #[error("reference {reference:?}: Schema {schema:?} belongs to another registry; both must use the same one")]
+    #[error(
+        "reference {reference:?}: Schema {schema:?} belongs to another registry; move it to this one, or reference its subject and version instead"
+    )]
     OtherRegistry { reference: String, schema: String },
     #[error("reference {reference:?}: the registry has no {} of subject {subject:?}; register it, or correct the reference",
         .version.map_or("versions".to_owned(), |version| format!("version {version}")))]

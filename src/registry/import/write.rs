@@ -163,7 +163,7 @@ impl Client {
         let path = format!("{NATIVE}/groups/{}/artifacts", segment(group.as_deref().unwrap_or(DEFAULT_GROUP)));
         let body = apicurio::new_version(version, group.as_deref());
         let route = Route("POST", "/groups/{group}/artifacts");
-        let reply = self.request(route, &path, "ifExists=CREATE_VERSION", Some(body)).await?;
+        let reply = self.send_native(route, &path, "ifExists=CREATE_VERSION", &body).await?;
         match reply.status {
             200..300 => {
                 let created = reply.object::<Value>().map_err(|_| reply.unreadable_write())?;

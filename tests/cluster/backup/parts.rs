@@ -19,7 +19,7 @@ async fn move_unit(source: &Plain, target: &Plain, unit: &str, is_in_backup: boo
     let (in_backup, in_restore) = selecting(unit, is_in_backup);
     let workspace = Workspace::new();
     workspace.expect(&format!("backup --to {FILE} {}{in_backup}", flags(source.url())), 0, "Backed up").await;
-    workspace.expect(&restore(target.url(), &format!("--apply{in_restore}")), 0, "Restored").await;
+    workspace.expect(&restore(target.url(), &format!("--apply --accept-loss{in_restore}")), 0, "Restored").await;
     workspace
 }
 
@@ -52,6 +52,8 @@ async fn two_units_move_to_apicurio_with_their_levels_and_ids(#[values(true, fal
     assert_eq!(target.level("money").await.as_deref(), Some("FULL"));
     assert!(add(&target, "shop.new", "New", "id:int").await > later_id);
 
+    add(&source, "billing.invoices-key", "Key", "id:int draft:int=0").await;
+    soft_delete(&source, "billing.invoices-key", 2).await;
     let second_key_id = add(&source, "billing.invoices-key", "Key", "id:int region:int=0").await;
     let newest_money_id = add(&source, "money", "Money", "id:int note:int=0 more:int=0").await;
 
@@ -60,6 +62,7 @@ async fn two_units_move_to_apicurio_with_their_levels_and_ids(#[values(true, fal
     let id_of = async |subject, version| target.version(subject, version).await.unwrap()["id"].clone();
     assert_eq!(id_of("billing.invoices-key", "1").await, key_id);
     assert_eq!(id_of("billing.invoices-key", "latest").await, second_key_id);
+    assert_eq!(target.versions("billing.invoices-key").await, [1, 3]);
     assert_eq!(id_of("money", "latest").await, newest_money_id);
     assert_eq!(id_of("billing.refunds", "latest").await, id_of("shop.refunds", "latest").await);
     assert!(!accepts_a_break(&target, "billing.invoices", "Invoice").await);
@@ -96,6 +99,19 @@ async fn verify_fails_until_the_inherited_level_is_in_force() {
 
     workspace.expect(&restore(target.url(), "--apply"), 0, "").await;
     workspace.expect(&verify(target.url()), 0, "Every id").await;
+}
+
+#[tokio::test]
+async fn verify_finds_a_shared_type_whose_referrer_has_not_moved() {
+    let ((_source, source), (_target, target)) = (started(Flavour::Confluent).await, started(Flavour::Confluent).await);
+    add(&source, "money", "Money", "id:int").await;
+    add_referrer(&source, "shop.refunds", "Money", "money").await;
+    add_referrer(&source, "billing.refunds", "Money", "money").await;
+    let workspace = move_unit(&source, &target, "shop", true).await;
+    workspace.remove(FILE);
+    workspace.expect(&format!("backup --to {FILE} {} --subject billing.*", flags(source.url())), 0, "Backed up").await;
+
+    workspace.expect(&verify(target.url()), 1, "Missing (1)").await;
 }
 
 #[tokio::test]

@@ -89,9 +89,11 @@ async fn spare_that_a_killed_restore_left_live_is_soft_deleted() {
     let workspace = backup_of_lost_ids().await;
     take_the_numbers(&target).await;
     let line = restore(target.url(), "--id 7002 --apply");
+    // The first delete is that of the placeholder.
+    fake.fail("DELETE /subjects/{}/versions/{}", 1, Fault::Delay(Default::default()));
     fake.fail("DELETE /subjects/{}/versions/{}", 1, Fault::NeverAnswer);
     let mut process = Process::start("restore", workspace.command(&line), &workspace.0.join("killed.log"));
-    fake.until_count("DELETE /subjects/{}/versions/{}", 1).await;
+    fake.until_count("DELETE /subjects/{}/versions/{}", 2).await;
     process.kill();
     assert_eq!(target.versions("coins").await, [1, 2]);
 

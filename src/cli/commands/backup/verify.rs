@@ -57,7 +57,8 @@ pub async fn run(arguments: &VerifyArguments) -> Result<u8, CommandError> {
     let undecided = undecided.unaccounted_in(&connection).await?;
     let (reader, counter) = (connection.reader(), ProgressCounter::new());
     counter.begin("Reading");
-    let only = contents.summary.only.as_deref();
+    let patterns = contents.patterns_with_references();
+    let only = patterns.as_deref();
     let scan =
         Scan { reader: &reader, only, lanes: CONCURRENT_REQUESTS, progress: &|done, total| counter.show(done, total) };
     let read = async {
