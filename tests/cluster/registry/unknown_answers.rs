@@ -82,8 +82,11 @@ fn is_known(call: Call, status: u16, body: Body) -> bool {
         409 | 412 => is_bare,
         // Confluent's size limit.
         413 => is_bare && matches!(call, Call::Register | Call::SetLevel),
-        // Redpanda's answer to an invalid body.
-        422 => is_bare && matches!(call, Call::Lookup | Call::Check | Call::Register | Call::SetLevel),
+        // Redpanda's answer to an invalid body, and a registry's own refusal with a code of 422xx.
+        422 => {
+            matches!(body, Body::StatusAsCode | Body::UnknownCode)
+                && matches!(call, Call::Lookup | Call::Check | Call::Register | Call::SetLevel)
+        }
         _ => false,
     }
 }
