@@ -119,7 +119,7 @@ async fn import_without_a_file_does_not_hide_a_break_if_no_type_is_used() {
     let output = workspace.expect(CHECK, 1, "not BACKWARD compatible").await;
 
     // The fingerprints of an override would need the import.
-    assert!(!output.contains("prints the override"), "{output}");
+    assert!(!output.contains("fingerprint:"), "{output}");
 }
 
 #[tokio::test]
