@@ -75,6 +75,12 @@ impl Summary {
         self.highest_ids.values().copied().max().unwrap_or_default()
     }
 
+    /// Whether restoring it into this product moves subjects, so that their producers still use the backup's versions.
+    pub fn is_move_to(&self, product: &str) -> bool {
+        let has_subjects = self.only.as_ref().is_some_and(|patterns| !patterns.is_empty()) && self.inherited.is_some();
+        !self.product.is_empty() && (has_subjects || self.product != product)
+    }
+
     /// Whether it is a part that does not say which level its subjects inherited.
     pub fn lacks_inherited_level(&self) -> bool {
         self.only.is_some() && self.inherited.is_none()

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use serde_json::{Value, json};
 
 use super::loss::Losses;
+use super::notices::Notice;
 use super::target::Target;
 use super::{inherited, settings};
 use crate::backup::compare::VersionState;
@@ -52,6 +53,23 @@ pub fn dropped_from(imports: &[Arc<ArchivedVersion>], target: &Target) -> Vec<St
         }
     }
     dropped
+}
+
+/// The live versions of a move whose number was taken. Consumers get such a spare, but no lookup finds it.
+pub fn hidden_from_producers(wanted: &Contents, target: &Target) -> Vec<String> {
+    if !wanted.summary.is_move_to(target.dialect.name) {
+        return Vec::new();
+    }
+    let (stored, source) = (target.index(), wanted.index());
+    let is_hidden = |version: &&Arc<ArchivedVersion>| {
+        let VersionState::Present(found) = stored.state(version, &source) else { return false };
+        let mut live = target.versions.iter().filter(|other| other.subject == version.subject && !other.deleted);
+        found.deleted
+            && found.version != version.version
+            && !live.any(|other| stored.is_same_schema(version, &source, other))
+    };
+    let hidden = wanted.versions.iter().filter(|version| !version.deleted).filter(is_hidden);
+    hidden.map(|version| Notice::OnlySpare(version.key()).to_string()).collect()
 }
 
 fn lost_contracts(wanted: &Contents, target: &Target) -> Vec<String> {

@@ -29,6 +29,8 @@ pub enum Notice {
     LookupMayFail { imported: VersionKey, live: VersionKey },
     /// The subject has metadata or `normalize`, and comes from a release with more lenient lookups.
     LookupIsStricter(String),
+    /// In a move, another schema has the number of this live version.
+    OnlySpare(VersionKey),
     /// It references a spare, so its references are no longer those that its producers send.
     ReferenceMoves(VersionKey),
     /// A GUID covers the numbers of the referenced versions.
@@ -69,6 +71,10 @@ impl fmt::Display for Notice {
                 f,
                 "{subject:?} has metadata or normalize, and this release may not find its versions for producers with auto.register.schemas=false; try them before you switch"
             ),
+            Notice::OnlySpare(key) => write!(
+                f,
+                "the target has another schema as {key}, so the backup's is soft-deleted there, and its producers do not find it; if any still use it, stop the clients that register in the target, and register that text there again, which makes it the latest, and then the schemas that reference it"
+            ),
             Notice::ReferenceMoves(key) => write!(
                 f,
                 "{key} will reference a spare, so consumers get it, but its producers no longer find it; register their schema again, or restore into an empty registry"
@@ -95,6 +101,10 @@ pub fn about_imports(
     let source = wanted.index();
     let mut notices = Vec::new();
     notices.extend((target.dialect.import.checks_imports && !imports.is_empty()).then_some(Notice::ImportsAreChecked));
+    if wanted.summary.is_move_to(target.dialect.name) {
+        let was_live = |spare: &&RenumberedVersion| source.get(&spare.original).is_some_and(|version| !version.deleted);
+        notices.extend(spares.iter().filter(was_live).map(|spare| Notice::OnlySpare(spare.original.clone())));
+    }
     let is_repointed = |version: &&Arc<ArchivedVersion>| {
         source.with_id_of(version).is_some_and(|original| original.references != version.references)
     };

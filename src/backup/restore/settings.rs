@@ -16,13 +16,13 @@ use crate::registry::settings::Settings;
 pub fn fit(wanted: &Contents, target: &Target, losses: &mut Losses) -> Scopes {
     let mut fitted = Scopes::new();
     for (scope, settings) in &wanted.scopes {
-        let mut lose = |loss| losses.entry(loss).or_default().push(describe_scope(scope));
+        let lose = |losses: &mut Losses, loss| losses.entry(loss).or_default().push(describe_scope(scope));
         if wanted.summary.has_contexts && !target.has_contexts && context_scope(scope) != GLOBAL {
-            lose(Loss::Context);
+            lose(losses, Loss::Context);
             continue;
         }
         if scope == ALL_CONTEXTS && !target.dialect.import.has_scope_above_contexts {
-            lose(Loss::Settings);
+            lose(losses, Loss::Settings);
             continue;
         }
         let mut config = storable(settings.config.clone(), target);
@@ -30,12 +30,14 @@ pub fn fit(wanted: &Contents, target: &Target, losses: &mut Losses) -> Scopes {
         let is_live = || wanted.versions.iter().any(|version| version.subject == *scope && !version.deleted);
         if target.dialect.import.level_needs_live_version && is_subject(scope) && !config.is_empty() && !is_live() {
             config.clear();
-        }
-        if config != settings.config {
-            lose(Loss::Settings);
+            let why =
+                format!("{}, because only a subject with a live version has a level there", describe_scope(scope));
+            losses.entry(Loss::Settings).or_default().push(why);
+        } else if config != settings.config {
+            lose(losses, Loss::Settings);
         }
         if mode.take_if(|mode| !has_mode(target, mode)).is_some_and(|mode| mode != READWRITE) {
-            lose(Loss::Mode);
+            lose(losses, Loss::Mode);
         }
         fitted.insert(scope.clone(), OwnSettings { config, mode });
     }

@@ -21,7 +21,7 @@ pub enum InputError {
     )]
     SchemaNotFound { reference: String, schema: String },
     #[error(
-        "reference {reference:?}: Schema {schema:?} belongs to another registry; move it to this one, or reference its subject and version instead"
+        "reference {reference:?}: Schema {schema:?} belongs to another registry; reference its subject and version instead, or move it to this one"
     )]
     OtherRegistry { reference: String, schema: String },
     #[error("reference {reference:?}: the registry has no {} of subject {subject:?}; register it, or correct the reference",

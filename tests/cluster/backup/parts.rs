@@ -115,6 +115,20 @@ async fn verify_finds_a_shared_type_whose_referrer_has_not_moved() {
 }
 
 #[tokio::test]
+async fn version_whose_number_a_producer_has_taken_fails_verify_until_it_is_registered_again() {
+    let ((_source, source), (fake, target)) = (started(Flavour::Confluent).await, started(Flavour::Confluent).await);
+    add(&source, "shop.orders", "Order", "id:int").await;
+    fake.ids_from(5_000);
+    add(&target, "shop.orders", "Order", "id:int note:int=0").await;
+
+    let workspace = move_unit(&source, &target, "shop", true).await;
+
+    workspace.expect(&verify(target.url()), 1, "its producers do not find it").await;
+    add(&target, "shop.orders", "Order", "id:int").await;
+    workspace.expect(&verify(target.url()), 0, "Every id").await;
+}
+
+#[tokio::test]
 async fn partial_backup_of_an_earlier_release_restores_with_a_warning() {
     let ((_fake, target), workspace) = (started(Flavour::Confluent).await, Workspace::new());
     workspace.write(FILE, include_bytes!("part-0.8.0.jsonl.gz"));

@@ -66,7 +66,7 @@ async fn confluent_to_confluent_keeps_everything() {
     assert_eq!(add(&target, "new", "New", "id:int").await, deleted_id + 1001);
     one_lost_id_is_restored_into_a_live_registry(&workspace, &target).await;
     imports_that_a_restore_avoids_succeed(&target).await;
-    super::spares::lost_ids_come_back_as_spares(&target, "--apply").await;
+    super::spares::lost_ids_come_back_as_spares(&target, "--apply", 0).await;
     source_server.save_recording("backup-confluent-8.3.1").await;
     target_server.save_recording("restore-confluent-8.3.1").await;
 }
@@ -128,7 +128,7 @@ async fn confluent_7_to_8_and_back_keeps_everything_but_guids() {
     assert_same(&dump(&target).await, &before, "restored");
     assert_eq!(add(&target, "new", "New", "id:int").await, deleted_id + 2001);
     one_lost_id_is_restored_into_a_live_registry(&original, &target).await;
-    super::spares::lost_ids_come_back_as_spares(&target, "--apply --accept-loss").await;
+    super::spares::lost_ids_come_back_as_spares(&target, "--apply --accept-loss", 0).await;
     source_server.save_recording("backup-confluent-7.6.1").await;
     target_server.save_recording("restore-confluent-7.6.1").await;
 }

@@ -8,7 +8,7 @@ use super::report;
 use super::shared::{CONCURRENT_REQUESTS, ProgressCounter, TextReport, count_with_noun, print, read_error};
 use crate::backup::capture::read_scopes;
 use crate::backup::compare::BackupComparison;
-use crate::backup::restore::lost::{configured_scopes, lost_settings};
+use crate::backup::restore::lost::{configured_scopes, hidden_from_producers, lost_settings};
 use crate::backup::restore::read::read_target;
 use crate::backup::restore::target::Method;
 use crate::cli::connect::{RegistryFlags, warn_if_subjects_may_be_hidden};
@@ -76,6 +76,8 @@ pub async fn run(arguments: &VerifyArguments) -> Result<u8, CommandError> {
     text.add_items("Same schema, with differences", &differences);
     let lost = lost_settings(&contents, &target);
     text.add_items("Lost rules, metadata and settings", &lost);
+    let hidden = hidden_from_producers(&contents, &target);
+    text.add_items("Not found by producers", &hidden);
     let wrong = missing.len() + conflicts.len();
     let reissuable =
         unaccounted_ids(&connection, unlisted.iter(), &HighestIssuedIds(target.highest_ids.clone())).await?;
@@ -97,9 +99,13 @@ pub async fn run(arguments: &VerifyArguments) -> Result<u8, CommandError> {
         )),
     }
     if !lost.is_empty() {
-        text.add_line("The registry lacks rules, metadata or settings of the backup. A restore sets only the configs of scopes that have none; set the others yourself.");
+        text.add_line("The registry lacks rules, metadata or settings of the backup. A restore sets only the configs of scopes that have none; set the others yourself, unless they were changed on purpose.");
+    }
+    if !hidden.is_empty() {
+        text.add_line("Producers do not find every version in the registry, so do not switch them to it yet.");
     }
     undecided.describe(&mut text);
+    let lost = [lost, hidden].concat();
     let is_verified =
         wrong == 0 && lost.is_empty() && undecided.is_empty() && reissuable.is_empty() && !is_newest_damaged;
     json["undecided"] = json!(undecided);
