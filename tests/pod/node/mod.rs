@@ -121,7 +121,8 @@ fn unpack_debian_packages() -> Result<PathBuf, String> {
 fn write_credentials(state: &Scratch) {
     let pki = Pki::new();
     state.write("ca.crt", pki.ca());
-    let server = pki.server_for(&["10.200.0.1", "10.96.0.1", "kubernetes.default.svc", "node"]);
+    let names = ["10.200.0.1", "10.96.0.1", "kubernetes.default.svc", "kubernetes.default.svc.cluster.local", "node"];
+    let server = pki.server_for(&names);
     for (name, identity) in [("server", server), ("client", pki.client("kube-apiserver"))] {
         state.write(&format!("{name}.crt"), &identity.certificate);
         state.write(&format!("{name}.key"), &identity.key);
