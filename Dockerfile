@@ -9,11 +9,11 @@ RUN --mount=type=cache,target=/usr/local/cargo/registry,sharing=locked \
     CA_BUNDLE=/ca-bundle.pem scripts/rootfs.sh "$binary" /rootfs
 
 # scripts/image.sh writes the same settings; tests/release/image compares them.
+# Avro IDL with imports is compiled in TMPDIR. Unlike /tmp, /dev/shm is writable under a read-only root too.
 FROM scratch
 COPY --from=build /rootfs /
 USER 65532:65532
 ENV PATH=/usr/local/bin
-# Avro IDL with imports is compiled in files. Unlike /tmp, this is writable under a read-only root too.
 ENV TMPDIR=/dev/shm
 EXPOSE 8080/tcp
 ENTRYPOINT ["/usr/local/bin/schema-registrar"]

@@ -18,7 +18,8 @@ source=$(dirname "$0")/..
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 "$(dirname "$0")/rootfs.sh" "$binary" "$work/root"
-archive --file "$work/layer.tar" --directory "$work/root" .
+# The usual modes of an archive would make /tmp read-only.
+archive --mode=a+rX --file "$work/layer.tar" --directory "$work/root" .
 
 cat >"$work/config" <<JSON
 {

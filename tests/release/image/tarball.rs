@@ -97,9 +97,13 @@ async fn image_has_the_licence_and_the_notices_of_the_dependencies() {
 
 /// The pod test cannot show this: in its user namespace, user 65532 owns the unpacked files.
 #[tokio::test]
-async fn files_are_readable_by_any_user_and_writable_only_by_root() {
+async fn any_user_reads_all_files_and_writes_only_in_tmp() {
     let Some(image) = Image::build().await else { return };
-    for entry in tar(&image.scratch, &["tvf", "root.tar", "--numeric-owner"]).await.lines() {
+    let listing = tar(&image.scratch, &["tvf", "root.tar", "--numeric-owner"]).await;
+    let (tmp, others): (Vec<_>, Vec<_>) =
+        listing.lines().partition(|entry| entry.trim_end_matches('/').ends_with("tmp"));
+    assert!(matches!(tmp[..], [entry] if entry.starts_with("drwxrwxrwt 0/0 ")), "{tmp:?}");
+    for entry in others {
         let allowed = ["drwxr-xr-x 0/0 ", "-rwxr-xr-x 0/0 ", "-rw-r--r-- 0/0 "];
         assert!(allowed.iter().any(|prefix| entry.starts_with(prefix)), "{entry}");
     }
