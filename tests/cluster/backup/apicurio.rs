@@ -56,7 +56,8 @@ async fn ids_and_messages_survive_a_wipe_and_a_migration_to_confluent_and_back()
     assert_same(&dump(&apicurio).await, &original, "after a wipe");
     assert_eq!(global_ids().await, original_global_ids);
     assert_eq!(messages("read", apicurio.url(), &written).await, values);
-    assert!(add(&apicurio, "new", "New", "id:int").await > highest + 1000);
+    // Apicurio has used up one id above the margin when "a/b c" was registered again.
+    assert_eq!(add(&apicurio, "new", "New", "id:int").await, highest + 1002);
     workspace.expect(&restore(apicurio.url(), ""), 0, "Nothing to restore").await;
 
     let (_fake, confluent) = started(Flavour::Confluent).await;
