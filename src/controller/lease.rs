@@ -3,8 +3,6 @@
 //! kube-lease-manager does not expose its last renewal, which the write gate needs, and its standby sleeps until the
 //! lease expires even if it was released.
 //!
-//! `open_until(None)` closes it.
-//!
 //! Registry writes are allowed until a deadline, which each renewal extends. `open_until(None)` ends them.
 
 use std::time::Duration;
@@ -94,6 +92,8 @@ impl Elector {
                     }
                     None
                 }
+                // Two replicas wrote at once, which is how an election ends. The next read shows who has won.
+                Ok(Err(kube::Error::Api(status))) if status.code == 409 => Some(status.message),
                 Ok(Err(error)) => {
                     log_failure!(error, lease = self.name, "cannot acquire or renew the lease; retrying");
                     Some(error.to_string())

@@ -66,7 +66,7 @@ impl Cluster {
     }
 
     pub async fn delete_earlier_resources(&self) {
-        let delete = ["delete", "rconsumer,rschema,rregistry", "--all", "--all-namespaces"];
+        let delete = ["delete", "rconsumer,rschema,rregistry,rcregistry", "--all", "--all-namespaces"];
         tools::kubectl(&self.kubeconfig, &delete, "").await.ok();
     }
 

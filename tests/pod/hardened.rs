@@ -65,6 +65,4 @@ async fn new_team_registers_a_schema_through_an_operator_that_reads_no_other_sec
     let log = operator.kubectl("logs --selector=app.kubernetes.io/name=schema-registrar --tail=-1").await.ok();
     let mut warnings = log.lines().filter(|line| line.contains(r#""level":"WARN""#));
     assert!(log.contains(r#""resource":"shop.carts-value""#) && warnings.all(|it| it.contains("audience")), "{log}");
-    // Its rules would deny the other tests' Schemas.
-    operator.kubectl("delete rcregistry main").await.ok();
 }

@@ -295,7 +295,4 @@ async fn pods_run_only_with_their_own_id_through_a_rejection_a_fix_a_revert_and_
         () = releases(cluster, &team, &service, &pods) => {}
     }
     tokio::join!(preview(cluster, &service), other_recipes(cluster, &team, &service));
-
-    // Its rules would deny the other tests' Schemas.
-    team.kubectl("delete rcregistry main previews").await.ok();
 }

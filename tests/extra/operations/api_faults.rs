@@ -12,7 +12,7 @@ use serde_json::json;
 use test_support::harness::{self, Operator, Scratch, apiserver, chart, until};
 use tokio::sync::watch;
 
-use crate::operations::site::{Site, TIMEOUT};
+use crate::operations::site::{Site, TIMEOUT, until_metric};
 
 const HEALTHY: u16 = 200;
 /// The mode in which the proxy never answers. Connections that it affects never recover.
@@ -130,6 +130,29 @@ async fn operator_recovers_from_api_server_faults_without_a_hot_loop(
     mode.send_replace(HEALTHY);
     assert_eq!(site.until("a", "InSync").await["status"]["latestVersion"], 2);
     operator.ready(TIMEOUT).await;
+}
+
+#[tokio::test]
+async fn replica_that_loses_the_race_for_the_lease_logs_no_warning() {
+    let site = Site::new("lease-race", &[]).await;
+    let client = apiserver::client(&site.api.service_account(site.name, chart::NAME).await).await;
+    let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let scratch = Scratch::new("lease-race");
+    let kubeconfig = kubeconfig(&scratch, &listener);
+    let (healthy, conflict, writes) = (watch::channel(HEALTHY), watch::channel(409), Arc::new(AtomicUsize::new(0)));
+    let modes = (healthy.1, conflict.1);
+    let routes = axum::Router::new().fallback(move |request: axum::extract::Request| {
+        let is_lease_write = request.uri().path().contains("/leases") && request.method() != http::Method::GET;
+        let loses = is_lease_write && writes.fetch_add(1, Ordering::Relaxed) == 0;
+        forward(request, client, if loses { modes.1 } else { modes.0 })
+    });
+    tokio::spawn(axum::serve(listener, routes).into_future());
+
+    let operator = site.start_as(&kubeconfig, &["--leader-elect"]).await;
+
+    until_metric(&operator, "schema_registrar_leader ", 1.0).await;
+    let log = operator.log_tail();
+    assert!(log.contains("starting") && !log.contains("cannot acquire"), "{log}");
 }
 
 #[tokio::test]
