@@ -131,11 +131,14 @@ pub fn plan(wanted: &Contents, target: &Target, options: Options) -> Plan {
             placeholder_deletes.push(vec![Write::SoftDelete(key)]);
             continue;
         }
-        let is_ours = is_imported || (has_modes && modes.awaits_deletion(&key));
-        if !is_ours {
+        let is_left_over =
+            if has_modes { modes.awaits_deletion(&key) } else { target.awaiting_deletion.contains(&key) };
+        // The other methods delete a version together with its import.
+        let needs_own_delete = has_modes || !is_imported;
+        if !is_imported && !is_left_over {
             kept.push(format!("{key} was soft-deleted, and stays live in the registry"));
             modes.keep_live(key);
-        } else if has_modes && !target.has_rejected(&Write::SoftDelete(key.clone())) {
+        } else if needs_own_delete && !target.has_rejected(&Write::SoftDelete(key.clone())) {
             deletes.push(vec![Write::SoftDelete(key)]);
         }
     }

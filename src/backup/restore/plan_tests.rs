@@ -98,6 +98,7 @@ fn target(product: Implementation, words: &str) -> Target {
         highest_ids: summary.highest_ids,
         scopes,
         sent_early: Vec::new(),
+        awaiting_deletion: Default::default(),
         imported: Default::default(),
         rejections: BTreeMap::new(),
     }

@@ -38,6 +38,7 @@ pub async fn read_listed(connection: &Connection, scan: Scan<'_>, method: Method
         is_known_to_store_rules: false,
         versions: Vec::new(),
         unlisted: Vec::new(),
+        awaiting_deletion: Default::default(),
         highest_ids: BTreeMap::new(),
         scopes: BTreeMap::new(),
         sent_early: Vec::new(),
@@ -75,6 +76,7 @@ pub(super) async fn read_versions(scan: Scan<'_>, target: &mut Target) -> Result
     target.is_known_to_store_rules |= versions.iter().any(|version| version.rule_set.is_some());
     target.versions = versions.into_iter().map(Arc::new).collect();
     target.highest_ids = inventory.highest_ids.clone();
+    target.awaiting_deletion = inventory.awaiting_deletion.clone();
     Ok(inventory)
 }
 

@@ -34,6 +34,8 @@ pub struct Target {
     pub versions: Vec<Arc<ArchivedVersion>>,
     /// The schemas that it serves for an id, although no version or not every version with that id has them.
     pub unlisted: Vec<Arc<ArchivedVersion>>,
+    /// The versions in Apicurio that an interrupted restore has created, and not soft-deleted yet.
+    pub awaiting_deletion: BTreeSet<VersionKey>,
     pub highest_ids: BTreeMap<String, i64>,
     /// The settings of the scopes that the restore concerns.
     pub scopes: Scopes,

@@ -126,6 +126,11 @@ pub fn triage(
 impl ImportPlan {
     fn add_present(&mut self, rules: &Rules<'_>, version: &ArchivedVersion, found: Arc<ArchivedVersion>) {
         let key = version.key();
+        if let (Some(old), Some(new)) = (version.global_id, found.global_id)
+            && old != new
+        {
+            self.kept.push(format!("{key} has another global id, {new}, so messages that carry {old} cannot be read"));
+        }
         if found.version != version.version {
             let spare = |placed: &Arc<ArchivedVersion>| RenumberedVersion {
                 original: key,

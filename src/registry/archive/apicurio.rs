@@ -19,6 +19,9 @@ pub const DEFAULT_GROUP: &str = "default";
 /// The native API, relative to the base URL of the Confluent API.
 pub(in crate::registry) const NATIVE: &str = "/../../registry/v3";
 
+/// The description of a version that a restore creates live, because it cannot create it soft-deleted.
+pub(in crate::registry) const DELETED_AT_SOURCE: &str = "Soft-deleted in the backup that it was restored from.";
+
 /// A version of an artifact, without its content.
 #[derive(Clone, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -31,6 +34,16 @@ pub struct ArtifactVersion {
     pub content_id: i64,
     pub global_id: i64,
     pub state: String,
+    description: Option<String>,
+    created_on: Option<String>,
+    modified_on: Option<String>,
+}
+
+impl ArtifactVersion {
+    /// Whether a restore was interrupted before its soft delete. One that a person has enabled again is modified.
+    pub(super) fn awaits_deletion(&self) -> bool {
+        self.description.as_deref() == Some(DELETED_AT_SOURCE) && self.created_on == self.modified_on
+    }
 }
 
 #[derive(Deserialize)]

@@ -81,6 +81,8 @@ pub struct Inventory {
     pub has_guids: bool,
     /// The referenced versions that do not exist. Each has one referrer, and a live one if there is one.
     pub dangling: BTreeMap<VersionKey, Referrer>,
+    /// The versions in Apicurio that an interrupted restore has created, and not soft-deleted yet.
+    pub awaiting_deletion: BTreeSet<VersionKey>,
     /// A group of Apicurio that has schemas, but was not read.
     pub other_group: Option<String>,
     /// The versions of each id, with the digests of their contents. Empty unless they can differ.
@@ -329,6 +331,9 @@ impl<S: Extend<ArchivedVersion>> VersionScan<'_, S> {
                 }
                 return Err(ReadError::NamedVersion { subject: native.artifact_id, version: native.version });
             };
+            if native.awaits_deletion() {
+                self.inventory.awaiting_deletion.insert(VersionKey { subject: native.artifact_id.clone(), version });
+            }
             let (subject, id, deleted) = (native.artifact_id, native.content_id, native.state == "DISABLED");
             let global_id = Some(native.global_id);
             let outline =

@@ -12,7 +12,7 @@ use zip::result::ZipResult;
 use zip::write::SimpleFileOptions;
 
 use crate::api::SchemaType;
-use crate::registry::archive::apicurio::DEFAULT_GROUP;
+use crate::registry::archive::apicurio::{DEFAULT_GROUP, DELETED_AT_SOURCE};
 use crate::registry::archive::model::{ArchivedReference, ArchivedVersion};
 use crate::registry::text::one_line;
 
@@ -121,10 +121,11 @@ fn content_type(version: &ArchivedVersion) -> &'static str {
 pub(super) fn new_version(version: &ArchivedVersion, group: Option<&str>) -> Value {
     let references = native_references(version, group);
     let content = json!({"content": version.schema, "contentType": content_type(version), "references": references});
+    let description = version.deleted.then_some(DELETED_AT_SOURCE);
     json!({
         "artifactId": version.subject,
         "artifactType": version.schema_type,
-        "firstVersion": {"version": version.version.to_string(), "content": content},
+        "firstVersion": {"version": version.version.to_string(), "description": description, "content": content},
     })
 }
 

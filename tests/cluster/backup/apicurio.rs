@@ -46,8 +46,10 @@ async fn ids_and_messages_survive_a_wipe_and_a_migration_to_confluent_and_back()
     workspace.expect(&restore(apicurio.url(), "--subject orders --apply"), 0, "Restored 2 versions").await;
     let refusal = workspace.expect(&restore(apicurio.url(), ""), 1, r#"cannot import "a/b c" version 1"#).await;
     assert!(refusal.contains("Register the texts that Apicurio has already"), "{refusal}");
+    assert!(refusal.contains("If messages carry global ids, restore the whole backup into an empty"), "{refusal}");
     assert_eq!(add(&apicurio, "a/b c", "Money", "cents:long").await, 1, "the advice of that conflict");
-    workspace.expect(&restore(apicurio.url(), "--apply"), 0, "Restored 10 versions").await;
+    let outcome = workspace.expect(&restore(apicurio.url(), "--apply"), 0, "Restored 10 versions").await;
+    assert!(outcome.contains(r#""a/b c" version 1 has another global id"#), "{outcome}");
 
     // These came back before the global level, so they got it as their own.
     for subject in ["orders", "money"] {

@@ -1,10 +1,12 @@
 //! A move of some subjects keeps their level and reserves every id, whether the backup or the restore selects them.
 
+use axum::http::{Method, StatusCode};
+use axum::response::IntoResponse;
 use rstest::rstest;
 use serde_json::json;
 use test_support::fake::{Fault, Flavour};
 use test_support::harness::workspace::{Workspace, record};
-use test_support::harness::{Process, Registry, TIMEOUT};
+use test_support::harness::{self, Process, Registry, TIMEOUT};
 
 use super::support::*;
 use crate::fixture::plain::Plain;
@@ -71,6 +73,52 @@ async fn two_units_move_to_apicurio_with_their_levels_and_ids(#[values(true, fal
     if is_in_backup {
         workspace.expect(&verify(target.url()), 0, "Every id").await;
     }
+}
+
+/// The URL of a proxy that forwards every request to an Apicurio, except for the deletes.
+fn without_deletes(url: &str) -> String {
+    let (origin, path) = url.split_at(url.find("/apis").unwrap());
+    let (origin, listener) = (origin.to_owned(), harness::free_listener());
+    let address = listener.local_addr().unwrap();
+    let forward = async move |request: axum::extract::Request| {
+        let (parts, body) = request.into_parts();
+        if parts.method == Method::DELETE {
+            return StatusCode::FORBIDDEN.into_response();
+        }
+        let request = harness::http().request(parts.method, format!("{origin}{}", parts.uri)).headers(parts.headers);
+        let answer = request.body(axum::body::to_bytes(body, usize::MAX).await.unwrap()).send().await.unwrap();
+        (answer.status(), answer.headers().clone(), answer.bytes().await.unwrap()).into_response()
+    };
+    tokio::spawn(axum::serve(listener, axum::Router::new().fallback(forward)).into_future());
+    format!("http://{address}{path}")
+}
+
+#[tokio::test]
+async fn next_run_soft_deletes_what_an_interrupted_move_to_apicurio_left_live() {
+    let (_fake, source) = started(Flavour::Karapace).await;
+    add(&source, "shop.orders-key", "Key", "id:int").await;
+    add(&source, "billing.invoices-key", "Key", "id:int").await;
+    add(&source, "billing.invoices-key", "Key", "id:int draft:int=0").await;
+    soft_delete(&source, "billing.invoices-key", 2).await;
+    let server = Registry::start_with("interrupted-move", &[]).await;
+    let (target, workspace) = (Plain::new(&server.url()), back_up(source.url()).await);
+    workspace.expect(&restore(target.url(), "--apply --accept-loss --subject shop.*"), 0, "Restored").await;
+    let rest = "--apply --accept-loss";
+    workspace.expect(&restore(&without_deletes(target.url()), rest), 2, "soft-delete").await;
+    assert_eq!(target.versions("billing.invoices-key").await, [1, 2]);
+
+    workspace.expect(&restore(target.url(), rest), 0, "").await;
+
+    assert_eq!(target.versions("billing.invoices-key").await, [1]);
+
+    // A version that a person has enabled again stays. Apicurio lists its times in whole seconds.
+    tokio::time::sleep(std::time::Duration::from_secs(1)).await;
+    let native = target.url().replace("ccompat/v7", "registry/v3");
+    let state = "/groups/default/artifacts/billing.invoices-key/versions/2/state";
+    let enabled = harness::http().put(format!("{native}{state}")).header("content-type", "application/json");
+    enabled.body(r#"{"state": "ENABLED"}"#).send().await.unwrap().error_for_status().unwrap();
+    workspace.expect(&restore(target.url(), rest), 0, "stays live in the registry").await;
+    assert_eq!(target.versions("billing.invoices-key").await, [1, 2]);
 }
 
 #[rstest]

@@ -126,7 +126,12 @@ pub fn plan_json(plan: &Plan) -> Value {
 /// How to get past what blocks a plan, one line for each way. The way that keeps every id comes first.
 pub fn advise_on_blocked_plan(text: &mut TextReport, plan: &Plan, options: Options) {
     if !plan.conflicts.is_empty() && !options.skips_conflicts {
-        if plan.conflicts.iter().any(|conflict| matches!(conflict.kind, ConflictKind::ContentExists)) {
+        let known: Vec<_> =
+            plan.conflicts.iter().filter(|conflict| conflict.kind == ConflictKind::ContentExists).collect();
+        if known.iter().any(|conflict| conflict.wanted.global_id.is_some()) {
+            text.add_line("If messages carry global ids, restore the whole backup into an empty Apicurio: the ways below keep only content ids.");
+        }
+        if !known.is_empty() {
             text.add_line("Register the texts that Apicurio has already, and run this again (docs/guides/recovery.md has the command).");
         }
         if plan.unrestored.is_empty() {
