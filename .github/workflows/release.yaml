@@ -1,3 +1,21 @@
+# Builds the images and the binaries of a tag, pushes the image and the chart to ghcr.io, attests them, and attaches all
+# files to a GitHub release.
+#
+# Before the first release:
+# 1. Set `repository` in Cargo.toml, run `make address`, and commit the result.
+# 2. In the repository's settings, turn on private vulnerability reporting, and protect the tags `v*`.
+# 3. Release a candidate first, such as 1.0.0-rc.1. Only this workflow links the binaries for Windows and macOS.
+# 4. After the first run, make the image and the chart public on ghcr.io. Until then, Helm is denied access.
+#
+# For each release:
+# 1. Set the version in Cargo.toml, and replace the old one wherever `git grep` finds it as the current version.
+# 2. Give the changelog a section for it, also for a candidate. That section becomes the release notes.
+# 3. Run `make notices` and `.ci/run`. CI packs the tests' binary, so run `make test-pod` to try the static image.
+# 4. Push the tag `vVERSION`.
+# 5. Publish what `make docs` writes on any static web host.
+#
+# `make dist` writes the files for Linux locally. It needs Helm or micromamba, and installs cargo-zigbuild from PyPI and
+# two Rust targets with rustup. The Makefile describes its variables IMAGE, STATIC and BINARY.
 name: Release
 
 on:

@@ -1,6 +1,18 @@
 //! The image and the chart that `make dist` wrote, in real pods. `make test-pod` runs these tests, one at a time.
 //!
 //! They use no `Scratch`: it is named after a process id, and the node has its own, so other runs would remove it.
+//!
+//! By default they start a node of their own, which has no route to the outside. That needs root, cgroup v1, `apt-get`,
+//! iproute2 and util-linux; otherwise the suite is skipped. The node's logs stay in `target/tmp/node.*/logs`.
+//!
+//! They also run on any cluster that you can afford to lose. They delete namespaces, and every resource of our kinds.
+//! `LOAD_IMAGE` is a command that takes an image tarball, and makes the image available on every node. The GitHub
+//! workflow uses kind like this, which has never been run:
+//!
+//! ```text
+//! kind create cluster --kubeconfig /tmp/kind.yaml
+//! KUBECONFIG=/tmp/kind.yaml make test-pod DISPOSABLE_CLUSTER=yes LOAD_IMAGE="kind load image-archive"
+//! ```
 
 // Setup failures fail the test.
 #![allow(clippy::panic)]

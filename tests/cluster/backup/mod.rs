@@ -1,4 +1,7 @@
 //! Backups keep every id, and a restore never lets an id stand for another schema.
+//!
+//! A test that names an object store must pass an endpoint and static keys. Without keys, the client asks a cloud's
+//! metadata address.
 
 mod ambiguous_ids;
 mod apicurio;

@@ -1,6 +1,14 @@
 //! A restore keeps every id on each product, or lists the loss beforehand.
 //!
 //! The tests that take a [`Server`] run on real registries if their variables name empty ones, and are then recorded.
+//! After changing the requests of a backup or a restore, record them on six newly started servers. The two with `_7`
+//! run Confluent 7.6.1:
+//!
+//! ```text
+//! export BACKUP_SOURCE_CONFLUENT=URL BACKUP_TARGET_CONFLUENT=URL BACKUP_BETWEEN_CONFLUENT=URL
+//! export BACKUP_SOURCE_KARAPACE=URL BACKUP_SOURCE_CONFLUENT_7=URL BACKUP_TARGET_CONFLUENT_7=URL
+//! cargo test --test cluster backup::products
+//! ```
 
 use reqwest::Method;
 use serde_json::json;

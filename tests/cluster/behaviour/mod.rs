@@ -3,6 +3,16 @@
 //! Each test runs on Apicurio if that has the features which the test needs, and otherwise on the fake Confluent.
 //! [`crate::qualify`] runs them all on another registry. They inject no faults, and inspect the registry only through its
 //! REST API. Each uses subjects that start with its namespace, except for those in [`whole_registry`].
+//!
+//! `make test` replays a recorded run of these tests against the fakes. After adding or changing a test, record it on
+//! a newly started real server, so that ids start at 1:
+//!
+//! ```text
+//! make test-registry REGISTRY_URL=URL RECORD=tests/support/fake/recordings/suite-confluent-8.3.1.jsonl
+//! ```
+//!
+//! Do the same for Confluent 7.6.1 and Karapace, and update the counts in docs/reference/registries.md. If the replay
+//! then fails, correct the fake.
 
 pub mod commands;
 mod consumer_commands;

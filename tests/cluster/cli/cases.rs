@@ -1,4 +1,8 @@
 //! Each directory in tests/cases is a small repository with a script, which exits and prints as its comments say.
+//!
+//! To turn a report about `check`, `init` or `generate` into a test, add a directory. Its subdirectories `v1`, `v2` and
+//! so on are copied over each other as the commits of a repository, in which its script `cmd` then runs. Afterwards,
+//! run `touch tests/cluster/cli/cases.rs`, and then `cargo test --test cluster cli::cases`.
 
 use std::path::{Path, PathBuf};
 

@@ -3,6 +3,16 @@
 //!
 //! With `PRODUCER_REGISTRY_URL` and `PRODUCER_KARAPACE_URL`, each test runs the real clients on a real registry, and
 //! records them. Without those, the commands run on a fake, which must then give each recorded request its recorded answer.
+//!
+//! Record again after changing such a test, `src/cli/commands/init/clients.rs`, or a Schema in the examples or guides.
+//! You need an empty Confluent, an empty Karapace, and Node.js, `protoc` and `buf` on `PATH`. `CLASSPATH` needs
+//! Confluent's three serializers, its Avro serde and Avro converter, `avro-compiler`, `avro-idl` and
+//! `kafka-streams-test-utils`:
+//!
+//! ```text
+//! export PRODUCER_REGISTRY_URL=http://localhost:8081 PRODUCER_KARAPACE_URL=http://localhost:8082
+//! CLASSPATH='jars/*' cargo test --test cluster producers::
+//! ```
 
 mod documented;
 mod languages;

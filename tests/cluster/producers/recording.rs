@@ -138,7 +138,7 @@ impl Replay {
     pub async fn produce(&mut self, build: &Build) -> Value {
         let recorded = self.remaining.pop_front().filter(|recorded| recorded.build == build.digest());
         let recorded =
-            recorded.unwrap_or_else(|| panic!("record this build, as CONTRIBUTING.md says: {}", json!(build)));
+            recorded.unwrap_or_else(|| panic!("record this build, as producers/mod.rs says: {}", json!(build)));
         for Exchange(method, path, body, status, expected) in recorded.exchanges {
             let path = path.replace("{id}", &build.id.to_string());
             let sent = Some(body.clone()).filter(|body| !body.is_null());

@@ -2,6 +2,14 @@
 //!
 //! Apicurio is real. Karapace is a fake that is verified against a recording of these scenarios, and the rights of
 //! Confluent and Redpanda are emulated.
+//!
+//! After changing the requests of these scenarios, record them on a newly started Karapace. Its auth file needs four
+//! users with the password `secret`: `reader` with Read on `Subject:team-.*`, `writer` and `owner` with Write on it,
+//! and `administrator` with Write on `.*`.
+//!
+//! ```text
+//! ROLES_KARAPACE_URL=http://localhost:8082 cargo test --test cluster roles::
+//! ```
 
 pub mod accounts;
 mod commands;

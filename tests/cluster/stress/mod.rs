@@ -1,6 +1,13 @@
 //! The slow tests: outages, crashes, random histories, generated repositories, chart upgrades and large fleets.
 //!
 //! `make test-stress` runs them.
+//!
+//! In CI, a large test runs just above the threshold that it exercises. Write such a number as `size(usual, full)`;
+//! `FULL_SIZE=1` selects the second. A random history has a fixed seed in CI, and ends once it has played every kind of
+//! event. `make test-random` plays longer ones with a new seed.
+//!
+//! The histories play every second case with the optional keys of `Preset::OptionalKeys`. `PRESET=defaults` or
+//! `PRESET=keys` selects one set for a whole run.
 
 mod apply_histories;
 mod bindings;

@@ -31,7 +31,7 @@ const DEBIAN_PACKAGES: [&str; 11] = [
 fn suite_passes_on_a_new_node() {
     let state = match check_machine().and_then(|()| prepare_state()) {
         Ok(state) => state,
-        Err(reason) => return programs::skip(&format!("{reason}; CONTRIBUTING.md says how to use another cluster")),
+        Err(reason) => return programs::skip(&format!("{reason}; see tests/pod/main.rs to use another cluster")),
     };
     let before = machine_state();
 

@@ -1,6 +1,7 @@
 //! Locates servers and tools: in `KUBEBUILDER_ASSETS`, else from conda-forge, else built with Go.
 //!
 //! Each program is resolved separately and on first use, because envtest's assets lack kube-controller-manager and Helm.
+//! The conda-forge versions here and the Go versions in `tests/support/harness/go` are pinned separately.
 
 use std::env;
 use std::path::{Path, PathBuf};

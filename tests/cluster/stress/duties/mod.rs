@@ -2,6 +2,8 @@
 //! once. Each state meets each event, and then a changed level, a restart and an edit of the registry resource.
 //!
 //! With `DUTIES_REGISTRY_URL`, that empty, disposable registry replaces the fake. Select one flavour's case then.
+//!
+//! A new state of a Schema needs a row here.
 
 mod cell;
 mod table;

@@ -6,6 +6,12 @@
 //!
 //! `HISTORY_SEED` and `HISTORY_SECONDS` override the defaults. `HISTORY_REGISTRY` names an empty Confluent to use
 //! instead of the fake.
+//!
+//! That registry must be disposable, because its subjects and global settings are not restored. The seed decides the
+//! steps, but not their timing. A run lasts at least `HISTORY_SECONDS`, and until every action and invariant has been
+//! exercised. A failure prints the seed, the steps and the writes; filter that output by a subject's name.
+//!
+//! A new feature needs an action in [`steps`] and [`actions`].
 
 mod actions;
 mod disturbances;

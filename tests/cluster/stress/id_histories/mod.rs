@@ -6,6 +6,13 @@
 //!
 //! `HISTORY_SEED`, `HISTORY_SECONDS` and `HISTORY_EPISODE` override the defaults. `HISTORY_STORAGE` names a command
 //! that controls a real Confluent, to use instead of the fake.
+//!
+//! A run lasts at least `HISTORY_SECONDS`, and until every action and invariant has been exercised. A failure prints
+//! the episode's steps, and the variables that play only that episode.
+//!
+//! ```text
+//! HISTORY_SEED=7 HISTORY_SECONDS=600 cargo test --test cluster random_id_histories -- --nocapture
+//! ```
 
 mod advice;
 mod contents;

@@ -1,4 +1,16 @@
 //! Changes the registry's storage, as no REST request can.
+//!
+//! `HISTORY_STORAGE` names a program of your own that controls a disposable Confluent. Each call must return only when
+//! the registry serves the result, always at the same URL.
+//!
+//! | Arguments | The program |
+//! |---|---|
+//! | `url` | Prints the registry's URL |
+//! | `wipe` | Starts the registry on an empty topic. This is the first change of each episode |
+//! | `snapshot NAME` | Saves the topic's records, replacing an earlier snapshot of that name |
+//! | `rollback NAME` | Restarts the registry on those records |
+//! | `compact` | Restarts it on the last record of each key, without tombstones |
+//! | `lose ID...` | Does the same, and also leaves out every version of those ids |
 
 use std::collections::BTreeMap;
 
@@ -23,7 +35,7 @@ pub enum Storage {
         fake: Fake,
         snapshots: BTreeMap<String, Store>,
     },
-    /// A command that controls a real registry. CONTRIBUTING.md describes its arguments.
+    /// A command that controls a real registry. The top of this file describes its arguments.
     Hook {
         program: String,
         url: String,

@@ -2,7 +2,7 @@
 //!
 //! [`baseline`] runs each of the [`scenarios`] without a fault, to learn its writes and its outcome. [`every_write`]
 //! repeats it for each write and fault. [`overrides`] adds SIGTERM and other clients, and [`reverted`] a revert of
-//! the interrupted edit.
+//! the interrupted edit. A new kind of write needs a scenario.
 //!
 //! | Variable | Effect |
 //! |---|---|
