@@ -12,7 +12,7 @@ use test_support::harness::{Output, node, programs, python, tools};
 use self::Tool::{Dataclasses, Pydantic, Zod};
 use self::WayOn::{Class, Override, Passes, Setting};
 
-const GUIDE: &str = include_str!("../../../docs/guides/export-schemas.md");
+const GUIDE: &str = include_str!("../../../docs/guides/plain-files.md");
 const DIRECTORY: &str = "tests/cluster/generators";
 const CHECK: &str = "check --against-git HEAD";
 const PROJECT: &str = "include: [schemas]\ncompatibility: BACKWARD\n";

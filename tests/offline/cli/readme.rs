@@ -32,5 +32,5 @@ async fn check_prints_what_the_readme_shows() {
 #[test]
 fn output_of_apply_is_that_of_its_guide() {
     let shown = output_of("apply schemas --registry http://localhost:8081 --disposable").join("\n");
-    assert!(include_str!("../../../docs/guides/local-registry.md").contains(&shown), "{shown}");
+    assert!(include_str!("../../../docs/guides/plain-files.md").contains(&shown), "{shown}");
 }

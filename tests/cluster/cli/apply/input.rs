@@ -134,7 +134,7 @@ async fn variable_does_not_name_the_registry() {
 async fn compose_service_prints_what_its_guide_shows_and_registers_an_edit() {
     let read = |file: &str| std::fs::read_to_string(format!("{}/{file}", test_support::ROOT)).unwrap();
     let compose: Value = serde_saphyr::from_str(&read("examples/compose/compose.yaml")).unwrap();
-    let (setting, guide) = (Setting::new().await, read("docs/guides/local-registry.md"));
+    let (setting, guide) = (Setting::new().await, read("docs/guides/plain-files.md"));
     let context = compose["services"]["schemas"]["build"].as_str().expect("a fresh clone has no image");
     assert!(read(&format!("examples/compose/{context}/Dockerfile")).contains("ENTRYPOINT"));
     let command = compose["services"]["schemas"]["command"].as_str().unwrap();

@@ -6,7 +6,7 @@ use super::releases::{D, KEYS};
 use super::*;
 use crate::fixture::shell::bash;
 
-const GUIDE: &str = include_str!("../../../../docs/guides/schema-repository.md");
+const GUIDE: &str = include_str!("../../../../docs/guides/pipeline.md");
 const FLAG: &str = " --fail-on ReleaseSkipped";
 
 impl Setting {
