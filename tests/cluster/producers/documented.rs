@@ -59,8 +59,8 @@ async fn every_schema_in_the_guides_produces() {
         let text = std::fs::read_to_string(&page).unwrap();
         let blocks = text.split("```").filter_map(|block| block.strip_prefix("yaml\n"));
         for (number, mut schemas) in (1..).zip(blocks.map(schemas_in).filter(|schemas| !schemas.is_empty())) {
-            if page.ends_with("references.md") {
-                // That page assumes these two.
+            if text_at(&schemas[0], "/metadata/name") == "deliveries-value" {
+                // That example assumes these two.
                 for (name, text) in
                     [("money", record("shop.Money", "cents:long")), ("address", record("shop.Address", "city:string"))]
                 {

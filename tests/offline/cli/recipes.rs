@@ -7,7 +7,7 @@ use test_support::harness::workspace::{manifest, record};
 use crate::cli::repository::{CHECK, committed};
 
 const NEW_TOPIC: &str = include_str!("../../../docs/guides/rejected-change.md");
-const EVENT_TYPES: &str = include_str!("../../../docs/guides/event-types.md");
+const EVENT_TYPES: &str = include_str!("../../../docs/guides/register.md");
 const LEVELS: &str = include_str!("../../../docs/guides/levels.md");
 
 /// The rest of the code block that starts with `first_line`.
