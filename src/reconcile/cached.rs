@@ -11,6 +11,21 @@ use crate::api::{Schema, SchemaConsumer};
 
 const COMPRESSION_LEVEL: u8 = 3;
 
+/// A text that is kept for every object.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct Compressed(Box<[u8]>);
+
+impl Compressed {
+    pub(super) fn new(text: &str) -> Self {
+        Compressed(Box::from(compress_to_vec(text.as_bytes(), COMPRESSION_LEVEL).as_slice()))
+    }
+
+    pub(super) fn text(&self) -> String {
+        // The bytes were compressed from a string, so this cannot fail.
+        decompress_to_vec(&self.0).ok().and_then(|bytes| String::from_utf8(bytes).ok()).unwrap_or_default()
+    }
+}
+
 pub type CachedSchema = Cached<Schema>;
 pub type CachedConsumer = Cached<SchemaConsumer>;
 
@@ -36,21 +51,19 @@ impl HasText for SchemaConsumer {
 #[serde(from = "K")]
 pub struct Cached<K: HasText> {
     resource: K,
-    compressed: Box<[u8]>,
+    compressed: Compressed,
 }
 
 impl<K: HasText> From<K> for Cached<K> {
     fn from(mut resource: K) -> Self {
-        let text = std::mem::take(resource.text_mut());
-        let compressed = Box::from(compress_to_vec(text.as_bytes(), COMPRESSION_LEVEL).as_slice());
+        let compressed = Compressed::new(&std::mem::take(resource.text_mut()));
         Cached { resource, compressed }
     }
 }
 
 impl<K: HasText> Cached<K> {
     pub fn text(&self) -> String {
-        // The bytes were compressed from a string, so this cannot fail.
-        decompress_to_vec(&self.compressed).ok().and_then(|bytes| String::from_utf8(bytes).ok()).unwrap_or_default()
+        self.compressed.text()
     }
 
     /// Returns a copy of the resource with its `spec.schema`.
@@ -107,7 +120,7 @@ mod tests {
         for text in ["", "\"int\"", "\0AwA=", &"ü\n".repeat(2000)] {
             let schema = Schema::new("a", serde_json::from_value(serde_json::json!({"schema": text})).unwrap());
             let cached = CachedSchema::from(schema);
-            assert!(cached.compressed.len() < 1024 && cached.spec.schema.is_empty());
+            assert!(cached.compressed.0.len() < 1024 && cached.spec.schema.is_empty());
             assert_eq!(cached.unpack().spec.schema, text);
         }
     }

@@ -28,7 +28,7 @@ const MAX_WAITS_WHILE_UNANSWERED: u32 = 2;
 /// Writes a status and remembers it in `written`. Returns false if the object was edited or deleted meanwhile.
 ///
 /// A failure is logged, and the error is the action that retries.
-pub async fn write<K: status_write::Object, S: serde::Serialize + Clone>(
+pub async fn write<K: status_write::Object, S: serde::Serialize>(
     api: &Api<K>,
     metadata: &ObjectMeta,
     status: S,
@@ -40,8 +40,7 @@ pub async fn write<K: status_write::Object, S: serde::Serialize + Clone>(
     match status_write::write(api, metadata, written.as_ref(), status, importance).await {
         Ok(Some(new)) => {
             context.metrics.status_written(&K::kind(&()));
-            // Store a clone, which has no spare capacity, because one status is kept for every object.
-            *written = Some(new.clone());
+            *written = Some(new);
             Ok(true)
         }
         Ok(None) => Ok(false),
@@ -66,7 +65,7 @@ pub struct StatusOf<'a, K> {
 impl<K, S> StatusStore<S> for StatusOf<'_, K>
 where
     K: status_write::Object + Resource<Scope = NamespaceResourceScope> + Send + Sync,
-    S: serde::Serialize + Clone + Send + Sync + 'static,
+    S: serde::Serialize + Send + Sync + 'static,
 {
     async fn store(&self, status: S, written: &mut Option<WrittenStatus<S>>) -> bool {
         let StatusOf { object, context } = *self;

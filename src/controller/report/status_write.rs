@@ -109,7 +109,7 @@ pub async fn write<K: Object, S: Serialize>(
         match with_timeout(apply(api, &name, &version, &status)).await {
             Ok(applied) => {
                 let version = parse_resource_version(applied.metadata.resource_version.as_deref());
-                return Ok(Some(WrittenStatus { version, status }));
+                return Ok(Some(WrittenStatus::new(version, &status)));
             }
             Err(StatusError::Api(kube::Error::Api(answer))) if answer.is_conflict() => {}
             Err(StatusError::Api(kube::Error::Api(answer))) if answer.is_not_found() => return Ok(None),

@@ -95,7 +95,7 @@ async fn converge(schema: &Schema, context: &Arc<Context>, state: &mut ObjectSta
 fn needs_finalizer(schema: &Schema, state: &SchemaState) -> bool {
     let status = newest(schema.status.as_ref(), schema.metadata.resource_version.as_deref(), state.written.as_ref());
     schema.spec.deletion_policy.unwrap_or_default() != DeletionPolicy::Retain
-        || status.and_then(overrides::in_progress).is_some()
+        || status.as_deref().and_then(overrides::in_progress).is_some()
 }
 
 impl Finalized for Schema {

@@ -33,7 +33,7 @@ pub async fn reconcile(registry: &SchemaRegistry, context: &Arc<Context>) -> Act
     let mut state = context.states.registries.take(&key, &registry.metadata);
     let version = registry.metadata.resource_version.as_deref();
     let before = newest(registry.status.as_ref(), version, state.own.written.as_ref());
-    let mut before = before.cloned().unwrap_or_default();
+    let mut before = before.unwrap_or_default().into_owned();
     state.own.settings.resume(before.applied_settings, &before.unanswered_writes, &context.env.now());
 
     let observed = connect(registry, &mut before, context, &mut state).await.unwrap_or_else(Observed::Failed);

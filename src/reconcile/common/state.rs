@@ -1,15 +1,20 @@
 //! Per-object state between reconciles: caches, timers, and status writes that the watch has not delivered yet. It is
 //! lost on restart.
 
+use std::borrow::Cow;
 use std::collections::HashMap;
+use std::marker::PhantomData;
 use std::sync::Mutex;
 use std::time::Duration;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ObjectMeta, Time};
 use k8s_openapi::jiff::SignedDuration;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
 use tokio::time::Instant;
 
 use crate::api::{RECONCILE_ANNOTATION, RegistryRef};
+use crate::reconcile::cached::Compressed;
 use crate::reconcile::{ObjectKey, RunSettings};
 use crate::sync::lock;
 
@@ -135,29 +140,37 @@ pub fn within_the_hour<'a>(times: impl Iterator<Item = &'a Time>, now: &Time) ->
     recent
 }
 
-/// The last written status and its resourceVersion.
+/// The last written status and its resourceVersion. One is kept for every object and seldom read, so it is compressed.
 #[derive(Clone, Debug, PartialEq)]
 pub struct WrittenStatus<S> {
     pub(crate) version: u64,
-    pub(crate) status: S,
+    json: Compressed,
+    status_type: PhantomData<S>,
 }
 
-impl<S> WrittenStatus<S> {
-    pub fn status(&self) -> &S {
-        &self.status
+impl<S: Serialize> WrittenStatus<S> {
+    pub(crate) fn new(version: u64, status: &S) -> Self {
+        // It has just been sent as JSON, so this cannot fail.
+        let json = Compressed::new(&serde_json::to_string(status).unwrap_or_default());
+        WrittenStatus { version, json, status_type: PhantomData }
+    }
+}
+
+impl<S: DeserializeOwned> WrittenStatus<S> {
+    /// The status as the watch will deliver it.
+    pub fn status(&self) -> Option<S> {
+        serde_json::from_str(&self.json.text()).ok()
     }
 }
 
 /// The cached status, unless this process wrote a newer one.
-pub fn newest<'a, S>(
+pub fn newest<'a, S: Clone + DeserializeOwned>(
     cached: Option<&'a S>,
     resource_version: Option<&str>,
-    written: Option<&'a WrittenStatus<S>>,
-) -> Option<&'a S> {
-    match written {
-        Some(written) if parse_resource_version(resource_version) < written.version => Some(&written.status),
-        _ => cached,
-    }
+    written: Option<&WrittenStatus<S>>,
+) -> Option<Cow<'a, S>> {
+    let newer = written.filter(|written| parse_resource_version(resource_version) < written.version);
+    newer.and_then(WrittenStatus::status).map(Cow::Owned).or(cached.map(Cow::Borrowed))
 }
 
 /// Parses a resourceVersion for comparison. A missing or invalid one counts as 0, the oldest.
@@ -170,6 +183,7 @@ pub fn parse_resource_version(version: Option<&str>) -> u64 {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::api::SchemaStatus;
     use crate::reconcile::retries::backoff;
 
     #[test]
@@ -189,6 +203,16 @@ mod tests {
         assert_eq!(state.generation_age(3, Some(3), now), None);
         assert_eq!(state.generation_age(4, Some(3), now), Some(Duration::ZERO));
         assert_eq!(state.generation_age(4, Some(3), now + Duration::from_secs(2)), Some(Duration::from_secs(2)));
+    }
+
+    #[rstest::rstest]
+    #[case::cache_is_behind("6", "written")]
+    #[case::cache_has_caught_up("7", "cached")]
+    #[case::edited_since("8", "cached")]
+    fn written_status_counts_until_the_watch_delivers_it(#[case] cached_version: &str, #[case] expected: &str) {
+        let status = |subject: &str| SchemaStatus { subject: Some(subject.into()), ..SchemaStatus::default() };
+        let (cached, written) = (status("cached"), WrittenStatus::new(7, &status("written")));
+        assert_eq!(newest(Some(&cached), Some(cached_version), Some(&written)).as_deref(), Some(&status(expected)));
     }
 
     #[test]

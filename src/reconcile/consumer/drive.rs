@@ -42,7 +42,7 @@ pub async fn drive(
 ) -> (SchemaConsumerStatus, Observed) {
     let (key, spec, meta) = (key_of(consumer), &consumer.spec, &consumer.metadata);
     let before = newest(consumer.status.as_ref(), meta.resource_version.as_deref(), state.own.written.as_ref());
-    let before = before.cloned().unwrap_or_default();
+    let before = before.unwrap_or_default().into_owned();
     let outdated = env.index().consumers.take_outdated(&key);
     state.own.outdated_since = state.own.outdated_since.max(outdated).max(state.is_requested.then(Instant::now));
     let subject = env

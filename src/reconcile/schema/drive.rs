@@ -57,7 +57,7 @@ pub async fn drive(
 ) -> SchemaOutcome {
     let resource_version = schema.metadata.resource_version.as_deref();
     let mut before =
-        newest(schema.status.as_ref(), resource_version, state.own.written.as_ref()).cloned().unwrap_or_default();
+        newest(schema.status.as_ref(), resource_version, state.own.written.as_ref()).unwrap_or_default().into_owned();
     state.own.record_rejection(&before);
     state.own.has_open_request |= state.is_requested;
     // The writes in a restored status are another object's.

@@ -55,7 +55,7 @@ pub async fn drive(
 ) -> ConfigOutcome {
     let before =
         newest(config.status.as_ref(), config.metadata.resource_version.as_deref(), state.own.written.as_ref());
-    let mut before = before.cloned().unwrap_or_default();
+    let mut before = before.unwrap_or_default().into_owned();
     state.own.settings.resume(before.applied_settings, &before.unanswered_writes, &env.now());
     // An edit or a requested reconcile resets the count.
     let counts = !state.is_requested && before.observed_generation == config.metadata.generation;

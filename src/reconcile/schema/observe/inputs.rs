@@ -25,7 +25,7 @@ use crate::reconcile::schema::{
     ConfigView, Observed, RegistryView, SchemaState, blocking_consumers, contract, with_references,
 };
 use crate::reconcile::{
-    Claim, Env, InputError, ObjectState, RegistryFailure, Timings, has_reason, key_of, within_the_hour,
+    Claim, Env, InputError, ObjectState, RegistryFailure, Timings, WrittenStatus, has_reason, key_of, within_the_hour,
 };
 use crate::schema::encoding::without_mark;
 use crate::schema::{CanonicalForm, Fingerprint, Subject, Version, comment_hides_definitions};
@@ -266,7 +266,11 @@ fn subject_name(schema: &Schema, before: &SchemaStatus, text: &str, env: &Env) -
 /// replaced one that this process wrote.
 fn provenance(schema: &Schema, before: &SchemaStatus, env: &Env, state: &SchemaState) -> Provenance {
     let is_replaced = state.unreported.is_none()
-        && state.written.as_ref().is_some_and(|written| written.status().last_applied != before.last_applied);
+        && state
+            .written
+            .as_ref()
+            .and_then(WrittenStatus::status)
+            .is_some_and(|written| written.last_applied != before.last_applied);
     let has_other_uid = before.observed_uid.is_some() && before.observed_uid != schema.uid();
     let registry = key_of(schema).registry(&schema.spec.registry_ref);
     let was_reconciling = deadline::is_waiting(&before.conditions);
