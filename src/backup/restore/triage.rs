@@ -12,6 +12,7 @@ use super::target::{Method, Target};
 use crate::api::SchemaType;
 use crate::backup::compare::{Conflict, ConflictKind, Index, VersionState, in_dependency_order};
 use crate::backup::contents::Contents;
+use crate::backup::placeholder::is_placeholder;
 use crate::registry::archive::model::{ArchivedReference, ArchivedVersion, GLOBAL, VersionKey, context_scope};
 use crate::registry::import::write::Write;
 use crate::registry::products::{BlockingReferrers, IdWithoutVersion};
@@ -128,6 +129,7 @@ impl ImportPlan {
         let key = version.key();
         if let (Some(old), Some(new)) = (version.global_id, found.global_id)
             && old != new
+            && !is_placeholder(version)
         {
             self.kept.push(format!("{key} has another global id, {new}, so messages that carry {old} cannot be read"));
         }
