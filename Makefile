@@ -8,9 +8,13 @@ DENY := $(DENY_ROOT)/bin/cargo-deny
 TARGET := $(or $(CARGO_TARGET_DIR),target)
 OPTIMISED := CARGO_INCREMENTAL=0 RUSTC_WORKSPACE_WRAPPER="$(CURDIR)/scripts/optimising-rustc.sh"
 
-.PHONY: demo sandbox test servers check lint fmt clippy deny advisories unit docs address notices image dist release-binary bench bench-scale fuzz fuzz-seeds
+.PHONY: help demo sandbox test servers check lint fmt clippy deny advisories unit docs address notices image dist release-binary bench bench-scale fuzz fuzz-seeds
 .PHONY: test-all test-rest test-extra extra-binary test-stress test-fakes test-harness test-operations test-oauth test-release test-pod test-generated
 .PHONY: test-registry test-restore test-long test-soak test-random
+
+## help: lists these targets; the Makefile describes the others
+help:
+	@sed -n 's/^## \([a-z-]*\): /\1|/p' Makefile | awk -F'|' '{ printf "%-9s %s\n", $$1, $$2 }'
 
 ## demo: a guided run of the operator on real servers; `make demo KEEP=1` leaves them running
 demo:
@@ -31,22 +35,22 @@ test:
 test-all: test
 	@$(MAKE) --no-print-directory test-extra
 
-## test-rest: the scenarios on real servers that `make test` leaves out
+# The scenarios on real servers that `make test` leaves out.
 test-rest:
 	@scripts/prerequisites.sh test
 	@scripts/run-tests.sh rest
 
-## test-registry: the behaviour suite on the empty registry at REGISTRY_URL; ONLY selects tests, RECORD names a file
+# The behaviour suite on the empty registry at REGISTRY_URL; ONLY selects tests, RECORD names a file.
 test-registry:
 	@test -n "$$REGISTRY_URL" || { echo "usage: make test-registry REGISTRY_URL=http://localhost:8081" >&2; exit 2; }
 	cargo test --locked --test cluster -- --ignored --exact --quiet qualify::any_registry
 
-## test-restore: restores a backup into the empty registry at REGISTRY_URL, and verifies it; the schemas stay there
+# Restores a backup into the empty registry at REGISTRY_URL, and verifies it; the schemas stay there.
 test-restore:
 	@test -n "$$REGISTRY_URL" || { echo "usage: make test-restore REGISTRY_URL=http://localhost:8081" >&2; exit 2; }
 	cargo test --locked --test cluster -- --ignored --exact --quiet qualify::restore::any_registry
 
-## test-extra: every suite that CI runs after `make test`, with our own code optimised
+# Every suite that CI runs after `make test`, with our own code optimised.
 test-extra:
 	@$(OPTIMISED) scripts/slow-suites.sh "$(abspath $(TARGET))/debug/schema-registrar"
 
@@ -54,44 +58,44 @@ test-extra:
 extra-binary: servers
 	cargo test --locked --test extra
 
-## test-stress: outages, crashes, interrupted writes, random histories, generated repositories, chart upgrades and large fleets
+# Outages, crashes, interrupted writes, random histories, generated repositories, chart upgrades and large fleets.
 test-stress: servers
 	cargo test --locked --test cluster stress::
 
-## test-generated: the engine on generated schemas, against laws and against real decoders, and `check` on generated changes
+# The engine on generated schemas, against laws and against real decoders, and `check` on generated changes.
 test-generated:
 	cargo test --locked --test offline -- --test-threads=1 properties:: soundness:: hidden_breaks::
 
-## test-fakes: the behaviour suite on the fakes of Confluent, Karapace and Redpanda, where their dialects matter
+# The behaviour suite on the fakes of Confluent, Karapace and Redpanda, where their dialects matter.
 test-fakes: servers
 	cargo test --locked --test cluster -- --ignored qualify::the_fake
 
-## test-harness: the test servers start, keep their data and leave no process behind
+# The test servers start, keep their data and leave no process behind.
 test-harness: servers
 	cargo test --locked --test extra servers::
 
-## test-operations: replicas, the webhook, API server faults, monitoring, Flux and Argo CD
+# Replicas, the webhook, API server faults, monitoring, Flux and Argo CD.
 test-operations: servers
 	cargo test --locked --test extra operations::
 
-## test-oauth: OAuth2 and ServiceAccount tokens against Keycloak and Apicurio
+# OAuth2 and ServiceAccount tokens against Keycloak and Apicurio.
 test-oauth:
 	cargo test --locked --test extra oauth::
 
-## test-release: resource limits and the image, with our own code optimised
+# Resource limits and the image, with our own code optimised.
 test-release: servers
 	$(OPTIMISED) cargo test --locked --no-fail-fast --test bombs --test release
 
-## test-long: the stress tests at their full sizes, and the export and adoption of 2,000 subjects
+# The stress tests at their full sizes, and the export and adoption of 2,000 subjects.
 test-long: servers
 	FULL_SIZE=1 cargo test --locked --test cluster stress::
 	cargo test --locked --test cluster -- --ignored two_thousand_subjects
 
-## test-soak: 20 minutes of random changes and faults, with flat memory
+# 20 minutes of random changes and faults, with flat memory.
 test-soak:
 	cargo test --locked --test cluster memory_stays_flat -- --ignored --nocapture
 
-## test-random: the generated tests with a new, printed seed; REGISTRY_URL runs the histories on an empty Confluent
+# The generated tests with a new, printed seed; REGISTRY_URL runs the histories on an empty Confluent.
 test-random: export FULL_SIZE = 1
 test-random:
 	PROPERTY_SEED=$(or $(SEED),$(shell date +%s)) cargo test --locked --test offline -- properties:: soundness:: hidden_breaks::
@@ -111,7 +115,7 @@ test-random:
 docs:
 	scripts/site.sh "$(TARGET)/site"
 
-## address: replaces the placeholder in every file with the repository that Cargo.toml names
+# Replaces the placeholder in every file with the repository that Cargo.toml names.
 address:
 	scripts/address.sh
 
@@ -119,7 +123,7 @@ ABOUT_VERSION := 0.9.3
 ABOUT_ROOT := $(CACHE)/cargo-about-$(ABOUT_VERSION)
 ABOUT := $(ABOUT_ROOT)/bin/cargo-about
 
-## notices: writes THIRD-PARTY-NOTICES.txt, the licences of the dependencies, which each tarball and image has
+# Writes THIRD-PARTY-NOTICES.txt, the licences of the dependencies, which each tarball and image has.
 notices: $(ABOUT)
 	scripts/notices.sh $(ABOUT)
 
@@ -138,11 +142,11 @@ image:
 # The architectures that get a tarball. Without any, the one tarball has the image's binary.
 STATIC ?= $(if $(BINARY),,amd64 arm64)
 
-## dist: the files of a release in target/dist: tarballs with static binaries, the image, the chart, a manifest, an SBOM and their checksums
+## dist: the files of a release in target/dist
 dist:
 	binary=$$($(IMAGE_BINARY)) && scripts/dist.sh "$$binary" "$(IMAGE)" "$(TARGET)/dist" $(STATIC)
 
-## test-pod: those files in real pods, on a new node that needs root, or in KUBECONFIG's cluster with DISPOSABLE_CLUSTER=yes
+# The files of a release in real pods, on a new node that needs root, or in KUBECONFIG's cluster with DISPOSABLE_CLUSTER=yes.
 test-pod: STATIC =
 test-pod: dist
 ifeq ($(DISPOSABLE_CLUSTER),yes)
@@ -169,11 +173,11 @@ fmt:
 clippy:
 	CUSTOM_LIBFUZZER_PATH=target/none.a cargo clippy --locked --workspace --lib --bins --examples --benches --test '*' -- -D warnings
 
-## deny: licences, sources and bans of the dependencies (deny.toml)
+# Licences, sources and bans of the dependencies (deny.toml).
 deny: $(DENY)
 	$(DENY) --locked check bans licenses sources
 
-## advisories: known vulnerabilities of the dependencies; downloads the RustSec database
+# Known vulnerabilities of the dependencies; downloads the RustSec database.
 advisories: $(DENY)
 	$(DENY) --locked check advisories
 
@@ -181,7 +185,7 @@ unit:
 	cargo test --locked --lib -- --quiet
 	cargo test --locked --test offline -- --quiet pure::
 
-## servers: installs the servers and tools of `make test`, and nothing else
+# Installs the servers and tools of `make test`, and nothing else.
 servers:
 	cargo test --locked --test cluster -- --ignored --exact --quiet setup::install
 
@@ -190,7 +194,8 @@ $(DENY):
 	micromamba create --yes --quiet --override-channels --channel=conda-forge --prefix $(DENY_ROOT) cargo-deny=$(DENY_VERSION) || \
 		env -u CARGO_TARGET_DIR cargo install cargo-deny --version $(DENY_VERSION) --locked --debug --root $(DENY_ROOT)
 
-## bench: the compatibility engine, `check`, the keys that read git history, the growth of `apply`, and the convergence of 1,000 Schemas and their `apply` against a plain HTTP loop; with REGISTRY_URL only the last two, on that registry, or with ONLY=apply the last; with RESTORE_URL too, backup and restore instead
+## bench: the benchmarks of docs/reference/figures.md
+# With REGISTRY_URL, only the convergence and `apply` (ONLY=apply) run, on that disposable registry. With RESTORE_URL too, backup and restore run instead.
 bench:
 ifneq ($(RESTORE_URL),)
 	cargo bench --locked --bench backup
@@ -204,12 +209,12 @@ endif
 	cargo bench --locked --bench converge
 endif
 
-## bench-scale: memory, CPU, restart and handover with up to 10,000 Schemas or consumers, and the cost of the known ids; ONLY=consumers, ONLY=pods, ONLY=levels, ONLY=drift or ONLY=ids selects a part
+# The operator's memory, CPU, restart and handover. ONLY selects schemas, consumers, pods, levels, drift or ids; ONLY=large has 100,000 Schemas.
 bench-scale:
 ifneq ($(ONLY),ids)
 	cargo bench --locked --bench scale -- $(ONLY)
 endif
-ifeq ($(filter consumers pods levels drift,$(ONLY)),)
+ifeq ($(filter schemas large consumers pods levels drift,$(ONLY)),)
 	cargo bench --locked --bench ids
 endif
 
@@ -221,7 +226,7 @@ FUZZ_TARGETS := parse_avro parse_json parse_protobuf compare consumers policies 
 # The targets without a dictionary of their own take the same input as `compare`.
 FUZZ_DICTIONARY = $(firstword $(wildcard fuzz/dictionaries/$*) fuzz/dictionaries/compare)
 
-## fuzz: fuzzes the code that reads a team's text; `make fuzz-policies` runs one target
+# Fuzzes the code that reads a team's text; `make fuzz-policies` runs one target.
 fuzz: $(addprefix fuzz-,$(FUZZ_TARGETS))
 
 # We have no unsafe code for a sanitizer to check, and without one the stable toolchain suffices.

@@ -1,5 +1,6 @@
-//! Measures the operator with up to 10,000 Schemas or consumers of 4 KiB, on a real API server and the emulated Confluent.
+//! Measures the operator with large numbers of Schemas or consumers, on a real API server and the emulated Confluent.
 
+use std::io::Write;
 use std::time::{Duration, Instant};
 
 use futures::{StreamExt, stream};
@@ -11,10 +12,11 @@ use serde_json::{Value, json};
 use test_support::fake::{Fake, Flavour};
 use test_support::harness::{self, ApiServer, Operator, chart};
 
+/// A text with this many fields has 4 KiB.
 const FIELDS: usize = 64;
 const LEADER: &str = "schema_registrar_leader ";
 const WRITES_OF_CONSUMERS: &str = "status_writes_total{kind=\"SchemaConsumer\"";
-const TIMEOUT: Duration = Duration::from_secs(900);
+const TIMEOUT: Duration = Duration::from_secs(3600);
 
 /// The text of a subject's schema with its first `fields` fields.
 fn text(at: usize, fields: usize) -> String {
@@ -26,8 +28,8 @@ fn text(at: usize, fields: usize) -> String {
     json!({"type": "record", "name": format!("R{at}"), "fields": fields}).to_string()
 }
 
-async fn create(api: &Api<Schema>, at: usize) {
-    create_with_spec(api, at, json!({"schema": text(at, FIELDS)})).await;
+async fn create(api: &Api<Schema>, at: usize, fields: usize) {
+    create_with_spec(api, at, json!({"schema": text(at, fields)})).await;
 }
 
 async fn create_with_spec(api: &Api<Schema>, at: usize, spec: Value) {
@@ -53,7 +55,13 @@ async fn connect_in(server: &ApiServer, fake: &Fake, namespace: &str) {
 }
 
 async fn start(server: &ApiServer) -> Operator {
-    chart::start_operator_with(server, &["--log=warn", "--leader-elect"], &[("POD_NAMESPACE", chart::NAME)]).await
+    let (kubeconfig, log) =
+        (server.service_account(chart::NAME, chart::NAME).await, server.folder().join("operator.log"));
+    let env = [("POD_NAMESPACE", chart::NAME)];
+    let mut operator = Operator::start_with_env(&kubeconfig, &["--log=warn", "--leader-elect"], &env, &log);
+    // Listing the largest fleet can take longer than a test waits.
+    operator.ready(TIMEOUT).await;
+    operator
 }
 
 /// Waits until a metric reaches `count`. Scrapes cost the operator CPU time, so they are `pause` milliseconds apart.
@@ -67,28 +75,32 @@ async fn reach(operator: &Operator, metric: &str, count: usize, pause: u64) {
 }
 
 /// Prints one row, and returns the CPU seconds to converge.
-async fn measure(count: usize) -> f64 {
+async fn measure(count: usize, fields: usize) -> f64 {
     let (server, fake) = (ApiServer::start("scale").await, Fake::start(Flavour::Confluent).await);
     chart::install(&server).await;
     connect(&server, &fake).await;
     let api = Api::namespaced(server.client().await, "default");
-    stream::iter(0..count).for_each_concurrent(16, |at| create(&api, at)).await;
+    stream::iter(0..count).for_each_concurrent(16, |at| create(&api, at, fields)).await;
     let mut first = start(&server).await;
     reach(&first, "reason=\"InSync\"", count, 2000).await;
-    let (cpu, memory) = (first.cpu().as_secs_f64(), first.peak_memory());
+    let (cpu, memory) = (first.cpu().as_secs_f64(), first.peak_memory() >> 20);
     first.sigterm(TIMEOUT).await;
 
     fake.clear_log();
     let restarted = Instant::now();
     let mut leader = start(&server).await;
     let created = Instant::now();
-    create(&api, count).await;
+    create(&api, count, fields).await;
     let id = async || api.get(&format!("s{count}")).await.ok().and_then(|it| it.status?.id).ok_or("not registered");
     harness::until("the new Schema", TIMEOUT, id).await;
     let new = created.elapsed();
     reach(&leader, "reconciles_total{kind=\"Schema\"", count + 1, 200).await;
-    let (restart, memory) = (restarted.elapsed(), memory.max(leader.peak_memory()) >> 20);
-    print!("| {count} | {memory} MiB | {cpu:.1} s | {restart:.1?} | {} | {new:.0?} |", fake.log().len());
+    let (restart, memory_at_restart) = (restarted.elapsed(), leader.peak_memory() >> 20);
+    print!(
+        "| {count} | {memory} MiB | {memory_at_restart} MiB | {cpu:.1} s | {restart:.1?} | {} | {new:.0?} |",
+        fake.log().len()
+    );
+    std::io::stdout().flush().expect("the output is open");
     for signal in ["TERM", "KILL"] {
         let (standby, signalled) = (start(&server).await, Instant::now());
         leader.signal(signal);
@@ -144,7 +156,7 @@ async fn measure_consumers() {
     connect(&server, &fake).await;
     let (schemas, consumers) =
         (Api::namespaced(server.client().await, "default"), Api::namespaced(server.client().await, "default"));
-    stream::iter(0..SUBJECTS).for_each_concurrent(16, |at| create(&schemas, at)).await;
+    stream::iter(0..SUBJECTS).for_each_concurrent(16, |at| create(&schemas, at, FIELDS)).await;
     let mut first = start(&server).await;
     reach(&first, "reason=\"InSync\"", SUBJECTS, 2000).await;
     let without = drift_checks(&server, &first, &fake).await;
@@ -372,11 +384,18 @@ async fn main() {
     }
 
     println!(
-        "| Schemas | Peak memory | CPU to converge | Restart verified | Requests at restart | New Schema meanwhile | Handover, SIGTERM | Handover, SIGKILL |\n{}|",
-        "|---".repeat(8)
+        "| Schemas | Memory to converge | Memory at restart | CPU to converge | Restart verified | Requests at restart | New Schema meanwhile | Handover, SIGTERM | Handover, SIGKILL |\n{}|",
+        "|---".repeat(9)
     );
-    let (small, large) = (measure(1_000).await, measure(10_000).await);
+    if std::env::args().any(|argument| argument == "large") {
+        measure(100_000, FIELDS / 4).await;
+        return;
+    }
+    let (small, large) = (measure(1_000, FIELDS).await, measure(10_000, FIELDS).await);
     println!("CPU ratio: {:.1}", large / small);
+    if std::env::args().any(|argument| argument == "schemas") {
+        return;
+    }
     measure_consumers().await;
     measure_pods().await;
     measure_levels().await;
