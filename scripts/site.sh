@@ -12,6 +12,7 @@ output=$(cd "$1" && pwd)
 cd "$(dirname "$0")/.."
 mdbook=$(tool mdbook mdbook 0.5.2)
 lychee=$(tool lychee lychee 0.23.0)
+jq=$(tool jq jq 1.8.2)
 
 book=$(mktemp -d)
 trap 'rm -rf "$book"' EXIT
@@ -22,6 +23,11 @@ linked_files=(.pre-commit-hooks.yaml action.yml charts/schema-registrar/{values.
 mkdir "$book/src"
 cp -R --parents ./*.md docs "${linked_directories[@]}" "${linked_files[@]}" "$book/src"
 mv "$book/src/docs/site/"* "$book"
+
+# Only the site has the page of fields. In a cluster, `kubectl explain` shows them.
+"$jq" --raw-output --slurp --from-file "$book/fields.jq" integrations/json-schema/schemaregistrar.dev/*_v1alpha1.json \
+    >"$book/src/docs/reference/fields.md"
+sed -i '/^| Resources |/s/ |$/, [fields](reference\/fields.md) |/' "$book/src/docs/README.md"
 
 # A link to a directory gets a list of its files.
 while IFS= read -r directory; do
@@ -41,7 +47,7 @@ awk '
             if (part != printed_part) print "\n# " (printed_part = part)
             printf "- [%s%s](%s)\n", toupper(substr(link[1], 1, 1)), substr(link[1], 2), page
         }
-    }' docs/README.md >"$book/src/SUMMARY.md"
+    }' "$book/src/docs/README.md" >"$book/src/SUMMARY.md"
 
 "$mdbook" build "$book" --dest-dir "$output"
 "$lychee" --offline --no-progress --include-fragments --index-files index.html --root-dir "$output" \

@@ -41,21 +41,24 @@ impl Code {
 mod tests {
     use super::*;
 
+    /// The first sentence of the meaning, and the links of the rest, which `explain` cannot show.
+    fn summary(row: &Finding) -> String {
+        let (first, rest) = row.meaning.split_at(row.meaning.find(". ").map_or(row.meaning.len(), |end| end + 1));
+        let link = regex::Regex::new(r"\[[^\[\]]+\]\([^)]+\)").unwrap();
+        let links: Vec<_> = link.find_iter(rest).chain(link.find_iter(row.remedy)).map(|link| link.as_str()).collect();
+        if links.is_empty() { first.to_owned() } else { format!("{first} See {}.", links.join(" and ")) }
+    }
+
     /// Replaces the table below a heading.
     fn with_table(page: &str, heading: &str, is_listed: impl Fn(Reporter) -> bool) -> String {
         let section = page.find(&format!("\n## {heading}\n")).unwrap();
         let start = section + page[section..].find("\n|").unwrap() + 1;
         let end = page[start..].find("\n\n").map_or(page.len(), |length| start + length + 1);
 
-        let rows: Vec<_> = all().filter(|row| is_listed(row.reporter)).collect();
-        let mut table = match rows[0].example {
-            Some(_) => "| Code | Meaning | For example | What to do |\n|---|---|---|---|\n".to_owned(),
-            None => "| Code | Meaning | What to do |\n|---|---|---|\n".to_owned(),
-        };
-        for Finding { code, audience, meaning, example, remedy, .. } in rows {
-            let note = if *audience == Audience::Informational { " (only in `compare`)" } else { "" };
-            let example = example.map(|example| format!(" {example} |")).unwrap_or_default();
-            table += &format!("| `{code}`{note} | {meaning} |{example} {remedy} |\n");
+        let mut table = "| Code | Meaning |\n|---|---|\n".to_owned();
+        for row in all().filter(|row| is_listed(row.reporter)) {
+            let note = if row.audience == Audience::Informational { " (only in `compare`)" } else { "" };
+            table += &format!("| `{}`{note} | {} |\n", row.code, summary(row));
         }
         [&page[..start], &table, &page[end..]].concat()
     }

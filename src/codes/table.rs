@@ -1,7 +1,7 @@
 //! One row for each advice code and warning.
 //!
-//! The doc comment is the meaning. It and the other texts appear in `explain` and in docs/reference/advice.md, so links
-//! are relative to that page. CONTRIBUTING.md says how to regenerate that page and the CRDs.
+//! The doc comment is the meaning. `explain` prints every text. docs/reference/advice.md has the first sentence and
+//! the links, which are relative to it. CONTRIBUTING.md says how to regenerate that page and the CRDs.
 
 use super::row::{Audience, Finding, Reporter};
 
@@ -498,7 +498,7 @@ other_findings! {
     /// On a blocking consumer: its subject has no version, and `transientSubjects` gives up its ids.
     SUBJECT_TRANSIENT = "SubjectTransient" {
         reporter: Operator, audience: Author,
-        remedy: "if the consumer needs old messages, narrow [that pattern](../concepts/ids.md#subjects-that-applications-purge)",
+        remedy: "if the consumer needs old messages, narrow [that pattern](../guides/backup.md#list-the-subjects-that-are-purged)",
     }
     /// On a consumer: this cluster only observes the registry, so `enforcement: Block` can hold nothing.
     REGISTRY_NOT_WRITTEN = "RegistryNotWritten" {
