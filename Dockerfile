@@ -22,4 +22,4 @@ LABEL org.opencontainers.image.description="A Kubernetes operator for Kafka sche
 LABEL org.opencontainers.image.licenses="Apache-2.0"
 LABEL org.opencontainers.image.source="https://github.com/OWNER/schema-registrar"
 LABEL org.opencontainers.image.title="Schema Registrar"
-LABEL org.opencontainers.image.version="0.8.0"
+LABEL org.opencontainers.image.version="0.9.0"

@@ -2,8 +2,8 @@ apiVersion: v2
 name: schema-registrar
 description: A Kubernetes operator for Kafka schema registries
 type: application
-version: 0.8.0
-appVersion: 0.8.0
+version: 0.9.0
+appVersion: 0.9.0
 kubeVersion: ">=1.29.0-0"  # CEL validation rules in CRDs are stable from this version
 keywords: [kafka, schema-registry, avro, protobuf, json-schema, operator]
 home: https://github.com/OWNER/schema-registrar

@@ -25,7 +25,7 @@ services:
 
   schemas:
     # Compose builds the image from this repository, unless REGISTRAR_IMAGE names one that it can pull.
-    image: ${REGISTRAR_IMAGE:-schema-registrar:0.8.0}
+    image: ${REGISTRAR_IMAGE:-schema-registrar:0.9.0}
     build: ../..
     depends_on: [registry]
     volumes: ["./schemas:/work/schemas:ro"]

@@ -10,7 +10,7 @@ spec:
     basic: {secretRef: {name: registry}}
   # Change only the level's name. "*level" below repeats it, so that no team can declare less.
   global: {compatibility: &level BACKWARD}
-  # Subjects that Kafka Streams or a connector's clean-up deletes permanently. Such a delete could otherwise stop every team.
+  # Subjects that Kafka Streams or a connector's clean-up deletes permanently. Unlisted, that can look like lost ids, which stops all writes.
   transientSubjects: ["*-changelog-*", "*-repartition-*", "test-connector.*"]
   # Add no rule for a context: Confluent answers production's lookups from other contexts too.
   access:

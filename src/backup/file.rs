@@ -1,4 +1,4 @@
-//! The backup file: JSON lines in one gzip stream. docs/reference/backup.md specifies it. Pure.
+//! The backup file: JSON lines in one gzip stream. docs/guides/backup.md specifies it. Pure.
 
 use std::borrow::Cow;
 use std::collections::HashSet;

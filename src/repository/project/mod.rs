@@ -88,7 +88,7 @@ pub struct Project {
     pub normalize: Option<Normalize>,
     /// What happens if another client registers a newer version. With `Ignore`, a file whose text is a live version is left alone.
     pub drift_policy: Option<DriftPolicy>,
-    /// With `Registered`, a file whose text is an earlier version passes, as after a git revert.
+    /// Unset: a file passes at an earlier version, as after a git revert. `Registered`: also after a version from another client. `Latest`: only at the latest one.
     pub ready_when: Option<ReadyWhen>,
     /// With `Update`, a file's new text is also registered after a version that did not come from this repository.
     /// With `IfAdditive`, only a text that adds to that version is.

@@ -42,7 +42,7 @@ async fn edit_is_rejected_with_the_shown_event_and_its_fix_is_registered() {
     apply(&stage, &broken).await;
 
     let event = stage.until_event("Schema", NAME, "Warning Incompatible").await;
-    let (_, shown) = blocks("console")[0].split_once("schema-registrar").unwrap();
+    let (_, shown) = blocks("console")[1].split_once("schema-registrar").unwrap();
     assert!(event.ends_with(&shown.split_whitespace().collect::<Vec<_>>().join(" ")), "{event}");
 
     apply(&stage, &patched(&broken, diffs[1])).await;

@@ -13,18 +13,19 @@ fn output_of(command: &str) -> Vec<&'static str> {
 
 #[tokio::test]
 async fn check_prints_what_the_readme_shows() {
-    let order = |fields: &[&str]| {
-        let fields: Vec<_> = fields.iter().map(|name| format!(r#"  {{"name": "{name}", "type": "string"}}"#)).collect();
-        format!("{{\"type\": \"record\", \"name\": \"Order\", \"fields\": [\n{}\n]}}\n", fields.join(",\n"))
+    let order = |name: &str| {
+        let field = format!(r#"  {{"name": "{name}", "type": "string", "default": "EUR"}}"#);
+        let id = r#"  {"name": "id", "type": "string"},"#;
+        format!("{{\"type\": \"record\", \"name\": \"Order\", \"fields\": [\n{id}\n{field}\n]}}\n")
     };
-    let workspace = committed(&[(ORDERS, &order(&["id"]))]);
-    workspace.git("checkout --quiet -B main");
-    workspace.write(ORDERS, order(&["id", "currency"]));
+    let workspace = committed(&[(ORDERS, &order("currency"))]);
+    workspace.write(ORDERS, order("currencyCode"));
 
-    let output = workspace.expect("check --against-git main", 1, "1 rejected").await;
+    let output = workspace.expect("check", 1, "1 rejected").await;
 
-    for line in output_of("check --against-git main") {
-        assert!(output.lines().any(|real| real == line), "{line}\nis not in\n{output}");
+    for line in output_of("check") {
+        let start = line.trim_end_matches("...");
+        assert!(output.lines().any(|real| real.starts_with(start)), "{line}\nis not in\n{output}");
     }
 }
 

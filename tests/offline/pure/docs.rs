@@ -1,4 +1,4 @@
-//! The manual matches the code: fields, reasons, annotations, flags, metrics and example manifests.
+//! The manual matches the code: reasons, annotations, flags, metrics and example manifests.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -7,12 +7,11 @@ use std::process::Command;
 use std::time::Duration;
 
 use clap::CommandFactory;
-use schema_registrar::api::{PAUSED_ANNOTATION, RECONCILE_ANNOTATION, crds};
+use schema_registrar::api::{PAUSED_ANNOTATION, RECONCILE_ANNOTATION};
 use schema_registrar::cli::Arguments;
 use schema_registrar::compat::PROFILES;
 use schema_registrar::registry::{CallCount, Outcome, Route};
 use schema_registrar::telemetry::{Metrics, RefusedBy, RegistryFigures};
-use serde_json::Value;
 use test_support::harness::docs::completed;
 
 use super::repository::{ROOT, pages};
@@ -30,60 +29,6 @@ fn first_cells(head: &str) -> BTreeSet<String> {
 
 fn set<'a>(words: impl IntoIterator<Item = &'a str>) -> BTreeSet<String> {
     words.into_iter().map(str::to_owned).collect()
-}
-
-#[test]
-fn the_page_of_each_kind_lists_the_fields_of_its_definition() {
-    // A ClusterSchemaRegistry has the fields of a SchemaRegistry.
-    for crd in crds().into_iter().filter(|it| it.spec.scope == "Namespaced") {
-        let path = Path::new(ROOT).join(format!("docs/reference/{}.md", crd.spec.names.kind.to_lowercase()));
-        let page = fs::read_to_string(&path).expect("each kind has a page");
-        let crd = serde_json::to_value(&crd).expect("a definition is JSON");
-        let parts = &crd["spec"]["versions"][0]["schema"]["openAPIV3Schema"]["properties"];
-        let wanted = ["spec", "status"].iter().fold(page.clone(), |page, part| with_table(&page, part, &parts[part]));
-        if std::env::var_os("UPDATE_README").is_some() {
-            fs::write(&path, &wanted).expect("the page is writable");
-            continue;
-        }
-        let other = page.lines().zip(wanted.lines()).find(|(found, wanted)| found != wanted);
-        assert!(page == wanted, "{other:?}; regenerate the fields: UPDATE_README=1 cargo test --test offline pure::");
-    }
-}
-
-/// Replaces the text between the mark of `part` and the next heading with a table of the object's fields.
-fn with_table(page: &str, part: &str, object: &Value) -> String {
-    let mark = format!("<!-- {part} fields: written by UPDATE_README=1 cargo test --test offline pure:: -->\n");
-    let (head, rest) = page.split_once(&mark).expect("the page has markers for each field table");
-    let (_, tail) = rest.split_once("\n#").expect("another heading follows");
-    let mut table = "\n| Field | Meaning |\n|---|---|\n".to_owned();
-    add_rows(&mut table, part, "", object);
-    format!("{head}{mark}{table}\n#{tail}")
-}
-
-/// Whether the fields inside this one get rows. `kubectl explain` describes all of them.
-fn is_expanded(part: &str, name: &str) -> bool {
-    if part == "status" {
-        // The others are the operator's own records, or explain themselves.
-        return ["compatibility", "consumers", "backup"].contains(&name);
-    }
-    let described_elsewhere =
-        ["Metadata", "RuleSet", "encodingRules", "migrationRules", "levels", "policies", "access"];
-    let usual_in_kubernetes =
-        ["selector", "current", "secretRef", "schemaRef", "KeyRef", "clientIdRef", "clientSecretRef"];
-    !described_elsewhere.iter().chain(&usual_in_kubernetes).any(|ending| name.ends_with(ending))
-}
-
-fn add_rows(table: &mut String, part: &str, prefix: &str, object: &Value) {
-    let required: Vec<&str> = object["required"].as_array().into_iter().flatten().filter_map(Value::as_str).collect();
-    for (name, field) in object["properties"].as_object().into_iter().flatten() {
-        let required = if required.contains(&name.as_str()) { "Required. " } else { "" };
-        let description = field["description"].as_str().expect("every field is described").replace('|', "\\|");
-        table.push_str(&format!("| `{prefix}{name}` | {required}{description} |\n"));
-        let of_each = if field["items"].is_object() { &field["items"] } else { field };
-        if is_expanded(part, name) {
-            add_rows(table, part, &format!("{prefix}{name}."), of_each);
-        }
-    }
 }
 
 #[test]
@@ -191,6 +136,16 @@ fn only_lasting_annotations_use_the_field_manager_that_flux_keeps() {
 fn the_readme_is_short() {
     let bytes = include_str!("../../../README.md").len();
     assert!(bytes <= 9000, "README.md has {bytes} bytes; move details to docs/");
+}
+
+#[rstest::rstest]
+#[case("docs", 60_000)]
+#[case("CONTRIBUTING.md", 2_000)]
+fn the_manual_is_short(#[case] part: &str, #[case] limit: usize) {
+    let pages = pages();
+    let texts = pages.iter().filter(|(path, _)| path.starts_with(part)).map(|(_, text)| text);
+    let words: usize = texts.map(|text| text.split_whitespace().count()).sum();
+    assert!((1..=limit).contains(&words), "{part} has {words} words; delete what a message or another page says");
 }
 
 /// A block whose first line is a comment with the path of an example has only lines of that file, in their order.

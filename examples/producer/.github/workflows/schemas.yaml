@@ -15,7 +15,7 @@ jobs:
           path: .platform
           sparse-checkout: /shared-registry.yaml
           sparse-checkout-cone-mode: false
-      - uses: OWNER/schema-registrar@v0.8.0
+      - uses: OWNER/schema-registrar@v0.9.0
         with:
           paths: |
             .
