@@ -594,7 +594,7 @@ other_findings! {
         reporter: CommandLine, audience: UntouchedFile,
         remedy: "correct it, or list it under `exclude`",
     }
-    /// The change is compatible, but [`apply`](apply.md) would not write it, for example because the input declares its
+    /// The change passes, but [`apply`](apply.md) would not write it, for example because the input declares its
     /// subject read-only.
     APPLY_WOULD_REFUSE = "ApplyWouldRefuse" {
         reporter: CommandLine, audience: Author,

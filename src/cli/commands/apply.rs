@@ -65,7 +65,8 @@ struct PipelineFlags {
     ///
     /// With --applied-ref on GitHub and GitLab, a run only checks unless it is for a tag, the default branch, a protected branch, or the
     /// branch that has applied the recorded commit, while that is not merged. A pull request only checks there, and on
-    /// Azure Pipelines, Bitbucket, Buildkite, CircleCI, Jenkins and Travis. With releases, a tag that is not merged must be a release.
+    /// Azure Pipelines, Bitbucket, Buildkite, CircleCI, Jenkins and Travis. On Buildkite and CircleCI, the default
+    /// branch and these branches write even while they have one. With releases, a tag that is not merged must be a release.
     #[arg(long, hide_short_help = true, value_name = "NAME")]
     pub branch: Vec<String>,
     /// Confirms that no message carries an id that this registry has lost.

@@ -38,7 +38,7 @@ pub struct ExportArguments {
     /// Leaves out the subjects that match. Repeatable.
     #[arg(long, value_name = "GLOB")]
     exclude: Vec<String>,
-    /// The driftPolicy of the Schemas. Use Ignore for subjects that a connector or a Streams application registers.
+    /// The driftPolicy of the Schemas. Use Ignore for subjects that a connector registers.
     #[arg(long, value_name = "POLICY", value_parser = ["Report", "Revert", "Ignore"])]
     drift_policy: Option<String>,
     /// The namespace to write into the resources.
