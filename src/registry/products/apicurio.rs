@@ -4,16 +4,12 @@ use super::dialect::{
     BlockingReferrers, Capabilities, Dialect, IdWithoutVersion, Import, ImportMethod, ListMethod, ListingRules, Quirks,
 };
 use crate::api::Level;
-use crate::compat::model::profile::APICURIO_3;
-use crate::registry::profile::ChosenProfile;
 use crate::registry::release::Release;
 
 pub(super) fn dialect(release: Option<Release>) -> Dialect {
     let assumed = Dialect::assumed("Apicurio");
     let is_before = |first| release.is_some_and(|release| release < first);
     Dialect {
-        // Measured on 3.3.3. Release 3.0 parses more leniently, but compares alike.
-        profile: ChosenProfile { profile: &APICURIO_3, is_known: matches!(release, Some(Release(3, ..))) },
         capabilities: Capabilities { enforces_mode: false, ..assumed.capabilities },
         quirks: Quirks {
             checks_nothing_by_default: true,

@@ -3,8 +3,6 @@
 use super::dialect::{
     Capabilities, Contexts, Contracts, Dialect, IdWithoutVersion, Import, ImportMethod, ListingRules, Quirks,
 };
-use crate::compat::model::profile::{CONFLUENT_7_9, CONFLUENT_8_3, CONFLUENT_NEXT};
-use crate::registry::profile::ChosenProfile;
 use crate::registry::release::Release;
 
 const BEYOND_PLATFORM: &str = "exporters and topic associations";
@@ -20,7 +18,6 @@ pub(super) fn dialect(release: Option<Release>) -> Dialect {
     // A gateway may hide an older release, and writing a version again does no harm.
     let may_have_older_lookup = release.is_none_or(has_older_lookup);
     Dialect {
-        profile: profile(release),
         capabilities: Capabilities {
             make_latest: release.is_none_or(can_make_latest),
             contexts: Contexts::Present,
@@ -69,21 +66,6 @@ pub(super) fn dialect(release: Option<Release>) -> Dialect {
         },
         ..assumed
     }
-}
-
-/// Each range starts at the first final release with a changed verdict.
-fn profile(release: Option<Release>) -> ChosenProfile {
-    let (profile, is_known) = match release.map(|Release(major, minor, patch)| (major, minor, patch)) {
-        Some((7, 6, 0)) => (&CONFLUENT_7_9, false),
-        Some((7, 6..=9, patch)) => (&CONFLUENT_7_9, patch < 10),
-        Some((0..=7, ..)) => (&CONFLUENT_7_9, false),
-        Some((8, 0, 6 | 7) | (8, 1, 4 | 5) | (8, 2, 2 | 3) | (8, 3, 0 | 1)) => (&CONFLUENT_8_3, true),
-        Some((8, 0..=2, _)) => (&CONFLUENT_8_3, false),
-        Some((8, 3..=5, _)) => (&CONFLUENT_NEXT, true),
-        Some(_) => (&CONFLUENT_NEXT, false),
-        None => (&CONFLUENT_8_3, false),
-    };
-    ChosenProfile { profile, is_known }
 }
 
 /// Whether a release has the fix of `version: -1`. Without it, producers cannot look the schema up afterwards.

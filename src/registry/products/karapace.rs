@@ -3,8 +3,6 @@
 use super::dialect::{
     BlockingReferrers, Capabilities, Dialect, FeatureProbe, Import, ImportMethod, ListMethod, ListingRules, Quirks,
 };
-use crate::compat::model::profile::KARAPACE_6;
-use crate::registry::profile::ChosenProfile;
 use crate::registry::release::Release;
 
 /// The first release with IMPORT mode. It also stopped inverting `deleted` in `GET /schemas`.
@@ -19,8 +17,6 @@ pub(super) fn dialect(release: Option<Release>) -> Dialect {
     // If a gateway hides the release, a restore tries. The mode is its first write, and an older release refuses it.
     let may_have_modes = has_modes || release.is_none();
     Dialect {
-        // Measured on 6.2.0.
-        profile: ChosenProfile { profile: &KARAPACE_6, is_known: matches!(release, Some(Release(6, ..))) },
         capabilities: Capabilities { check_all_versions: false, enforces_mode: has_modes, ..assumed.capabilities },
         quirks: Quirks {
             // A newer release may have contexts, each with its own ids.

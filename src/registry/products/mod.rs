@@ -1,6 +1,7 @@
 //! One description of each registry product. Code elsewhere reads a [`Dialect`], and never asks for the product.
 
 mod apicurio;
+mod compared;
 mod confluent;
 pub(crate) mod dialect;
 mod karapace;
@@ -62,10 +63,12 @@ impl Dialect {
     pub fn of(implementation: Implementation, version: Option<&str>) -> Dialect {
         let release = version.and_then(Release::parse);
         match implementation {
-            Implementation::Confluent => confluent::dialect(release),
-            Implementation::Karapace => karapace::dialect(release),
+            Implementation::Confluent => {
+                Dialect { profile: compared::confluent(release), ..confluent::dialect(release) }
+            }
+            Implementation::Karapace => Dialect { profile: compared::karapace(release), ..karapace::dialect(release) },
             Implementation::Redpanda => redpanda::dialect(),
-            Implementation::Apicurio => apicurio::dialect(release),
+            Implementation::Apicurio => Dialect { profile: compared::apicurio(release), ..apicurio::dialect(release) },
             Implementation::Unknown => unknown::dialect(release),
         }
     }
