@@ -121,8 +121,10 @@ fn all_versions(store: &Store, request: &Request) -> Answer {
     };
     // Release 6.2.0 inverts the flag.
     let deleted = request.flag("deleted") == has_import_mode(store);
+    // It also takes a soft-deleted version for the latest.
+    let counts = |other: &&Entry| deleted || !other.deleted || !has_import_mode(store);
     let is_last =
-        |subject: &String, entry: &Entry| store.subjects[subject].values().all(|other| other.version <= entry.version);
+        |subject: &String, entry: &Entry| store.all(subject).filter(counts).all(|other| other.version <= entry.version);
     let selected = store.everything().filter(|(subject, entry)| !request.flag("latestOnly") || is_last(subject, entry));
     let readable = selected.filter(|(subject, _)| !store.hidden.contains(*subject));
     Answer::ok(readable.filter(|(_, entry)| deleted || !entry.deleted).map(listed).collect())
@@ -266,7 +268,9 @@ fn lookup(store: &Store, request: &Request, subject: &str) -> Answered {
 fn register(store: &mut Store, judge: &Judge, request: &Request, subject: &str) -> Answered {
     let sent = sent(store, request, invalid_references(422))?;
     let body = request.json().unwrap_or_default();
-    if has_import_mode(store) && (body["id"].is_i64() || import_mode::mode_of(store, subject) == "IMPORT") {
+    let is_explicit = has_import_mode(store) && import_mode::is_explicit(&body)?;
+    let is_importing = has_import_mode(store) && import_mode::mode_of(store, subject) == "IMPORT";
+    if is_explicit && is_importing {
         return import_mode::import(store, subject, sent, &body);
     }
     if has_dead_reference(store, subject) {
@@ -282,6 +286,10 @@ fn register(store: &mut Store, judge: &Judge, request: &Request, subject: &str) 
         store.live(subject).find(|entry| entry.text == sent.canonical.text && entry.references == sent.references)
     {
         return Ok(Answer::ok(json!({"id": entry.id})));
+    }
+    // Only a new text is refused for lacking an id in IMPORT mode, or for having one outside it.
+    if is_explicit || is_importing {
+        return import_mode::import(store, subject, sent, &body);
     }
     let level = level_of(store, subject);
     let transitive = level.ends_with("_TRANSITIVE");

@@ -1,4 +1,6 @@
-//! The IMPORT mode of Karapace 6.2.4. It follows that release's documentation, and no recording verifies it.
+//! The IMPORT mode of Karapace 6.2.4.
+//!
+//! <https://github.com/Aiven-Open/karapace/blob/6.2.4/src/karapace/core/schema_registry.py>
 
 use serde_json::{Value, json};
 
@@ -25,16 +27,26 @@ pub fn mode(store: &mut Store, request: &Request, scope: &str) -> Answered {
             let mode = mode.ok_or_else(|| Answer::error(422, 42204, "Invalid mode"))?;
             let in_scope = store.names("", |name| (scope == GLOBAL || name == scope) && store.is_live(name));
             if mode == "IMPORT" && !in_scope.is_empty() && !request.flag("force") {
-                return Err(not_permitted("Cannot import since found existing subjects".to_owned()));
+                return Err(Answer::error(409, 40901, "Cannot import since found existing subjects"));
             }
             store.modes.insert(scope.to_owned(), mode.to_owned());
             // This creates the subject.
             store.configs.entry(scope.to_owned()).or_default();
         }
-        "DELETE" if scope != GLOBAL => _ = store.modes.remove(scope),
+        "DELETE" if scope != GLOBAL => _ = store.modes.remove(scope).ok_or_else(|| subject_not_found(scope))?,
         _ => return Err(no_method()),
     }
     Ok(Answer::ok(json!({"mode": mode_of(store, scope)})))
+}
+
+/// Whether a registration names an id or a version. Both must be positive.
+pub fn is_explicit(body: &Value) -> Answered<bool> {
+    for (name, code) in [("id", 42207), ("version", 42202)] {
+        if body[name].as_i64().is_some_and(|number| number < 1) {
+            return Err(Answer::error(422, code, format!("The specified {name} is not valid")));
+        }
+    }
+    Ok(body["id"].is_i64() || body["version"].is_i64())
 }
 
 /// Refuses every collision. Repeating an import revives a soft-deleted version.
