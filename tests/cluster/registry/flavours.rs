@@ -7,7 +7,7 @@ use schema_registrar::registry::{
 };
 use schema_registrar::schema::SchemaId;
 use serde_json::{Value, json};
-use test_support::fake::{Answer, Fake, Fault, Flavour};
+use test_support::fake::{Answer, Deployment, Fake, Fault, Flavour};
 
 use crate::registry::support::*;
 
@@ -34,6 +34,48 @@ async fn each_implementation_is_recognised() {
     let facts = probe(&Fake::start(Flavour::Apicurio).await).await;
     assert_eq!((facts.implementation, facts.version.as_deref()), (Implementation::Apicurio, Some("3.3.3")));
     assert_eq!(facts.global.level, Some(Level::None));
+}
+
+#[tokio::test]
+async fn the_fake_of_confluent_8_4_can_report_a_later_release() {
+    let fake = Fake::start(Flavour::Confluent84).await;
+    let version = async || client(&fake).probe(Detection::Required).await.expect("facts").version;
+    assert_eq!(version().await.as_deref(), Some("8.4.2"));
+
+    fake.deploy(Deployment::of_release([9, 1, 0]));
+
+    assert_eq!(version().await.as_deref(), Some("9.1.0"));
+}
+
+/// The expected messages are those of a real 8.4.2. Recordings of sessions have none.
+#[rstest::rstest]
+#[case::logical(
+    "LOGICAL",
+    json!([]),
+    r#"[{errorType:"FIELD_DELETED", category:["ICEBERG_V2"], description:"Schema no longer includes field 'a'. Restore the field.", additionalInfo:"a"}, {validateFields: 'false', compatibility: 'BACKWARD'}]"#
+)]
+#[case::native(
+    "STRICT",
+    json!([{"name": "a", "type": "int"}, {"name": "b", "type": "int"}]),
+    r#"[{errorType:"READER_FIELD_MISSING_DEFAULT_VALUE", description:"The field 'b' at path '/fields/1' in the new schema has no default value and is missing in the old schema", additionalInfo:"b"}, {oldSchemaVersion: 1}, "#
+)]
+#[tokio::test]
+async fn the_fake_words_a_rejection_as_confluent_8_4_does(
+    #[case] policy: &str,
+    #[case] fields: Value,
+    #[case] details: &str,
+) {
+    let fake = Fake::start(Flavour::Confluent84).await;
+    let register = |fields: Value| {
+        let schema = json!({"type": "record", "name": "R", "fields": fields}).to_string();
+        fake.behind("POST", "/subjects/orders/versions", json!({"schema": schema})).value()
+    };
+    fake.behind("PUT", "/config/orders", json!({"compatibilityPolicy": policy}));
+    register(json!([{"name": "a", "type": "int"}]));
+
+    let rejection = register(fields);
+
+    assert!(rejection["message"].as_str().is_some_and(|message| message.contains(details)), "{rejection}");
 }
 
 #[tokio::test]

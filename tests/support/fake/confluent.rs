@@ -1,7 +1,8 @@
-//! Emulates Confluent Schema Registry 8.3.1, community edition, which drops rules. It also plays 7.6.1.
+//! Emulates Confluent Schema Registry 8.3.1, community edition, which drops rules. It also plays 7.6.1 and 8.4.2.
 
 mod compatibility;
 mod delete;
+mod logical;
 mod older;
 pub mod read;
 mod register;
@@ -13,10 +14,10 @@ use serde_json::json;
 use super::http::{Answer, Request};
 use super::judge::Judge;
 use super::references::referenced_by;
-use super::store::{GLOBAL, Store, context, qualified};
+use super::store::{Entry, GLOBAL, Store, context, qualified};
 use compatibility::check;
 use delete::{delete_subject, delete_version};
-use read::{by_id_in, context_of_id, find, in_any_context, lookup, schema, stored, subjects, versions};
+use read::{by_id_in, context_of_id, in_any_context, lookup, parse_version, schema, stored, subjects, versions};
 use register::register;
 use settings::{config, mode, mode_of};
 
@@ -73,7 +74,9 @@ fn route(store: &mut Store, judge: &Judge, request: &Request) -> Answered {
             in_any_context(store, subject, |name| find(store, name, version, request.flag("deleted")).map(schema))
         }
         ("GET", ["subjects", subject, "versions", version, "referencedby"]) => in_any_context(store, subject, |name| {
-            Ok(referenced_by(store, name, find(store, name, version, true)?.version, request.flag("deleted")))
+            let is_any = parse_version(version)?.is_some() || !store.deployment.is_like_confluent_8_4();
+            let found = find(store, name, version, is_any || request.flag("deleted"))?;
+            Ok(referenced_by(store, name, found.version, request.flag("deleted")))
         }),
         ("DELETE", ["subjects", subject, "versions", version]) => delete_version(store, request, subject, version),
         ("POST", ["compatibility", "subjects", subject, "versions"]) => check(store, judge, request, subject, None),
@@ -106,6 +109,14 @@ fn route(store: &mut Store, judge: &Judge, request: &Request) -> Answered {
         }
         _ => Err(unknown(404, "HTTP 404 Not Found")),
     }
+}
+
+/// On 8.4.2, a soft-deleted version can be the latest.
+fn find<'a>(store: &'a Store, subject: &str, version: &str, deleted: bool) -> Answered<&'a Entry> {
+    if deleted && store.deployment.is_like_confluent_8_4() && parse_version(version)?.is_none() {
+        return store.all(subject).next_back().ok_or_else(|| subject_not_found(subject));
+    }
+    read::find(store, subject, version, deleted)
 }
 
 fn unknown(status: u16, message: &str) -> Answer {

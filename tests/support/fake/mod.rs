@@ -47,12 +47,21 @@ pub use store::{Deployment, Store};
 pub enum Flavour {
     /// Confluent 8.3.1, community edition.
     Confluent,
+    /// Confluent 8.4.2, community edition.
+    Confluent84,
     /// Karapace 6.2.0.
     Karapace,
     /// An approximation of Apicurio 3.3.3.
     Apicurio,
     /// 26.2, according to its source and documentation.
     Redpanda,
+}
+
+impl Flavour {
+    /// The release of a deployment that names none, if it is not the product's default.
+    fn release(self) -> Option<[u32; 3]> {
+        (self == Flavour::Confluent84).then_some([8, 4, 2])
+    }
 }
 
 /// A fault to inject into a request.
@@ -131,9 +140,10 @@ impl Fake {
         // An ephemeral port could go to another test while this server is stopped.
         let listener = crate::harness::free_listener();
         let address = listener.local_addr().expect("a bound listener has an address");
+        let store = Store::new(Deployment { release: flavour.release(), ..Deployment::default() });
         let inner = Inner {
-            store: Store::new(),
-            before: Store::new(),
+            before: store.clone(),
+            store,
             lagging_reads: 0,
             replaying: None,
             judge: Arc::new(simple),
@@ -249,9 +259,11 @@ impl Fake {
         self.inner().accounts.insert(user.to_owned(), Account { role, prefix: prefix.to_owned() });
     }
 
-    /// Plays an older release or another setup from now on, with the same data.
+    /// Plays another release or setup from now on, with the same data. A Confluent after 8.4.2 differs from that one
+    /// only in the number that it reports.
     pub fn deploy(&self, deployment: Deployment) {
-        self.inner().store.deployment = deployment;
+        let release = deployment.release.or(self.flavour.release());
+        self.inner().store.deployment = Deployment { release, ..deployment };
     }
 
     /// Makes the fake Confluent store a text as a real one was recorded to.
@@ -350,7 +362,7 @@ impl Inner {
     fn handle(&mut self, flavour: Flavour, request: &Request) -> Answer {
         let judge = self.judge.clone();
         let handle = match flavour {
-            Flavour::Confluent => confluent::handle,
+            Flavour::Confluent | Flavour::Confluent84 => confluent::handle,
             Flavour::Karapace => karapace::handle,
             Flavour::Apicurio => apicurio::handle,
             Flavour::Redpanda => redpanda::handle,

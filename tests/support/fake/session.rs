@@ -53,7 +53,7 @@ impl fmt::Display for Recording {
 
 /// A response without prose, and without the values that differ between installations or runs.
 pub fn essence(status: u16, response: &[u8]) -> Value {
-    const VARYING: [&str; 6] = ["ts", "guid", "messages", "commitId", "clusters", "status"];
+    const VARYING: [&str; 7] = ["ts", "createTs", "guid", "messages", "commitId", "clusters", "status"];
     fn strip(value: &mut Value) {
         match value {
             Value::Array(items) => items.iter_mut().for_each(strip),

@@ -38,8 +38,8 @@ impl Entry {
 /// How a server differs from the default one of its flavour.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Deployment {
-    /// An older release. Confluent reports it, and ignores null in a config if that release did. Redpanda has no
-    /// contexts before 26.2, and no metadata before 26.1.
+    /// Another release. Confluent reports it, and behaves as 7.6.1, 8.3.1 or 8.4.2 does. Redpanda has no contexts
+    /// before 26.2, and no metadata before 26.1.
     pub release: Option<[u32; 3]>,
     /// Whether Redpanda is a shadow cluster, which rejects all writes.
     pub is_shadow: bool,
@@ -58,6 +58,12 @@ impl Deployment {
 
     pub fn is_before(&self, release: [u32; 3]) -> bool {
         self.release.is_some_and(|own| own < release)
+    }
+
+    /// Whether this is a Confluent that merges configs over all scopes, and has `force` and LOGICAL.
+    pub fn is_like_confluent_8_4(&self) -> bool {
+        let release = self.release.map(<(u32, u32, u32)>::from);
+        matches!(release, Some((8, 0, 9..) | (8, 1, 7..) | (8, 2, 5..) | (8, 3, 3..) | (8, 4.., _) | (9.., ..)))
     }
 }
 
@@ -85,7 +91,7 @@ pub struct Store {
 }
 
 impl Store {
-    pub(super) fn new() -> Store {
+    pub(super) fn new(deployment: Deployment) -> Store {
         Store {
             subjects: BTreeMap::new(),
             configs: BTreeMap::new(),
@@ -98,7 +104,7 @@ impl Store {
             is_loading: false,
             contexts: BTreeSet::new(),
             hidden: BTreeSet::new(),
-            deployment: Deployment::default(),
+            deployment,
             clock: 1_764_500_000_000,
         }
     }
@@ -117,13 +123,25 @@ impl Store {
         self.live(subject).next_back()
     }
 
-    /// A setting from the subject's config if it has one, else from the global config: scopes are not merged.
+    /// A setting that is in force on Confluent.
     pub fn setting(&self, subject: &str, name: &str) -> &Value {
-        self.config(subject).and_then(|it| it.get(name)).unwrap_or(&Value::Null)
+        // An alias is never merged.
+        let depth = if name == "alias" { 1 } else { usize::MAX };
+        self.configs_in_force(subject).take(depth).find_map(|config| config.get(name)).unwrap_or(&Value::Null)
     }
 
-    pub fn config(&self, subject: &str) -> Option<&Map<String, Value>> {
-        scopes(subject).into_iter().find_map(|scope| self.configs.get(scope))
+    /// All settings that are in force on Confluent.
+    pub fn config(&self, subject: &str) -> Map<String, Value> {
+        let names = self.configs_in_force(subject).flat_map(Map::keys);
+        let settings = names.map(|name| (name.clone(), self.setting(subject, name).clone()));
+        settings.filter(|(_, value)| !value.is_null()).collect()
+    }
+
+    /// Nearest first. Release 8.3.1 uses only the nearest config, and 8.4.2 merges them field by field:
+    /// <https://github.com/confluentinc/schema-registry/blob/v8.4.2/core/src/main/java/io/confluent/kafka/schemaregistry/storage/AbstractSchemaRegistry.java#L1765>
+    fn configs_in_force(&self, subject: &str) -> impl Iterator<Item = &Map<String, Value>> {
+        let depth = if self.deployment.is_like_confluent_8_4() { usize::MAX } else { 1 };
+        scopes(subject).into_iter().filter_map(|scope| self.configs.get(scope)).take(depth)
     }
 
     pub fn exists(&self, subject: &str) -> bool {

@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use super::read::parse_version;
 use super::sent::{Sent, sent};
-use super::{Answered, version_not_found};
+use super::{Answered, logical, version_not_found};
 use crate::fake::http::{Answer, Request};
 use crate::fake::judge::{Comparison, Difference, Judge};
 use crate::fake::store::{Entry, Store};
@@ -13,9 +13,13 @@ use crate::fake::store::{Entry, Store};
 const OLD_SCHEMA: usize = 10_240;
 
 fn level_of(store: &Store, subject: &str) -> String {
-    let config = store.config(subject);
-    let level = config.and_then(|config| config.get("compatibility")?.as_str());
-    level.unwrap_or("BACKWARD").to_owned()
+    store.setting(subject, "compatibility").as_str().unwrap_or("BACKWARD").to_owned()
+}
+
+/// The versions that a check may use, newest first. A logical policy includes the soft-deleted ones.
+fn comparable<'a>(store: &'a Store, subject: &str) -> impl Iterator<Item = &'a Entry> {
+    let is_logical = logical::policy(store, subject).is_some();
+    store.all(subject).rev().filter(move |entry| is_logical || !entry.deleted)
 }
 
 /// The versions that a new one is compared with, newest first.
@@ -24,9 +28,7 @@ pub fn targets(store: &Store, subject: &str, metadata: Option<&Value>) -> Vec<En
         metadata?["properties"].get(store.setting(subject, "compatibilityGroup").as_str()?).cloned()
     };
     let transitive = level_of(store, subject).ends_with("_TRANSITIVE");
-    store
-        .live(subject)
-        .rev()
+    comparable(store, subject)
         .filter(|entry| group(entry.metadata.as_ref()) == group(metadata))
         .take(if transitive { usize::MAX } else { 1 })
         .cloned()
@@ -37,11 +39,19 @@ pub fn targets(store: &Store, subject: &str, metadata: Option<&Value>) -> Vec<En
 pub fn incompatibilities(store: &Store, judge: &Judge, subject: &str, sent: &Sent, targets: &[Entry]) -> Vec<String> {
     let level = level_of(store, subject);
     let validate = store.setting(subject, "validateFields") == true;
-    let mut messages = if validate { reserved_field_errors(sent, store.latest(subject)) } else { Vec::new() };
+    let latest = comparable(store, subject).next();
+    let mut messages = if validate { reserved_field_errors(sent, latest) } else { Vec::new() };
+    let logical_policy = logical::policy(store, subject);
+    if let Some(message) = logical_policy.and_then(|policy| logical::unsupported_level(policy, &level)) {
+        messages.push(message);
+        return messages;
+    }
+    messages.extend(logical::findings(store, subject, &level, sent, targets));
     if level != "NONE" {
-        let is_lenient = store.setting(subject, "compatibilityPolicy") == "LENIENT";
-        let mut each =
-            targets.iter().map(|old| against(judge, sent, old, level.trim_end_matches("_TRANSITIVE"), is_lenient));
+        let is_lenient = logical_policy.is_some() || store.setting(subject, "compatibilityPolicy") == "LENIENT";
+        let mut each = targets
+            .iter()
+            .map(|old| against(store, judge, sent, old, level.trim_end_matches("_TRANSITIVE"), is_lenient));
         messages.extend(each.find(|messages| !messages.is_empty()).unwrap_or_default());
     }
     if !messages.is_empty() {
@@ -75,9 +85,12 @@ fn reserved_field_errors(sent: &Sent, latest: Option<&Entry>) -> Vec<String> {
     removed.chain(conflicts).collect()
 }
 
-fn against(judge: &Judge, sent: &Sent, old: &Entry, level: &str, is_lenient: bool) -> Vec<String> {
+fn against(store: &Store, judge: &Judge, sent: &Sent, old: &Entry, level: &str, is_lenient: bool) -> Vec<String> {
+    let has_double_quotes = store.deployment.is_like_confluent_8_4();
     if sent.schema_type != old.schema_type {
-        return vec!["Incompatible because of different schema type".to_owned()];
+        let words = "Incompatible because of different schema type";
+        let finding = format!(r#"{{errorType:"DIFFERENT_SCHEMA_TYPE", description:"{words}", additionalInfo:""}}"#);
+        return vec![if has_double_quotes { finding } else { words.to_owned() }];
     }
     let differences = |backward| {
         let new = if sent.references.is_empty() { &sent.raw } else { &sent.canonical.identity };
@@ -91,7 +104,8 @@ fn against(judge: &Judge, sent: &Sent, old: &Entry, level: &str, is_lenient: boo
             is_lenient,
         };
         let words = |difference: Difference| difference.confluent(backward);
-        judge(&comparison).into_iter().map(words).collect::<Vec<_>>()
+        let messages = judge(&comparison).into_iter().map(words);
+        messages.map(|message| if has_double_quotes { double_quoted(&message) } else { message }).collect::<Vec<_>>()
     };
     let forward = if level == "BACKWARD" { Vec::new() } else { differences(false) };
     let backward = if level == "FORWARD" { Vec::new() } else { differences(true) };
@@ -108,13 +122,22 @@ fn against(judge: &Judge, sent: &Sent, old: &Entry, level: &str, is_lenient: boo
     messages
 }
 
+/// A finding as 8.4.2 writes it. Quotes inside a value stay single.
+fn double_quoted(finding: &str) -> String {
+    let Some(fields) = finding.strip_prefix("{errorType:'").and_then(|rest| rest.strip_suffix("'}")) else {
+        return finding.to_owned();
+    };
+    let fields = fields.replace("', description:'", "\", description:\"");
+    format!("{{errorType:\"{}\"}}", fields.replace("', additionalInfo:'", "\", additionalInfo:\""))
+}
+
 pub fn check(store: &Store, judge: &Judge, request: &Request, subject: &str, version: Option<&str>) -> Answered {
     let verbose = request.flag("verbose");
     let targets = match version.map(parse_version).transpose()? {
         None => targets(store, subject, request.json().unwrap_or_default().get("metadata")),
-        Some(None) => store.latest(subject).cloned().into_iter().collect(),
+        Some(None) => comparable(store, subject).take(1).cloned().collect(),
         Some(Some(number)) => {
-            let found = store.live(subject).find(|entry| entry.version == number);
+            let found = comparable(store, subject).find(|entry| entry.version == number);
             vec![found.ok_or_else(|| version_not_found(number))?.clone()]
         }
     };

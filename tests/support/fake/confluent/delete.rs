@@ -3,7 +3,7 @@
 use serde_json::json;
 
 use super::read::parse_version;
-use super::{Answered, older, subject_not_found, version_not_found, writable};
+use super::{Answered, logical, older, subject_not_found, version_not_found, writable};
 use crate::fake::http::{Answer, Request};
 use crate::fake::references::may_delete;
 use crate::fake::store::Store;
@@ -12,8 +12,11 @@ pub fn delete_subject(store: &mut Store, request: &Request, subject: &str) -> An
     if !store.exists(subject) {
         return Err(subject_not_found(subject));
     }
-    writable(store, subject)?;
     let permanent = request.flag("permanent");
+    if permanent {
+        logical::check_permanent_delete(store, subject)?;
+    }
+    writable(store, subject)?;
     if permanent || store.is_live(subject) {
         may_delete(
             store,
@@ -47,8 +50,11 @@ pub fn delete_version(store: &mut Store, request: &Request, subject: &str, versi
         None => store.latest(subject).ok_or_else(|| version_not_found(-1))?.version,
     };
     let entry = store.all(subject).find(|entry| entry.version == version).ok_or_else(|| version_not_found(version))?;
-    writable(store, subject)?;
     let permanent = request.flag("permanent");
+    if permanent {
+        logical::check_permanent_delete(store, subject)?;
+    }
+    writable(store, subject)?;
     if permanent == entry.deleted {
         may_delete(store, subject, &[version], counts_deleted_referrers(store, permanent))?;
     }

@@ -5,7 +5,7 @@ use serde_json::json;
 use super::compatibility::{incompatibilities, targets};
 use super::read::registered;
 use super::sent::{Sent, sent};
-use super::{Answered, mode_of, not_permitted, writable};
+use super::{Answered, logical, mode_of, not_permitted, writable};
 use crate::fake::http::{Answer, Request};
 use crate::fake::judge::Judge;
 use crate::fake::references::may_delete;
@@ -72,7 +72,8 @@ pub fn register(store: &mut Store, judge: &Judge, request: &Request, subject: &s
         }
     }
     let messages = incompatibilities(store, judge, subject, &sent, &targets(store, subject, sent.metadata.as_ref()));
-    if !messages.is_empty() {
+    let is_forced = request.flag("force") && store.deployment.is_like_confluent_8_4();
+    if !messages.is_empty() && !is_forced {
         let details = messages.join(", ");
         return Err(Answer::error(
             409,
@@ -90,7 +91,10 @@ pub fn register(store: &mut Store, judge: &Judge, request: &Request, subject: &s
         return Err(Answer::error(422, 42201, "Version is not one more than previous version"));
     }
     let stamped = sent.metadata.as_ref().is_some_and(|metadata| !metadata["properties"]["confluent:version"].is_null());
-    if version.is_some() || stamped {
+    // Under a logical policy, the stamp gives a soft-deleted text a new id.
+    let needs_new_id =
+        logical::policy(store, subject).is_some() && sent.by_content(store, subject, store.all(subject)).is_some();
+    if version.is_some() || stamped || needs_new_id {
         let metadata = sent.metadata.get_or_insert_with(|| json!({}));
         metadata["properties"]["confluent:version"] = json!(next.to_string());
     }
@@ -128,6 +132,7 @@ fn import(store: &mut Store, subject: &str, sent: Sent, id: i64, version: Option
 }
 
 /// Adds a version. Equal content shares a global id, and the subject's soft-deleted versions with that id are purged.
+/// Release 8.4.2 keeps the newest of those.
 fn add(store: &mut Store, subject: &str, sent: Sent, id: Option<i64>, version: i64) -> Entry {
     let same = |entry: &Entry| sent.is_kind_of(entry) && entry.metadata == sent.metadata;
     let known = store
@@ -135,13 +140,12 @@ fn add(store: &mut Store, subject: &str, sent: Sent, id: Option<i64>, version: i
         .find(|(name, entry)| context(name) == context(subject) && same(entry))
         .map(|(_, entry)| entry.id);
     let id = id.or(known).unwrap_or_else(|| store.next_id_for(subject));
-    let is_replaced = |entry: &&Entry| {
-        entry.deleted
-            && entry.id == id
-            && entry.version < version
-            && may_delete(store, subject, &[entry.version], true).is_ok()
-    };
-    let replaced: Vec<i64> = store.all(subject).filter(is_replaced).map(|entry| entry.version).collect();
+    let twins = store.all(subject).rev().filter(|entry| entry.deleted && entry.id == id && entry.version < version);
+    let replaced: Vec<i64> = twins
+        .skip(usize::from(store.deployment.is_like_confluent_8_4()))
+        .map(|entry| entry.version)
+        .filter(|twin| may_delete(store, subject, &[*twin], true).is_ok())
+        .collect();
     if let Some(versions) = store.subjects.get_mut(subject) {
         versions.retain(|version, _| !replaced.contains(version));
     }

@@ -52,6 +52,12 @@ pub fn sent(store: &Store, request: &Request, subject: &str) -> Answered<(Sent, 
         Some(text) => Canonical { identity: text.clone(), text },
         None => text::confluent(&schema_type, &raw, normalize, &texts).map_err(rejected)?,
     };
+    if store.deployment.is_like_confluent_8_4()
+        && schema_type == "AVRO"
+        && serde_json::from_str(&canonical.text).is_ok_and(|schema| contains_itself(&schema, &[]))
+    {
+        return Err(rejected("Schema has no finite value".to_owned()));
+    }
     if normalize {
         references.sort_by_key(|reference| reference["subject"].to_string());
         references.dedup();
@@ -65,6 +71,13 @@ pub fn sent(store: &Store, request: &Request, subject: &str) -> Answered<(Sent, 
         return Err(rejected("a reference cannot be resolved".to_owned()));
     }
     Ok((Sent { schema_type, raw, references, referenced: texts, canonical, metadata }, body))
+}
+
+/// Whether an Avro type leads back to an enclosing record through fields alone, without a union or a collection.
+fn contains_itself(schema: &Value, enclosing: &[&Value]) -> bool {
+    let Some(fields) = schema["fields"].as_array() else { return enclosing.contains(&schema) };
+    let enclosing = [enclosing, &[&schema["name"]]].concat();
+    fields.iter().any(|field| contains_itself(&field["type"], &enclosing))
 }
 
 fn invalid(subject: &str, schema_type: &str, raw: &str, cause: &str) -> String {

@@ -2,6 +2,7 @@
 
 use serde_json::{Map, Value, json};
 
+use super::logical::{self, PROVENANCE};
 use super::{Answered, not_permitted, subject_not_found, unknown, writable};
 use crate::fake::http::{Answer, Request};
 use crate::fake::store::{GLOBAL, GLOBAL_CONTEXT, Store, scopes};
@@ -11,7 +12,8 @@ pub const LEVELS: [&str; 7] =
 const MODES: [&str; 5] = ["READWRITE", "READONLY", "READONLY_OVERRIDE", "IMPORT", "FORWARD"];
 const DEFAULT_MODE: &str = "READWRITE";
 /// The keys that `PUT /config` stores; others are silently dropped.
-const SETTINGS: [&str; 9] = [
+const SETTINGS: [&str; 10] = [
+    PROVENANCE,
     "compatibilityPolicy",
     "defaultMetadata",
     "overrideMetadata",
@@ -30,24 +32,22 @@ fn has_default(store: &Store, scope: &str) -> bool {
 
 pub fn config(store: &mut Store, request: &Request, subject: &str) -> Answered {
     match request.method.as_str() {
-        "GET" => {
-            let own = store.configs.get(subject);
-            let inherit = request.flag("defaultToGlobal") || has_default(store, subject);
-            match own.or_else(|| store.config(subject).filter(|_| request.flag("defaultToGlobal"))) {
-                Some(config) => Ok(Answer::ok(read_config(config))),
-                None if inherit => Ok(Answer::ok(read_config(&Map::new()))),
-                None => Err(Answer::error(
-                    404,
-                    40408,
-                    format!("Subject '{subject}' does not have subject-level compatibility configured"),
-                )),
-            }
-        }
+        "GET" if request.flag("defaultToGlobal") => Ok(Answer::ok(read_config(&store.config(subject)))),
+        "GET" => match store.configs.get(subject) {
+            Some(config) => Ok(Answer::ok(read_config(config))),
+            None if has_default(store, subject) => Ok(Answer::ok(read_config(&Map::new()))),
+            None => Err(Answer::error(
+                404,
+                40408,
+                format!("Subject '{subject}' does not have subject-level compatibility configured"),
+            )),
+        },
         "PUT" => put_config(store, request, subject),
         "DELETE" => {
             if !has_default(store, subject) && !store.configs.contains_key(subject) {
                 return Err(subject_not_found(subject));
             }
+            logical::check_provenance(store, subject, &Value::Null)?;
             writable(store, subject)?;
             Ok(Answer::ok(read_config(&store.configs.remove(subject).unwrap_or_default())))
         }
@@ -59,16 +59,26 @@ fn put_config(store: &mut Store, request: &Request, subject: &str) -> Answered {
     let Some(Value::Object(body)) = request.json() else {
         return Err(Answer::error(400, 400, "the body is no object"));
     };
+    let is_like_8_4 = store.deployment.is_like_confluent_8_4();
     let mut changes = Map::new();
     for (name, value) in body.into_iter().filter(|(name, _)| SETTINGS.contains(&name.as_str())) {
         let value = match (name.as_str(), &value) {
             ("compatibility", Value::String(word)) => json!(known_level(word)?),
+            (PROVENANCE, _) if !is_like_8_4 => continue,
+            (PROVENANCE, Value::String(word)) => json!(known_algorithm(word)?),
+            ("compatibilityPolicy", Value::String(word)) if is_like_8_4 => json!(known_policy(word)),
             ("defaultMetadata" | "overrideMetadata", Value::Object(parts)) => {
                 parts.clone().into_iter().filter(|(_, part)| *part != json!({}) && *part != json!([])).collect()
             }
             _ => value,
         };
         changes.insert(name, value);
+    }
+    if is_like_8_4 {
+        logical::check_level(store, subject, &changes)?;
+    }
+    if let Some(algorithm) = changes.get(PROVENANCE) {
+        logical::check_provenance(store, subject, algorithm)?;
     }
     writable(store, subject)?;
     if matches!(store.deployment.release, Some([..7, ..] | [7, ..7, _] | [7, 7, ..4] | [7, 8, ..3] | [7, 9, ..2])) {
@@ -77,10 +87,26 @@ fn put_config(store: &mut Store, request: &Request, subject: &str) -> Answered {
     if store.deployment.is_before([8, 0, 3]) {
         changes.remove("compatibilityPolicy");
     }
+    // Release 8.4.2 creates no empty config.
+    if is_like_8_4 && !store.configs.contains_key(subject) && changes.values().all(Value::is_null) {
+        return Ok(Answer::ok(json!({})));
+    }
     let config = store.configs.entry(subject.to_owned()).or_default();
     config.extend(changes);
     config.retain(|_, value| !value.is_null());
     Ok(Answer::ok(Value::Object(config.clone())))
+}
+
+/// An unknown policy clears the setting.
+fn known_policy(word: &str) -> Option<&'static str> {
+    ["STRICT", "LENIENT"].into_iter().chain(logical::POLICIES).find(|policy| policy.eq_ignore_ascii_case(word))
+}
+
+fn known_algorithm(word: &str) -> Answered<&'static str> {
+    let known = ["DISABLED", "ENABLED"].into_iter().find(|algorithm| algorithm.eq_ignore_ascii_case(word));
+    known.ok_or_else(|| {
+        Answer::error(422, 42203, format!("Invalid {PROVENANCE} '{word}'. Valid values are DISABLED and ENABLED"))
+    })
 }
 
 fn known_level(word: &str) -> Answered<String> {
