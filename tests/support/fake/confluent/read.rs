@@ -184,9 +184,10 @@ pub fn lookup(store: &Store, request: &Request, subject: &str) -> Answered {
     if let Some(entry) = sent.by_meaning(known(), sent.metadata.as_ref()) {
         return Ok(Answer::ok(stored(subject, entry, true)));
     }
-    // Next try with the latest version's metadata, which a registration would inherit; then with any version stamp.
-    if sent.metadata.is_none() {
-        sent.metadata = store.latest(subject).and_then(|latest| latest.metadata.clone());
+    // Next try with the metadata that a registration would inherit; then with any version stamp.
+    let as_sent = sent.metadata.clone();
+    sent.inherit_metadata(store, subject);
+    if sent.metadata != as_sent && store.is_live(subject) {
         if let Some(entry) = sent.by_content(store, subject, known()) {
             return Ok(Answer::ok(stored(subject, entry, false)));
         }

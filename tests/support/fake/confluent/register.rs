@@ -44,21 +44,7 @@ pub fn register(store: &mut Store, judge: &Judge, request: &Request, subject: &s
         return import(store, subject, sent, id, version);
     }
     let as_sent = sent.metadata.clone();
-    sent.metadata = sent.metadata.or_else(|| store.latest(subject)?.metadata.clone());
-    for (setting, overrides) in [("defaultMetadata", false), ("overrideMetadata", true)] {
-        if let Some(sensitive) = store.setting(subject, setting).get("sensitive") {
-            sent.metadata.get_or_insert_default()["sensitive"] = sensitive.clone();
-        }
-        // A field's list of tags is replaced as a whole.
-        for part in ["properties", "tags"] {
-            for (name, value) in store.setting(subject, setting)[part].as_object().into_iter().flatten() {
-                let entry = &mut sent.metadata.get_or_insert_default()[part][name];
-                if overrides || entry.is_null() {
-                    *entry = value.clone();
-                }
-            }
-        }
-    }
+    sent.inherit_metadata(store, subject);
     if version.is_none() {
         let live = || store.live(subject).rev();
         if let Some(entry) = sent.by_meaning(live(), as_sent.as_ref()) {

@@ -94,6 +94,25 @@ fn invalid(subject: &str, schema_type: &str, raw: &str, cause: &str) -> String {
 }
 
 impl Sent {
+    /// Takes the latest version's metadata if none was sent, and merges that of the config into it.
+    pub fn inherit_metadata(&mut self, store: &Store, subject: &str) {
+        self.metadata = self.metadata.take().or_else(|| store.latest(subject)?.metadata.clone());
+        for (setting, overrides) in [("defaultMetadata", false), ("overrideMetadata", true)] {
+            if let Some(sensitive) = store.setting(subject, setting).get("sensitive") {
+                self.metadata.get_or_insert_default()["sensitive"] = sensitive.clone();
+            }
+            // A field's list of tags is replaced as a whole.
+            for part in ["properties", "tags"] {
+                for (name, value) in store.setting(subject, setting)[part].as_object().into_iter().flatten() {
+                    let entry = &mut self.metadata.get_or_insert_default()[part][name];
+                    if overrides || entry.is_null() {
+                        *entry = value.clone();
+                    }
+                }
+            }
+        }
+    }
+
     /// Finds an exact content match, which gets the short response. Confluent's index has only the id that was written
     /// last for a content, so a spare version hides the live one, which is then found by its meaning.
     pub fn by_content<'a>(
