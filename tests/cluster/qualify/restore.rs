@@ -1,4 +1,5 @@
-//! Restores a backup into an empty registry of any product. `make test-restore` starts it.
+//! Restores a backup into an empty registry of any product. `make test-restore` starts it, and `RECORD` names
+//! a file for its recording.
 
 use serde_json::json;
 use test_support::fake::{Deployment, Flavour};
@@ -14,7 +15,11 @@ const FIRST_ID: i64 = 100_000;
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "make test-restore"]
 async fn any_registry() {
-    restore_into(&std::env::var("REGISTRY_URL").expect("set REGISTRY_URL to the URL of an empty registry")).await;
+    let url = std::env::var("REGISTRY_URL").expect("set REGISTRY_URL to the URL of an empty registry");
+    let recording = restore_into(&url).await;
+    if let Some(path) = std::env::var_os("RECORD").filter(|path| !path.is_empty()) {
+        std::fs::write(path, recording).expect("the recording is written");
+    }
 }
 
 #[tokio::test]
@@ -24,8 +29,9 @@ async fn the_fake_of_karapace_passes() {
     restore_into(registry.url()).await;
 }
 
-async fn restore_into(url: &str) {
-    let proxy = Proxy::start(url, false).await.expect("a URL");
+/// Returns the recording.
+async fn restore_into(url: &str) -> String {
+    let proxy = Proxy::start(url, true).await.expect("a URL");
     let target = Plain::new(&proxy.url());
     Initial::of_empty(&target).await.expect("an empty registry");
     let (fake, source) = started(Flavour::Confluent).await;
@@ -42,4 +48,5 @@ async fn restore_into(url: &str) {
     );
     assert_eq!(target.get("/subjects/users/versions").await, json!([1, 4]));
     assert!(add(&target, "new", "New", "id:int").await > FIRST_ID + 1000, "old ids are not issued again");
+    proxy.recording().await
 }
