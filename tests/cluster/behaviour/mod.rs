@@ -8,11 +8,11 @@
 //! a newly started real server, so that ids start at 1:
 //!
 //! ```text
-//! make test-registry REGISTRY_URL=URL RECORD=tests/support/fake/recordings/suite-confluent-8.3.1.jsonl
+//! make test-registry REGISTRY_URL=URL RECORD=tests/support/fake/recordings/suite-confluent-8.4.2.jsonl
 //! ```
 //!
-//! Do the same for Confluent 7.6.1 and Karapace, and update the counts in docs/reference/registries.md. If the replay
-//! then fails, correct the fake.
+//! Do the same for Karapace 6.2.4, and update the counts in docs/reference/registries.md. If the replay then fails,
+//! correct the fake. Record the older releases again if the tests send them a new kind of request.
 
 pub mod commands;
 mod consumer_commands;

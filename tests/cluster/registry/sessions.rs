@@ -12,10 +12,13 @@ const WITH_MODES: Option<[u32; 3]> = Some([6, 2, 4]);
 
 #[rstest::rstest]
 #[case::confluent(Flavour::Confluent, None, "suite-confluent-8.3.1")]
+#[case::newer_confluent(Flavour::Confluent84, None, "suite-confluent-8.4.2")]
 #[case::newer_confluent_settings(Flavour::Confluent84, None, "settings-confluent-8.4.2")]
 #[case::older_confluent(Flavour::Confluent, OLDER, "suite-confluent-7.6.1")]
 #[case::karapace(Flavour::Karapace, None, "suite-karapace-6.2.0")]
+#[case::newer_karapace(Flavour::Karapace, WITH_MODES, "suite-karapace-6.2.4")]
 #[case::newer_karapace_modes(Flavour::Karapace, WITH_MODES, "modes-karapace-6.2.4")]
+#[case::newer_karapace_restore(Flavour::Karapace, WITH_MODES, "restore-karapace-6.2.4")]
 #[case::confluent_contexts(Flavour::Confluent, None, "contexts-confluent-8.3.1")]
 #[case::confluent_backup(Flavour::Confluent, None, "backup-confluent-8.3.1")]
 #[case::confluent_restore(Flavour::Confluent, None, "restore-confluent-8.3.1")]
