@@ -74,7 +74,7 @@ jobs:
       - name: Start Kafka
         if: matrix.registry != 'redpanda'
         run: |
-          docker run --detach --name kafka --network host apache/kafka:4.1.0
+          docker run --detach --name kafka --network host apache/kafka:4.4.0
           timeout 120 bash -c 'until docker exec kafka /opt/kafka/bin/kafka-topics.sh --bootstrap-server localhost:9092 --list; do sleep 2; done'
       - name: Start Confluent Schema Registry
         if: matrix.registry == 'confluent'
@@ -83,7 +83,7 @@ jobs:
             --env SCHEMA_REGISTRY_HOST_NAME=localhost \
             --env SCHEMA_REGISTRY_LISTENERS="$REGISTRY_URL" \
             --env SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS=localhost:9092 \
-            confluentinc/cp-schema-registry:8.3.1
+            confluentinc/cp-schema-registry:8.4.2
       - name: Start Karapace
         if: matrix.registry == 'karapace'
         run: |

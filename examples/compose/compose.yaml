@@ -1,7 +1,7 @@
 # Kafka, a schema registry, and a job that registers the files in schemas/.
 services:
   kafka:
-    image: apache/kafka:4.1.0
+    image: apache/kafka:4.4.0
     ports: ["127.0.0.1:9092:9092"]
     environment:
       KAFKA_NODE_ID: 1
@@ -15,7 +15,7 @@ services:
       KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 1
 
   registry:
-    image: confluentinc/cp-schema-registry:8.3.1
+    image: confluentinc/cp-schema-registry:8.4.2
     depends_on: [kafka]
     ports: ["127.0.0.1:8081:8081"]
     environment:
