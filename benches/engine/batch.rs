@@ -14,7 +14,7 @@ const RUNS: usize = 3;
 pub fn measure() {
     let lines = lines();
     let count = lines.iter().filter(|byte| **byte == b'\n').count();
-    for profile in ["confluent-8.3", "confluent-next"] {
+    for profile in ["confluent-8.4", "confluent-8.3"] {
         let start_up = (0..RUNS).map(|_| run(profile, b"")).min().unwrap_or_default();
         let best = (0..RUNS).map(|_| run(profile, &lines)).min().unwrap_or_default();
         let rate = count as f64 / (best - start_up.min(best)).as_secs_f64();

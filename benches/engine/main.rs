@@ -11,7 +11,7 @@ use std::time::Duration;
 use core_time::core_time;
 use schema_registrar::api::{Level, SchemaType};
 use schema_registrar::compat::steps::{self, Past, evaluate_candidate};
-use schema_registrar::compat::{Answer, CONFLUENT_8_3, CONFLUENT_NEXT, Engine, Parsed, Policy, Profile, SchemaText};
+use schema_registrar::compat::{Answer, CONFLUENT_8_3, CONFLUENT_8_4, Engine, Parsed, Policy, Profile, SchemaText};
 use schema_registrar::schema::{Reading, Version};
 
 /// Minimum CPU time per case; the clock's resolution is 10 ms.
@@ -49,7 +49,7 @@ pub(crate) struct Case {
 }
 
 fn measure_pair(case: &Case) {
-    for profile in [&CONFLUENT_8_3, &CONFLUENT_NEXT] {
+    for profile in [&CONFLUENT_8_4, &CONFLUENT_8_3] {
         let times = [case.size / 2, case.size].map(|size| {
             let (old, new) = (case.texts)(size);
             average(|| compare(case.schema_type, &old, &new, profile))
@@ -72,7 +72,7 @@ fn compare(schema_type: SchemaType, old: &str, new: &str, profile: &Profile) {
 
 /// A candidate against many versions, transitively.
 fn measure_history(schema_type: SchemaType, text: fn(usize) -> String) {
-    let profile = &CONFLUENT_8_3;
+    let profile = &CONFLUENT_8_4;
     const VERSIONS: usize = 1_000;
     let times = [VERSIONS / 2, VERSIONS].map(|versions| {
         let read =

@@ -9,7 +9,7 @@ use libfuzzer_sys::fuzz_target;
 use schema_registrar::api::{Level, SchemaType};
 use schema_registrar::compat::steps::{Change, standing};
 use schema_registrar::compat::{
-    CONFLUENT_7_9, CONFLUENT_8_3, CONFLUENT_NEXT, Engine, Policy, Profile, SchemaText, Side, Verdict, locate_findings,
+    CONFLUENT_7_9, CONFLUENT_8_3, CONFLUENT_8_4, Engine, Policy, Profile, SchemaText, Side, Verdict, locate_findings,
 };
 use schema_registrar::schema::{Reading, Reference, Version};
 
@@ -22,7 +22,7 @@ fuzz_target!(|input: &str| {
     let mut texts = texts.split("\n---\n");
     let (Some(old), Some(new)) = (texts.next(), texts.next()) else { return };
     let references: Vec<Reference<'_>> = texts.take(1).map(|text| Reference { name: "r", text }).collect();
-    for profile in [&CONFLUENT_8_3, &CONFLUENT_NEXT, &CONFLUENT_7_9] {
+    for profile in [&CONFLUENT_8_3, &CONFLUENT_8_4, &CONFLUENT_7_9] {
         for policy in [Policy::Strict, Policy::Lenient] {
             compare(schema_type, old, new, &references, profile, policy);
         }

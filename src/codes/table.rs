@@ -259,8 +259,8 @@ engine_advice! {
     /// Another registry would give a different verdict. Reported on request.
     RegistriesDiffer {
         audience: Author, in_policies: false,
-        example: "confluent-8.3 accepts this change under BACKWARD, and confluent-next would reject it (FIELD_MOVED_TO_EXISTING_ONEOF)",
-        remedy: "make only changes that both accept if this schema is registered in confluent-next too",
+        example: "confluent-8.3 accepts this change under BACKWARD, and confluent-8.4 would reject it (FIELD_MOVED_TO_EXISTING_ONEOF)",
+        remedy: "make only changes that both accept if this schema is registered in confluent-8.4 too",
     }
     /// The registry returns an internal error for this change.
     RegistryFails {

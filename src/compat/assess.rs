@@ -13,7 +13,7 @@ use super::model::direction::{Direction, UpgradeOrder};
 use super::model::finding_id::FindingId;
 use super::model::impact::{Coverage, Impact};
 use super::model::levels::{Verdict, Violation, compared, directions, evaluate};
-use super::model::profile::{CONFLUENT_8_3, Profile};
+use super::model::profile::{Profile, TOLERANT_PROFILE};
 use super::verdicts::{Answer, Past, evaluate_lazily};
 use crate::api::{Level, SchemaType};
 use crate::schema::{CanonicalForm, Reading, Version};
@@ -259,8 +259,8 @@ impl Request<'_> {
         if self.terms.profile.judges(self.candidate.schema_type) || self.candidate.schema_type != SchemaType::Protobuf {
             return self.advice_on(schema, newest.and_then(|newest| self.past(newest)).as_ref());
         }
-        let schema = self.parse(&CONFLUENT_8_3);
-        let newest = newest.and_then(|newest| self.history.parse(newest, &CONFLUENT_8_3));
+        let schema = self.parse(TOLERANT_PROFILE);
+        let newest = newest.and_then(|newest| self.history.parse(newest, TOLERANT_PROFILE));
         let mut advised = self.advice_on(&schema, newest.as_ref());
         // Drop "the registry does not compare this": this registry's rules are unknown.
         advised.advice.retain(|advice| advice.code != Code::NotCompared || advice.misread.is_some());
@@ -276,7 +276,7 @@ impl Request<'_> {
     /// Reports old data that new readers cannot read. Uses Confluent's rules, for a registry whose own rules are
     /// unknown.
     fn unread(&self, new: &Parsed, old: &Parsed, version: Version) -> Vec<Advice> {
-        let profile = &CONFLUENT_8_3;
+        let profile = TOLERANT_PROFILE;
         let order = advice::of_change(&self.change(new, old, &format!("version {version}"), profile)).order;
         let taken = Coverage::by(order, Direction::Backward);
         let all = formats::differences(new, old, profile, self.terms.policy).unwrap_or_default();
@@ -323,7 +323,7 @@ impl Request<'_> {
             return all;
         }
         let profile =
-            if self.terms.profile.judges(self.candidate.schema_type) { self.terms.profile } else { &CONFLUENT_8_3 };
+            if self.terms.profile.judges(self.candidate.schema_type) { self.terms.profile } else { TOLERANT_PROFILE };
         let parse = |version| self.history.parse(version, profile)?.schema.ok();
         let parsed_again = schema.is_err().then(|| self.parse(profile).ok()).flatten();
         let (Some(new), Some(latest)) =
@@ -355,7 +355,7 @@ impl Request<'_> {
         let change = self.change(new, old, &name, self.terms.profile);
         let mut advised = advice::of_change(&change);
         let read =
-            |version| Some((self.history.name(version), self.history.parse(version, &CONFLUENT_8_3)?.schema.ok()?));
+            |version| Some((self.history.name(version), self.history.parse(version, TOLERANT_PROFILE)?.schema.ok()?));
         advice::review_added_numbers((new, old), self.before_newest(), read, &mut advised.advice);
         if self.detail == Detail::Everything {
             advised.advice.extend(advice::standing(&change));

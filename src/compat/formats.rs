@@ -73,13 +73,16 @@ pub fn read(
             parsed.map(Parsed::Avro).map_err(|error| unreadable(error.is_refusal(), error.is_undefined(), &error))
         }
         SchemaType::Protobuf => {
-            profile.protobuf.ok_or_else(|| not_reproduced(schema_type, profile))?;
-            let parsed = crate::schema::protobuf::parse(text, references, reading);
+            let rules = profile.protobuf.ok_or_else(|| not_reproduced(schema_type, profile))?;
+            let mut parsed = crate::schema::protobuf::parse(text, references, reading);
+            if reading == Reading::New && rules.validates_root {
+                parsed = parsed.and_then(|schema| schema.validate_root().map(|()| schema));
+            }
             parsed.map(Parsed::Protobuf).map_err(|error| unreadable(error.is_refusal(), error.is_undefined(), &error))
         }
         SchemaType::Json => {
-            profile.json.ok_or_else(|| not_reproduced(schema_type, profile))?;
-            let parsed = crate::schema::json::parse(text, references, reading);
+            let rules = profile.json.ok_or_else(|| not_reproduced(schema_type, profile))?;
+            let parsed = crate::schema::json::parse(text, references, rules.translation);
             parsed.map(Parsed::Json).map_err(|error| unreadable(error.is_refusal(), error.is_undefined(), &error))
         }
     }

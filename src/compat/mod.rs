@@ -13,7 +13,7 @@
 //!
 //! ```
 //! use schema_registrar::api::{Level, SchemaType};
-//! use schema_registrar::compat::{Answer, CONFLUENT_8_3, Engine, SchemaText, Verdict, check_consumer};
+//! use schema_registrar::compat::{Answer, CONFLUENT_8_4, Engine, SchemaText, Verdict, check_consumer};
 //! use schema_registrar::schema::{Reading, Reference, Version};
 //!
 //! let money = r#"{"type": "record", "name": "Money", "fields": [{"name": "cents", "type": "long"}]}"#;
@@ -26,7 +26,7 @@
 //! let candidate = avro(r#"{"type": "record", "name": "Order", "fields": [{"name": "id", "type": "string"}]}"#);
 //!
 //! // Parse a schema as the registry would.
-//! let engine = Engine::new(&CONFLUENT_8_3);
+//! let engine = Engine::new(&CONFLUENT_8_4);
 //! assert_eq!(engine.parse(latest, Reading::New)?.schema_type(), SchemaType::Avro);
 //!
 //! // The candidate removes "total". FULL forbids that, and BACKWARD allows it.
@@ -72,7 +72,8 @@ pub use formats::{Parsed, Unreadable};
 pub use model::direction::{Direction, UpgradeOrder};
 pub use model::finding::Failure;
 pub use model::profile::{
-    ALL as PROFILES, APICURIO_3, CONFLUENT_7_9, CONFLUENT_8_3, CONFLUENT_NEXT, KARAPACE_6, Policy, Profile, REDPANDA_25,
+    ALL as PROFILES, APICURIO_3, CONFLUENT_7_9, CONFLUENT_8_3, CONFLUENT_8_4, CONFLUENT_NEXT, KARAPACE_6, Policy,
+    Profile, REDPANDA_25,
 };
 pub use model::rule::Rule;
 pub use verdicts::Answer;

@@ -17,7 +17,7 @@ use crate::compat::model::budget::Budget;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::finding::{Failure, Finding};
 use crate::compat::model::levels::directions;
-use crate::compat::model::profile::{CONFLUENT_7_9, CONFLUENT_8_3, Policy, Profile};
+use crate::compat::model::profile::{CONFLUENT_7_9, DEFAULT_PROFILE, Policy, Profile};
 use crate::compat::source::path::offset_of_path;
 use crate::compat::verdicts;
 use crate::schema::{self, Reading};
@@ -122,7 +122,7 @@ impl<'a> VersionComparison<'a> {
         let places =
             locate_all(*schema_type, &old.text, text, &Vec::from_iter(found.iter().map(|pair| (pair.0, &pair.1))));
         // Confluent 7.9 has no LENIENT policy, so no hint suggests that setting.
-        let profile = if *schema_type == SchemaType::Json { &CONFLUENT_7_9 } else { &CONFLUENT_8_3 };
+        let profile = if *schema_type == SchemaType::Json { &CONFLUENT_7_9 } else { DEFAULT_PROFILE };
         let hinted = assess(&Request {
             candidate: Candidate { schema_type: *schema_type, text, references: &self.candidate.references() },
             reading: Reading::Stored,
@@ -176,7 +176,7 @@ fn breaks(level: Level, new: &Parsed, old: &Parsed, budget: &mut Budget) -> Resu
     let mut all = Vec::new();
     for direction in directions(level) {
         let (reader, writer) = if *direction == Direction::Backward { (new, old) } else { (old, new) };
-        let found = formats::differences_within(reader, writer, &CONFLUENT_8_3, Policy::Strict, budget);
+        let found = formats::differences_within(reader, writer, DEFAULT_PROFILE, Policy::Strict, budget);
         let found = found.map_err(|(Failure::RegistryError(why) | Failure::Unsupported(why))| why)?;
         let mut found: Vec<_> = found.into_iter().filter(|finding| finding.breaks).collect();
         if !found.iter().all(Finding::is_duplicate) {
@@ -207,7 +207,7 @@ impl Adviser {
         let forward = self.level.filter(|level| directions(*level).contains(&Direction::Forward));
         let mut all = Vec::new();
         for level in forward.into_iter().chain([Level::None]) {
-            let (profile, policy) = (&CONFLUENT_8_3, Policy::Strict);
+            let (profile, policy) = (DEFAULT_PROFILE, Policy::Strict);
             let change = Change { old, new, old_name: &version.name, level, profile, policy, is_key: self.is_key };
             let found = advice::of_change(&change).advice;
             if advice::may_be_truncated(&found) {

@@ -6,7 +6,7 @@ use super::scope::PolicyScope;
 use super::tags::FieldTags;
 use crate::api::SchemaType;
 use crate::compat::formats::{self, Parsed};
-use crate::compat::model::profile::CONFLUENT_8_3;
+use crate::compat::model::profile::DEFAULT_PROFILE;
 use crate::schema::{Reading, Reference};
 
 /// A version of a subject, or a candidate for one.
@@ -73,7 +73,7 @@ impl Version {
         if let Some(import) = self.imports.iter().find(|import| import.text.is_none()) {
             return Err(import.why_unread());
         }
-        formats::read(self.schema_type, &self.text, &self.references(), Reading::Stored, &CONFLUENT_8_3)
+        formats::read(self.schema_type, &self.text, &self.references(), Reading::Stored, DEFAULT_PROFILE)
             .map_err(|error| error.to_string())
     }
 }

@@ -5,8 +5,8 @@ use std::collections::HashSet;
 use serde_json::Value;
 
 use super::canonical::json::parse_json;
-use super::json::{ParseError, parse, uri};
-use super::reference::{Reading, Reference};
+use super::json::{ParseError, Translation, parse, uri};
+use super::reference::Reference;
 use crate::api::SchemaType;
 
 const LINKS: [&str; 3] = ["$ref", "$dynamicRef", "$recursiveRef"];
@@ -21,7 +21,7 @@ pub fn fetched_url(schema_type: SchemaType, text: &str, references: &[Reference<
     if schema_type != SchemaType::Json || !LINKS.iter().chain(&["\\u"]).any(|word| text.contains(word)) {
         return None;
     }
-    match parse(text, references, Reading::New) {
+    match parse(text, references, Translation::NEWER) {
         Err(ParseError::Elsewhere(url)) if is_fetched(&url) => Some(url),
         // The parser stops at its first error, and skips the definitions that nothing uses.
         _ => first_unprovided(&parse_json(text, false).ok()?, references),

@@ -14,9 +14,7 @@ use schema_registrar::api::{Level, SchemaType};
 use schema_registrar::compat::steps::{
     Candidate, Change, Older, Past, Terms, Verdict, evaluate_candidate, frozen, of_change, render, suggest,
 };
-use schema_registrar::compat::{
-    CONFLUENT_8_3, CONFLUENT_NEXT, Engine, Parsed, Policy, Profile, SchemaText, Unreadable,
-};
+use schema_registrar::compat::{CONFLUENT_8_3, CONFLUENT_8_4, Engine, Parsed, Policy, Profile, SchemaText, Unreadable};
 use schema_registrar::schema::{CanonicalForm, Reading, Reference, Version};
 
 #[global_allocator]
@@ -51,7 +49,7 @@ pub(crate) fn pair(name: &'static str, old: String, new: String) -> Bomb {
 /// The maximum number of hints, equal to the number of violations that a status lists.
 const MAX_HINTS: usize = 20;
 
-const PROFILES: [&Profile; 2] = [&CONFLUENT_8_3, &CONFLUENT_NEXT];
+const PROFILES: [&Profile; 2] = [&CONFLUENT_8_4, &CONFLUENT_8_3];
 
 #[test]
 fn pathological_schemas_stay_within_time_and_memory_limits() {
@@ -65,7 +63,7 @@ fn pathological_schemas_stay_within_time_and_memory_limits() {
     let mut outcomes = include_str!("outcomes.txt").lines();
     for (schema_type, bombs) in formats {
         for bomb in bombs() {
-            // Both profiles have the same rules for Avro.
+            // Both profiles compare Avro alike.
             for profile in PROFILES.into_iter().take(if schema_type == SchemaType::Avro { 1 } else { 2 }) {
                 let name = format!("{schema_type} {} ({})", bomb.name, profile.name);
                 let expected = outcomes.next().and_then(|line| line.strip_prefix(&format!("{name}: "))).expect(&name);

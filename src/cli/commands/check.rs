@@ -7,7 +7,7 @@ use crate::api::Level;
 use crate::cli::connect::{ClusterFlags, RegistryFlags};
 use crate::cli::output::render::{Format, render_report};
 use crate::cli::{output, values};
-use crate::compat::model::profile::Profile;
+use crate::compat::model::profile::{DEFAULT_PROFILE, Profile};
 use crate::gate::default_base;
 use crate::gate::facts::unit::Command;
 use crate::gate::input::options::Options;
@@ -48,7 +48,7 @@ pub struct CheckArguments {
     #[arg(long, hide_short_help = true, value_parser = values::parse_level, conflicts_with_all = ["registry", "command_config"])]
     pub level: Option<Level>,
     /// Without --registry: the registry rules to apply.
-    #[arg(long, hide_short_help = true, default_value = "confluent-8.3", value_parser = values::parse_profile, conflicts_with_all = ["registry", "command_config"])]
+    #[arg(long, hide_short_help = true, default_value = DEFAULT_PROFILE.name, value_parser = values::parse_profile, conflicts_with_all = ["registry", "command_config"])]
     pub profile: &'static Profile,
     /// Only the resources whose registryRef has this name.
     #[arg(long, hide_short_help = true, value_name = "NAME")]

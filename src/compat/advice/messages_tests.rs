@@ -139,7 +139,7 @@ fn example(code: Code) -> Vec<Advice> {
         Code::PinnedReferenceNotPortable => vec![pinned_reference("common.proto", "common-value", version(2))],
         Code::RegistriesDiffer => {
             let theirs = Reply::Refuses { why: "FIELD_MOVED_TO_EXISTING_ONEOF".into(), path: "#/Order/c".into() };
-            let (here, there) = (("confluent-8.3", &Reply::Takes), ("confluent-next", &theirs));
+            let (here, there) = (("confluent-8.3", &Reply::Takes), ("confluent-8.4", &theirs));
             divergence(Level::Backward, here, there).into_iter().collect()
         }
         Code::RegistryFails => {

@@ -14,7 +14,7 @@ use crate::compat::model::direction::Direction;
 use crate::compat::model::finding::Finding;
 use crate::compat::model::impact::Impact;
 use crate::compat::model::operands::Operand;
-use crate::compat::model::profile::{Oneof, ProtobufRules};
+use crate::compat::model::profile::PROTOBUF_8_4;
 use crate::compat::model::rule::protobuf::Rule;
 
 /// The maximum number of breaks reported per direction.
@@ -47,7 +47,7 @@ fn unreadable(change: &Change<'_>, direction: Direction) -> Vec<Advice> {
             json::without_shortcuts(reader, writer, &rules, change.policy)
         }
         (Parsed::Protobuf(reader), Parsed::Protobuf(writer)) => {
-            protobuf::differences(reader, writer, &PLAIN_PROTOBUF, &mut Budget::default())
+            protobuf::differences(reader, writer, &PROTOBUF_8_4, &mut Budget::default())
         }
         _ => return Vec::new(),
     };
@@ -66,9 +66,6 @@ fn what_differs(difference: &Finding) -> (crate::compat::model::rule::Rule, Stri
     let last = difference.path.rsplit('/').next().unwrap_or_default().to_owned();
     (difference.rule, last, difference.facts.reader.clone(), difference.facts.writer.clone())
 }
-
-/// Compares oneof fields even if their oneof changed.
-const PLAIN_PROTOBUF: ProtobufRules = ProtobufRules { oneof: Oneof::ByOrigin };
 
 fn of_difference(change: &Change<'_>, direction: Direction, difference: Finding) -> Advice {
     let reported = formats::render_against(&difference, direction, change.old_name);

@@ -24,7 +24,7 @@ use std::collections::BTreeSet;
 
 use crate::api::SchemaType;
 use crate::compat::formats;
-use crate::compat::model::profile::CONFLUENT_8_3;
+use crate::compat::model::profile::TOLERANT_PROFILE;
 use crate::schema::{Reading, Reference};
 use resolution::{outline, resolve};
 
@@ -43,7 +43,7 @@ pub fn parse(
     references: &[Reference<'_>],
     reading: Reading,
 ) -> Result<Parsed, Unreadable> {
-    formats::read(schema_type, text, references, reading, &CONFLUENT_8_3)
+    formats::read(schema_type, text, references, reading, TOLERANT_PROFILE)
 }
 
 /// The problems that `reader` has with data of `writer`, worst first. At most 100.

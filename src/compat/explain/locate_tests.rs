@@ -6,7 +6,7 @@ use super::*;
 use crate::api::SchemaType::{self, Avro, Json, Protobuf};
 use crate::compat::Direction::{Backward, Forward};
 use crate::compat::formats::{differences, read};
-use crate::compat::model::profile::{CONFLUENT_7_9, CONFLUENT_8_3, CONFLUENT_NEXT, Policy};
+use crate::compat::model::profile::{CONFLUENT_7_9, CONFLUENT_8_3, CONFLUENT_8_4, Policy};
 use crate::schema::{Reading, Reference};
 
 fn unmarked(text: &str) -> String {
@@ -29,7 +29,7 @@ fn found(
     fn reference(text: &str) -> Vec<Reference<'_>> {
         if text.is_empty() { Vec::new() } else { vec![Reference { name: "other", text }] }
     }
-    for profile in [&CONFLUENT_8_3, &CONFLUENT_NEXT, &CONFLUENT_7_9] {
+    for profile in [&CONFLUENT_8_3, &CONFLUENT_8_4, &CONFLUENT_7_9] {
         let old_schema = read(schema_type, old, &reference(old_reference), Reading::Stored, profile).unwrap();
         let new_schema = read(schema_type, new, &reference(new_reference), Reading::New, profile).unwrap();
         let (reader, writer) = match direction {

@@ -2,6 +2,7 @@
 
 use crate::api::SchemaType;
 use crate::schema::avro::{Checks, Letters, Library, ParsingRules};
+use crate::schema::json::Translation;
 
 /// The rules of one registry, by release.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -43,12 +44,28 @@ pub enum AmbiguousField {
 }
 
 /// The behaviour of a release of Confluent's JSON Schema checker.
+///
+/// Source: <https://github.com/confluentinc/schema-registry/tree/v8.4.2/json-schema-provider/src/main/java/io/confluent/kafka/schemaregistry/json/diff>
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct JsonRules {
-    /// `multipleOf` is compared as whole numbers, and fails below 1 (final releases up to 8.3.1).
+    /// How the drafts 2019-09 and 2020-12 are loaded.
+    pub translation: Translation,
+    /// `multipleOf` is compared as whole numbers, and fails below 1 (up to 8.3.1).
     pub multiple_of_as_integers: bool,
-    /// Recursion is compared by memo and fixpoint (after 8.3.1); before, without a memo.
+    /// Recursion is compared by memo and fixpoint (from 8.3.2); before, without a memo.
     pub memoizes_recursion: bool,
+    /// A lowered `exclusiveMaximum` is compared with the new `maximum` (up to 8.4.0).
+    pub confuses_maximums: bool,
+    /// The checker fails on `const: null` in the writer (up to 8.4.0).
+    pub fails_on_null_constant: bool,
+    /// The registry fails to report a break whose path has a `%` (up to 8.4.0).
+    pub fails_on_percent_sign: bool,
+    /// A `const` is compared with an `enum` by their values (from 8.4.1).
+    pub constant_is_enum: bool,
+    /// A chain of `$ref`s is followed to its end, and a cycle of them is rejected (from 8.4.1); before, for one step.
+    pub follows_reference_chains: bool,
+    /// `required` is also compared for a property that is undeclared, or is added as `{}` (from 8.4.2).
+    pub compares_all_required: bool,
     /// unevaluatedProperties, unevaluatedItems, minContains and maxContains are compared (from 8.0.6, 8.2.2, 8.3.0).
     pub compares_unevaluated: bool,
     /// Added properties have separate rules for required and default (from 8.0.6).
@@ -69,14 +86,18 @@ impl JsonRules {
 pub struct ProtobufRules {
     /// How the members of oneofs are matched.
     pub oneof: Oneof,
+    /// A file that only re-exports another is compared as that file (from 8.4.1).
+    pub follows_public_import: bool,
+    /// The parameter `logical.root` of a new file must name one of its messages (from 8.4.1).
+    pub validates_root: bool,
 }
 
 /// The way in which oneof members are matched.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Oneof {
-    /// By the oneof's name: final releases up to 8.3.1.
+    /// By the oneof's name: up to 8.3.1.
     ByName,
-    /// By where each member came from: after 8.3.1.
+    /// By where each member came from: from 8.3.2.
     ByOrigin,
 }
 
@@ -84,6 +105,7 @@ const JAVA_1_11: AvroRules = AvroRules {
     parsing: ParsingRules {
         library: Library::Java1_11,
         unwraps_names: true,
+        needs_finite_value: false,
         new: Checks { aliases: true, ..Checks::FEWEST },
         stored: Checks { aliases: true, ..Checks::FEWEST },
     },
@@ -94,7 +116,7 @@ const JAVA_1_11: AvroRules = AvroRules {
 };
 
 const JAVA_1_12: AvroRules = AvroRules {
-    parsing: ParsingRules { library: Library::Java1_12, unwraps_names: true, new: Checks::ALL, stored: Checks::FEWEST },
+    parsing: ParsingRules { library: Library::Java1_12, new: Checks::ALL, stored: Checks::FEWEST, ..JAVA_1_11.parsing },
     paths_tell_branches: true,
     ..JAVA_1_11
 };
@@ -104,6 +126,7 @@ const APICURIO_AVRO: AvroRules = AvroRules {
     parsing: ParsingRules {
         library: Library::Java1_12,
         unwraps_names: false,
+        needs_finite_value: false,
         new: Checks { letters: Letters::Any, ..Checks::ALL },
         stored: Checks { letters: Letters::Any, ..Checks::ALL },
     },
@@ -117,6 +140,7 @@ const KARAPACE_AVRO: AvroRules = AvroRules {
     parsing: ParsingRules {
         library: Library::Python1_12,
         unwraps_names: false,
+        needs_finite_value: false,
         new: Checks { defaults: false, ..Checks::ALL },
         stored: Checks { defaults: false, ..Checks::ALL },
     },
@@ -125,15 +149,42 @@ const KARAPACE_AVRO: AvroRules = AvroRules {
     ..JAVA_1_11
 };
 
-const RELEASED_JSON: JsonRules = JsonRules {
+const JSON_8_3: JsonRules = JsonRules {
+    translation: Translation::OLDER,
     multiple_of_as_integers: true,
     memoizes_recursion: false,
+    confuses_maximums: true,
+    fails_on_null_constant: true,
+    fails_on_percent_sign: true,
+    constant_is_enum: false,
+    follows_reference_chains: false,
+    compares_all_required: false,
     compares_unevaluated: true,
     splits_added_properties: true,
     has_lenient: true,
 };
 
-/// Confluent's final releases of the 7.9 line.
+const JSON_8_4: JsonRules = JsonRules {
+    translation: Translation::NEWER,
+    multiple_of_as_integers: false,
+    memoizes_recursion: true,
+    confuses_maximums: false,
+    fails_on_null_constant: false,
+    fails_on_percent_sign: false,
+    constant_is_enum: true,
+    follows_reference_chains: true,
+    compares_all_required: true,
+    ..JSON_8_3
+};
+
+const PROTOBUF_8_3: ProtobufRules =
+    ProtobufRules { oneof: Oneof::ByName, follows_public_import: false, validates_root: false };
+
+/// The Protobuf rules with the fewest bugs.
+pub(crate) const PROTOBUF_8_4: ProtobufRules =
+    ProtobufRules { oneof: Oneof::ByOrigin, follows_public_import: true, validates_root: true };
+
+/// Confluent 7.9.9.
 pub const CONFLUENT_7_9: Profile = Profile {
     name: "confluent-7.9",
     avro: Some(JAVA_1_11),
@@ -141,26 +192,25 @@ pub const CONFLUENT_7_9: Profile = Profile {
         compares_unevaluated: false,
         splits_added_properties: false,
         has_lenient: false,
-        ..RELEASED_JSON
+        ..JSON_8_3
     }),
-    protobuf: Some(ProtobufRules { oneof: Oneof::ByName }),
+    protobuf: Some(PROTOBUF_8_3),
 };
 
-/// Confluent 8.3, the newest final release line.
-pub const CONFLUENT_8_3: Profile = Profile {
-    name: "confluent-8.3",
-    avro: Some(JAVA_1_12),
-    json: Some(RELEASED_JSON),
-    protobuf: Some(ProtobufRules { oneof: Oneof::ByName }),
+/// Confluent 8.3.1.
+pub const CONFLUENT_8_3: Profile =
+    Profile { name: "confluent-8.3", avro: Some(JAVA_1_12), json: Some(JSON_8_3), protobuf: Some(PROTOBUF_8_3) };
+
+/// Confluent 8.4.2.
+pub const CONFLUENT_8_4: Profile = Profile {
+    name: "confluent-8.4",
+    avro: Some(AvroRules { parsing: ParsingRules { needs_finite_value: true, ..JAVA_1_12.parsing }, ..JAVA_1_12 }),
+    json: Some(JSON_8_4),
+    protobuf: Some(PROTOBUF_8_4),
 };
 
-/// Confluent's development head, which the next releases come from.
-pub const CONFLUENT_NEXT: Profile = Profile {
-    name: "confluent-next",
-    avro: Some(JAVA_1_12),
-    json: Some(JsonRules { multiple_of_as_integers: false, memoizes_recursion: true, ..RELEASED_JSON }),
-    protobuf: Some(ProtobufRules { oneof: Oneof::ByOrigin }),
-};
+/// The newest rules of Confluent that the engine has.
+pub const CONFLUENT_NEXT: Profile = Profile { name: "confluent-next", ..CONFLUENT_8_4 };
 
 /// Confluent's `compatibilityPolicy`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -199,9 +249,16 @@ pub const REDPANDA_25: Profile = Profile { name: "redpanda-25", avro: None, json
 /// Apicurio Registry 3. It uses Java's Avro checker; its JSON Schema and Protobuf checkers are not reproduced.
 pub const APICURIO_3: Profile = Profile { name: "apicurio-3", avro: Some(APICURIO_AVRO), json: None, protobuf: None };
 
-/// Every profile, the default of the command line first.
-pub const ALL: [&Profile; 6] =
-    [&CONFLUENT_8_3, &CONFLUENT_7_9, &CONFLUENT_NEXT, &KARAPACE_6, &REDPANDA_25, &APICURIO_3];
+/// The rules to apply where those of the registry are not known.
+pub const DEFAULT_PROFILE: &Profile = &CONFLUENT_8_4;
+
+/// Parses a text, and finds its losses, where no verdict is asked for. Confluent 8.4 refuses some texts that every other
+/// registry may hold.
+pub const TOLERANT_PROFILE: &Profile = &CONFLUENT_8_3;
+
+/// Every profile, the default first.
+pub const ALL: [&Profile; 7] =
+    [&CONFLUENT_8_4, &CONFLUENT_8_3, &CONFLUENT_7_9, &CONFLUENT_NEXT, &KARAPACE_6, &REDPANDA_25, &APICURIO_3];
 
 impl Profile {
     /// The profile of this name.

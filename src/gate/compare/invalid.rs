@@ -2,7 +2,7 @@
 
 use crate::api::SchemaType;
 use crate::compat::formats::Unreadable;
-use crate::compat::model::profile::{CONFLUENT_8_3, Profile};
+use crate::compat::model::profile::{Profile, TOLERANT_PROFILE};
 use crate::compat::source::path::offset_of_path;
 use crate::reconcile::InputError;
 use crate::reconcile::interface::{UnusableText, borrowed, unusable_text};
@@ -47,7 +47,7 @@ pub fn find_first_error(snapshot: &Snapshot, profile: &Profile, has_all_referenc
     }
 
     // Fall back to Confluent's parser if the profile has no rules for this format.
-    let profile = if profile.judges(schema_type) { profile } else { &CONFLUENT_8_3 };
+    let profile = if profile.judges(schema_type) { profile } else { TOLERANT_PROFILE };
     let Err(error) = snapshot.parse(Reading::New, profile) else { return None };
 
     // A likely cause is more useful than the parser's message.
@@ -136,7 +136,7 @@ fn missing_import(snapshot: &Snapshot) -> Option<SchemaError> {
 /// Reports the JSON Schema `$ref` that no reference provides.
 fn missing_document(snapshot: &Snapshot) -> Option<SchemaError> {
     let text = &*snapshot.stored.text;
-    let (target, is_url) = match json::parse(text, &borrowed(&snapshot.references), Reading::New).err()? {
+    let (target, is_url) = match json::parse(text, &borrowed(&snapshot.references), json::Translation::NEWER).err()? {
         json::ParseError::NotReferred { name, .. } => (name, false),
         // A `$ref` to a meta-schema is not a missing reference.
         json::ParseError::Elsewhere(name) if !name.contains("//json-schema.org/") => {
@@ -212,7 +212,7 @@ fn error_offset(snapshot: &Snapshot, profile: &Profile) -> Option<usize> {
             | protobuf::ParseError::Undefined { line, column, .. }
             | protobuf::ParseError::Unsupported { line, column, .. } => offset_at(line, column),
         },
-        SchemaType::Json => match json::parse(text, &references, Reading::New).err()? {
+        SchemaType::Json => match json::parse(text, &references, json::Translation::NEWER).err()? {
             json::ParseError::NotJson { line, column, .. } => offset_at(line, column),
             json::ParseError::NotASchema { at: pointer, .. } | json::ParseError::NotReferred { at: pointer, .. } => {
                 // The pointer may continue in another document, so try its parents too.

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use crate::api::Reason;
-use crate::compat::model::profile::CONFLUENT_8_3;
+use crate::compat::model::profile::DEFAULT_PROFILE;
 use crate::repository::formats::pinpoint::Location;
 use crate::repository::resources::catalog::Catalog;
 use crate::repository::resources::resource::Resource;
@@ -31,5 +31,5 @@ pub fn location_of_reason(catalog: &Catalog, resource: &Rc<Resource>, reason: &s
 fn offset_of_parse_error(catalog: &Catalog, resource: &Rc<Resource>) -> Option<usize> {
     let snapshot = catalog.snapshot(resource, resource.text_and_references()?).ok()?;
     let has_all_references = true;
-    super::invalid::find_first_error(&snapshot, &CONFLUENT_8_3, has_all_references)?.offset
+    super::invalid::find_first_error(&snapshot, DEFAULT_PROFILE, has_all_references)?.offset
 }

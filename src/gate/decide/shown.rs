@@ -9,7 +9,7 @@ use std::collections::HashMap;
 use super::case::{Case, Exception};
 use super::verdict::Action;
 use crate::api::Reason;
-use crate::compat::model::profile::CONFLUENT_8_3;
+use crate::compat::model::profile::TOLERANT_PROFILE;
 use crate::gate::facts::unit::Facts;
 use crate::repository::inventory::Inventory;
 use crate::repository::past::revision::Revision;
@@ -108,7 +108,7 @@ fn version_in_base<'a>(unit: &'a Facts<'_>, resource: &Resource) -> Option<&'a S
 }
 
 fn is_valid(snapshot: &Snapshot) -> bool {
-    snapshot.parse(Reading::New, &CONFLUENT_8_3).is_ok()
+    snapshot.parse(Reading::New, TOLERANT_PROFILE).is_ok()
 }
 
 /// Whether a schema was converted from another syntax, such as Avro IDL, and its file did not change.

@@ -10,7 +10,7 @@ use std::sync::mpsc;
 use std::thread;
 
 use crate::api::Level;
-use crate::compat::model::profile::CONFLUENT_8_3;
+use crate::compat::model::profile::DEFAULT_PROFILE;
 use crate::gate::compare::engine::Assumptions;
 use crate::gate::compare::policies::OfflineReview;
 use crate::gate::compare::precedents::UnchangedSchemas;
@@ -43,7 +43,7 @@ pub struct Examiner<'f> {
 pub fn validated(revision: &Revision) -> Facts<'_> {
     let mut facts = Facts::new(
         revision,
-        Assumptions { level: Some(Level::None), profile: &CONFLUENT_8_3, may_be_registered: true },
+        Assumptions { level: Some(Level::None), profile: DEFAULT_PROFILE, may_be_registered: true },
     );
     facts.resources = {
         let mut examiner = Examiner::new(&facts, &[]);

@@ -2,7 +2,7 @@
 
 use crate::api::{DriftPolicy, Schema, SchemaReference, SchemaType};
 use crate::compat::formats::Unreadable;
-use crate::compat::model::profile::CONFLUENT_8_3;
+use crate::compat::model::profile::TOLERANT_PROFILE;
 use crate::gate::compare::invalid::{SchemaErrorCause, find_first_error};
 use crate::gate::compare::locations::location_in_text;
 use crate::reconcile::InputError;
@@ -145,16 +145,16 @@ fn defect_of(
     snapshot: &Snapshot,
     has_all_references: bool,
 ) -> Result<Option<String>, CommandError> {
-    let Some(error) = find_first_error(snapshot, &CONFLUENT_8_3, has_all_references) else { return Ok(None) };
+    let Some(error) = find_first_error(snapshot, TOLERANT_PROFILE, has_all_references) else { return Ok(None) };
     if error.cause != SchemaErrorCause::Other {
         return Ok(None);
     }
     let location = location_in_text(&placed.catalog, &placed.resource, error.offset);
     let message = format!("{location}: {}", error.message);
-    let is_only_invalid = matches!(snapshot.parse(Reading::New, &CONFLUENT_8_3), Err(Unreadable::Invalid(_)));
+    let is_only_invalid = matches!(snapshot.parse(Reading::New, TOLERANT_PROFILE), Err(Unreadable::Invalid(_)));
     let is_readable = match snapshot.stored.schema_type {
         // The canonical form of Protobuf takes any sequence of tokens.
-        SchemaType::Protobuf => snapshot.parse(Reading::Stored, &CONFLUENT_8_3).is_ok(),
+        SchemaType::Protobuf => snapshot.parse(Reading::Stored, TOLERANT_PROFILE).is_ok(),
         _ => snapshot.canonical_form().is_some(),
     };
     if is_only_invalid && is_readable { Ok(Some(message)) } else { Err(CommandError::Usage(message)) }

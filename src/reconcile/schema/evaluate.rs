@@ -14,7 +14,7 @@ use crate::compat::formats::{self, Unreadable};
 use crate::compat::hint::model::{Candidate, Terms};
 use crate::compat::model::finding_id::FindingId;
 use crate::compat::model::levels::{Violation, compared};
-use crate::compat::model::profile::{CONFLUENT_7_9, CONFLUENT_8_3, KARAPACE_6, Profile};
+use crate::compat::model::profile::{CONFLUENT_7_9, DEFAULT_PROFILE, KARAPACE_6, Profile, TOLERANT_PROFILE};
 use crate::reconcile::history::History;
 use crate::reconcile::history::references::{NamedReference, borrowed};
 use crate::reconcile::{Result, one_line};
@@ -147,7 +147,7 @@ async fn compare(to_check: LevelToCheck, observed: &Observed, target: &Target, h
     let evaluate = move || {
         let mut evaluation = work.evaluate();
         reverted::correct_losses(
-            &work.request(&CONFLUENT_8_3, &borrowed(&work.references)),
+            &work.request(DEFAULT_PROFILE, &borrowed(&work.references)),
             &work.history,
             reverted_to,
             &mut evaluation,
@@ -187,14 +187,14 @@ pub async fn first_violation(
 /// The registry's rules, or Confluent's if the registry's are unknown for this format.
 fn profile_or_confluent(target: &Target) -> &'static Profile {
     let own = profile(target);
-    if own.judges(target.candidate.schema_type) { own } else { &CONFLUENT_8_3 }
+    if own.judges(target.candidate.schema_type) { own } else { DEFAULT_PROFILE }
 }
 
 /// The candidate's parse error under the registry's rules or Confluent's. Detects a wrong `schemaType`.
 pub async fn why_invalid(target: &Target) -> Result<Option<String>> {
     let schema_type = target.candidate.schema_type;
     let text = target.candidate.text.clone();
-    let profiles = [profile(target), &CONFLUENT_8_3];
+    let profiles = [profile(target), TOLERANT_PROFILE];
     // Without its references the text cannot be parsed, so no error is known.
     let Ok(references) = target.referenced().await? else { return Ok(None) };
     let parse = move || profiles.into_iter().find_map(|profile| parse_error(schema_type, &text, &references, profile));
@@ -464,9 +464,11 @@ mod tests {
             serde_json::json!({"$schema": format!("https://json-schema.org/{draft}/schema"), "properties": properties})
                 .to_string()
         };
-        let evaluation =
-            ComparisonInput { profile: &CONFLUENT_8_3, ..work(SchemaType::Json, &[&text("string")], &text("integer")) }
-                .evaluate();
+        let evaluation = ComparisonInput {
+            profile: DEFAULT_PROFILE,
+            ..work(SchemaType::Json, &[&text("string")], &text("integer"))
+        }
+        .evaluate();
         assert_eq!((evaluation.answer, evaluation.violations.is_empty()), (expected, false));
     }
 

@@ -1,7 +1,7 @@
 //! Everything in which a release of a product differs from others. Plain data.
 
 use crate::api::Level;
-use crate::compat::model::profile::CONFLUENT_8_3;
+use crate::compat::model::profile::DEFAULT_PROFILE;
 use crate::registry::profile::ChosenProfile;
 
 /// The description of one release of a product.
@@ -21,7 +21,7 @@ impl Dialect {
     pub(super) fn assumed(name: &'static str) -> Dialect {
         Dialect {
             name,
-            profile: ChosenProfile { profile: &CONFLUENT_8_3, is_known: false },
+            profile: ChosenProfile { profile: DEFAULT_PROFILE, is_known: false },
             capabilities: Capabilities {
                 check_all_versions: true,
                 make_latest: false,

@@ -117,6 +117,7 @@ pub fn avro_offsets(text: &str, error: &ParseError) -> Vec<usize> {
         | E::NoFieldType { field }
         | E::DuplicateField { field, .. }
         | E::BadOrder { field }
+        | E::Endless { field, .. }
         | E::DefaultWithinItself { field } => field,
         E::Redefined { name }
         | E::BadName { name, .. }

@@ -12,7 +12,7 @@ use super::parsed;
 use super::resource::{Resource, Role, TypedResource};
 use crate::api::{Schema, SchemaReference, SchemaRegistry, SchemaType};
 use crate::compat::formats::{self, Parsed, Unreadable};
-use crate::compat::model::profile::{CONFLUENT_8_3, Profile};
+use crate::compat::model::profile::{Profile, TOLERANT_PROFILE};
 use crate::reconcile::common::input_error::InputError;
 use crate::reconcile::common::naming::{config_subject, consumer_subject, context_of, schema_subject};
 use crate::reconcile::common::object::ObjectKey;
@@ -260,7 +260,8 @@ impl Catalog {
     /// no Protobuf import from which no type is used, such as one with options.
     pub fn external_reference(&self, snapshot: &Snapshot) -> Option<String> {
         let resolves_without = LazyCell::new(|| {
-            snapshot.stored.schema_type == SchemaType::Protobuf && snapshot.parse(Reading::New, &CONFLUENT_8_3).is_ok()
+            snapshot.stored.schema_type == SchemaType::Protobuf
+                && snapshot.parse(Reading::New, TOLERANT_PROFILE).is_ok()
         });
         let is_unused = |reference: &SchemaReference| {
             snapshot.references.iter().all(|known| known.name != reference.name) && *resolves_without

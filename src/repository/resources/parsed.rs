@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use crate::api::SchemaType;
 use crate::compat::formats::{self, Unreadable};
-use crate::compat::model::profile::CONFLUENT_8_3;
+use crate::compat::model::profile::TOLERANT_PROFILE;
 use crate::reconcile::history::references::{NamedReference, borrowed};
 use crate::registry::Stored;
 use crate::schema::protobuf::Linkage;
@@ -128,7 +128,7 @@ pub fn validity(stored: &Stored, references: &[NamedReference]) -> Validity {
 
 fn validate(stored: &Stored, references: &[NamedReference]) -> Validity {
     let parse =
-        |reading| formats::read(stored.schema_type, &stored.text, &borrowed(references), reading, &CONFLUENT_8_3);
+        |reading| formats::read(stored.schema_type, &stored.text, &borrowed(references), reading, TOLERANT_PROFILE);
     match parse(Reading::New) {
         Ok(_) => Validity::MayBeAccepted,
         Err(Unreadable::Undefined(_)) => Validity::LacksType,

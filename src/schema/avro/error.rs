@@ -196,6 +196,25 @@ pub enum ParseError {
         /// The field.
         field: String,
     },
+    /// A record that every value of the schema has, and that contains itself in each of its values.
+    #[error(
+        "the schema has no finite value, because record \"{record}\" always contains itself through field \
+         \"{field}\"; make that field a union with null"
+    )]
+    Endless {
+        /// The record's full name.
+        record: String,
+        /// The field that leads back to the record.
+        field: String,
+    },
+    /// An enum without symbols, or a union without branches, that every value of the schema needs.
+    #[error("the schema has no value, because {kind} is empty; add a {member}")]
+    NoValue {
+        /// The enum with its name, or "a union".
+        kind: String,
+        /// "symbol" or "branch".
+        member: &'static str,
+    },
     /// An error in the type of a field.
     #[error("in field \"{field}\", {error}")]
     InField {
@@ -247,6 +266,7 @@ impl ParseError {
             | ParseError::NoName { .. }
             | ParseError::BadName { .. }
             | ParseError::NestedUnion
+            | ParseError::NoValue { .. }
             | ParseError::DuplicateBranch { .. }
             | ParseError::BadAliases { .. } => true,
             ParseError::Missing { name, .. } => name.is_empty(),

@@ -4,6 +4,7 @@ mod aliased;
 mod copies;
 mod defaults;
 mod error;
+mod finite;
 mod graph;
 mod misnamed;
 mod name;

@@ -11,7 +11,7 @@ use super::graph::{Index, Kind, Property, Schema, Type, TypeId};
 use super::name::Name;
 use super::rules::{Checks, Library, ParsingRules};
 use super::types::Reader;
-use super::{copies, defaults, misnamed, python, repeated};
+use super::{copies, defaults, finite, misnamed, python, repeated};
 use crate::schema::json_text::Json;
 use crate::schema::reference::{Reading, Reference};
 
@@ -35,7 +35,11 @@ pub fn parse(
         parser.read(reference.text).map_err(in_reference)?;
     }
     let root = parser.read(text)?;
-    Ok(parser.finish(root))
+    let schema = parser.finish(root);
+    if reading == Reading::New && rules.needs_finite_value {
+        finite::check(&schema)?;
+    }
+    Ok(schema)
 }
 
 pub(super) struct Parser {

@@ -10,12 +10,24 @@ use crate::schema::reference::{Reading, Reference};
 use crate::schema::text::MAX_DEPTH;
 
 fn new_rules() -> ParsingRules {
-    ParsingRules { library: Library::Java1_12, unwraps_names: true, new: Checks::ALL, stored: Checks::FEWEST }
+    ParsingRules {
+        library: Library::Java1_12,
+        unwraps_names: true,
+        needs_finite_value: false,
+        new: Checks::ALL,
+        stored: Checks::FEWEST,
+    }
 }
 
 fn old_rules() -> ParsingRules {
     let checks = Checks { aliases: true, ..Checks::FEWEST };
-    ParsingRules { library: Library::Java1_11, unwraps_names: true, new: checks, stored: checks }
+    ParsingRules {
+        library: Library::Java1_11,
+        unwraps_names: true,
+        needs_finite_value: false,
+        new: checks,
+        stored: checks,
+    }
 }
 
 fn read(text: &str, reading: Reading, rules: ParsingRules) -> Result<Schema, ParseError> {

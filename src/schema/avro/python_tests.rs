@@ -11,7 +11,13 @@ use crate::schema::reference::{Reading, Reference};
 
 fn read(text: &str, references: &[Reference]) -> Result<Schema, ParseError> {
     let checks = Checks { defaults: false, ..Checks::ALL };
-    let rules = ParsingRules { library: Library::Python1_12, unwraps_names: false, new: checks, stored: checks };
+    let rules = ParsingRules {
+        library: Library::Python1_12,
+        unwraps_names: false,
+        needs_finite_value: false,
+        new: checks,
+        stored: checks,
+    };
     parse(text, references, Reading::New, &rules)
 }
 

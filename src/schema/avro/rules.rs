@@ -7,6 +7,8 @@ pub struct ParsingRules {
     pub library: Library,
     /// `{"type": "Name"}` resolves to that type (Java up to 1.12.1).
     pub unwraps_names: bool,
+    /// A new schema must have a value of finite size (Confluent from 8.4.1).
+    pub needs_finite_value: bool,
     /// The validation of a new schema and its references.
     pub new: Checks,
     /// The validation of a stored schema.

@@ -120,6 +120,8 @@ pub(crate) struct ObjectNode {
     pub permits_additional: bool,
     pub additional: Option<NodeId>,
     pub unevaluated: Option<NodeId>,
+    /// The registry's checker does not see `unevaluated`. See [`Kind::hide_newer_keywords`].
+    pub hides_newer_keywords: bool,
     pub patterns: Vec<(Text, NodeId)>,
     pub property_dependencies: Vec<(Text, Vec<Text>)>,
     pub schema_dependencies: Vec<(Text, NodeId)>,
@@ -152,6 +154,9 @@ pub(crate) struct ArrayNode {
     pub contains: Option<NodeId>,
     pub min_contains: Option<Number>,
     pub max_contains: Option<Number>,
+    /// The registry's checker sees neither `unevaluated` nor the counts of `contains`. See
+    /// [`Kind::hide_newer_keywords`].
+    pub hides_newer_keywords: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -240,7 +245,7 @@ impl Schema {
         at
     }
 
-    /// Follows one `$ref`, as the checker does.
+    /// Follows one `$ref`.
     pub(crate) fn followed(&self, id: NodeId) -> NodeId {
         match &self.node(id).kind {
             Kind::Reference(reference) => reference.target,
@@ -279,6 +284,13 @@ impl CombinedNode {
             Some(places) => places.get(branch).map(|place| *place as usize),
             None => Some(branch),
         }
+    }
+}
+
+impl ConstNode {
+    /// The enum of its one value.
+    pub fn as_enum(&self) -> EnumNode {
+        EnumNode { keys: vec![self.key.as_deref().unwrap_or(NULL).into()] }
     }
 }
 
@@ -326,6 +338,21 @@ impl Node {
     }
 }
 
+impl Kind {
+    /// The registry keeps `unevaluatedProperties`, `unevaluatedItems`, `minContains` and `maxContains` among a schema's
+    /// unknown keywords, and then replaces those if the schema has `$defs` or unknown keywords of its own. The model keeps
+    /// them, so that explanations stay true.
+    ///
+    /// Source: <https://github.com/confluentinc/schema-registry/blob/v8.4.2/json-schema-provider/src/main/java/io/confluent/kafka/schemaregistry/json/schema/SchemaTranslator.java#L331>
+    pub(super) fn hide_newer_keywords(&mut self, is_hidden: bool) {
+        match self {
+            Kind::Object(object) => object.hides_newer_keywords = is_hidden,
+            Kind::Array(array) => array.hides_newer_keywords = is_hidden,
+            _ => {}
+        }
+    }
+}
+
 impl From<Kind> for Node {
     fn from(kind: Kind) -> Node {
         Node { annotations: None, unprocessed: Box::default(), is_connect_bytes: false, written: None, kind }
@@ -349,6 +376,7 @@ impl ObjectNode {
             permits_additional: true,
             additional: None,
             unevaluated: None,
+            hides_newer_keywords: false,
             patterns: Vec::new(),
             property_dependencies: Vec::new(),
             schema_dependencies: Vec::new(),
@@ -409,6 +437,7 @@ impl ArrayNode {
             contains: None,
             min_contains: None,
             max_contains: None,
+            hides_newer_keywords: false,
         }
     }
 }

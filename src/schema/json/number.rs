@@ -92,6 +92,11 @@ impl Number {
         self.class == other.class && self.text == other.text || self.key() == other.key()
     }
 
+    /// Java's `BigDecimal.compareTo`: the class and trailing zeros do not matter.
+    pub fn has_value_of(&self, other: &Number) -> bool {
+        Number::plain(&self.java_text()).key() == Number::plain(&other.java_text()).key()
+    }
+
     /// A key that is equal exactly when Java considers the numbers equal.
     pub fn key(&self) -> String {
         match self.class {

@@ -1,6 +1,7 @@
 //! Merges the partial nodes ("pieces") that the loader for drafts 2019-09 and 2020-12 creates from individual keywords.
 
-use super::model::{ArrayNode, Kind, Node, NumberNode, ObjectNode, StringNode};
+use super::model::{ArrayNode, Kind, Node, NodeId, NumberNode, ObjectNode, StringNode};
+use super::translation::Translation;
 
 /// The partial nodes of one schema object, with at most one of each kind (string, object and so on).
 #[derive(Default)]
@@ -18,30 +19,30 @@ impl Pieces {
         self.0.push(piece);
     }
 
-    /// If the schema has a list of types and every other piece belongs to one of them, merges the pieces into those
-    /// types. Without such a list, drops unconstrained pieces.
-    pub fn settle(&mut self, nodes: &mut [Node]) {
-        let is_list = |piece: &Kind| matches!(piece, Kind::Combined(types) if types.is_synthetic);
-        let Some(at) = self.0.iter().position(is_list) else {
-            self.0.retain(|piece| !matches!(piece, Kind::Empty));
-            return;
-        };
-        let Kind::Combined(types) = &self.0[at] else { return };
-        let branches = types.branches.clone();
-        let belongs = |piece: &Kind| branches.iter().any(|id| can_merge(&nodes[id.index()].kind, piece));
-        if !self.0.iter().enumerate().all(|(other, piece)| other == at || belongs(piece)) {
-            return;
-        }
-        let list = self.0.swap_remove(at);
-        for mut piece in std::mem::take(&mut self.0) {
-            for id in &branches {
-                match merge(&mut nodes[id.index()].kind, piece) {
-                    None => break,
-                    Some(not_merged) => piece = not_merged,
-                }
+    /// If the schema has a list of types, merges the other pieces into the types that they belong to. Older releases do so
+    /// only if every piece belongs to one. Otherwise drops unconstrained pieces.
+    pub fn settle(&mut self, nodes: &mut [Node], translation: Translation) {
+        let listed = self.0.iter().find_map(listed_types).map(<[NodeId]>::to_vec);
+        if let Some(types) = &listed
+            && !translation.always_merges_into_types
+        {
+            let belongs = |piece: &Kind| types.iter().any(|id| can_merge(&nodes[id.index()].kind, piece));
+            if !self.0.iter().all(|piece| listed_types(piece).is_some() || belongs(piece)) {
+                return;
             }
         }
-        self.0.push(list);
+        self.0.retain(|piece| !matches!(piece, Kind::Empty));
+        let Some(types) = listed else { return };
+        let unmerged = |piece| types.iter().try_fold(piece, |piece, id| merge(&mut nodes[id.index()].kind, piece));
+        self.0 = std::mem::take(&mut self.0).into_iter().filter_map(unmerged).collect();
+    }
+}
+
+/// The types, if the piece is a list of them.
+fn listed_types(piece: &Kind) -> Option<&[NodeId]> {
+    match piece {
+        Kind::Combined(types) if types.is_synthetic => Some(&types.branches),
+        _ => None,
     }
 }
 

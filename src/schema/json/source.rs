@@ -1,5 +1,6 @@
 //! The texts that a schema was parsed from.
 
+use super::translation::Translation;
 use crate::schema::reference::Reference;
 
 /// The texts that a schema was read from.
@@ -8,12 +9,13 @@ pub(crate) struct Source {
     pub(super) text: Box<str>,
     /// The name and text of each reference.
     pub(super) references: Box<[(Box<str>, Box<str>)]>,
+    pub(super) translation: Translation,
 }
 
 impl Source {
-    pub(crate) fn of(text: &str, references: &[Reference<'_>]) -> Source {
+    pub(crate) fn of(text: &str, references: &[Reference<'_>], translation: Translation) -> Source {
         let references = references.iter().map(|reference| (reference.name.into(), reference.text.into()));
-        Source { text: text.into(), references: references.collect() }
+        Source { text: text.into(), references: references.collect(), translation }
     }
 
     pub(super) fn references(&self) -> Vec<Reference<'_>> {

@@ -4,13 +4,13 @@ use rstest::rstest;
 
 use super::error::ParseError;
 use super::model::{Kind, Schema};
-use super::parse;
-use crate::schema::reference::{Reading, Reference};
+use super::{Translation, parse};
+use crate::schema::reference::Reference;
 
 const LATER: &str = "https://json-schema.org/draft/2020-12/schema";
 
 fn read(text: &str) -> Result<Schema, ParseError> {
-    parse(text, &[], Reading::New)
+    parse(text, &[], Translation::NEWER)
 }
 
 /// Returns the kind of the root's property `a`, following `$ref`s.
@@ -47,7 +47,7 @@ fn external_ref_resolves_by_name_or_relative_to_the_schema_id() {
             for name in ["a.json", "a.json#/definitions/A"] {
                 let text = format!(r#"{{"$schema":"{draft}",{id}"properties":{{"a":{{"$ref":"{name}"}}}}}}"#);
                 let a = r#"{"type":"string","definitions":{"A":{"type":"string"}}}"#;
-                let schema = parse(&text, &[Reference { name: "a.json", text: a }], Reading::New);
+                let schema = parse(&text, &[Reference { name: "a.json", text: a }], Translation::NEWER);
                 let schema = schema.unwrap_or_else(|error| panic!("{text}: {error}"));
                 assert!(matches!(property_a(&schema), Kind::String(_)), "{text}");
             }
@@ -66,8 +66,8 @@ fn transitive_references_are_resolved() {
     ];
     for draft in ["http://json-schema.org/draft-07/schema#", LATER] {
         let text = format!(r#"{{"$schema":"{draft}","properties":{{"a":{{"$ref":"a.json"}}}}}}"#);
-        assert!(parse(&text, &references, Reading::New).is_ok(), "{draft}");
-        assert!(parse(&text, &references[..1], Reading::New).is_err_and(|error| error.is_refusal()), "{draft}");
+        assert!(parse(&text, &references, Translation::NEWER).is_ok(), "{draft}");
+        assert!(parse(&text, &references[..1], Translation::NEWER).is_err_and(|error| error.is_refusal()), "{draft}");
     }
 }
 
@@ -83,9 +83,10 @@ fn newer_drafts_resolve_transitive_refs_by_name_and_load_each_id_once() {
         Reference { name: "../core/unit.json", text: unit },
     ];
     let root = |items: &str| format!(r#"{{"$schema":"{LATER}","$id":"http://a.test/air/p.json","allOf":[{items}]}}"#);
-    assert!(parse(&root(r#"{"$ref":"../core/size.json"}"#), &references[..2], Reading::New).is_ok());
+    assert!(parse(&root(r#"{"$ref":"../core/size.json"}"#), &references[..2], Translation::NEWER).is_ok());
     assert!(
-        parse(&root(r#"{"$ref":"../core/size.json"},{"$ref":"../core/unit.json"}"#), &references, Reading::New).is_ok()
+        parse(&root(r#"{"$ref":"../core/size.json"},{"$ref":"../core/unit.json"}"#), &references, Translation::NEWER)
+            .is_ok()
     );
 }
 
@@ -207,7 +208,7 @@ fn huge_id_with_many_anchors_or_references_is_unsupported() {
     let names: Vec<String> = (0..200).map(|at| format!("r{at}.json")).collect();
     let references: Vec<Reference<'_>> = names.iter().map(|name| Reference { name, text: "{}" }).collect();
     for text in [named(100_000, "{}", 1), later(&named(100_000, "{}", 1))] {
-        assert!(matches!(parse(&text, &references, Reading::New), Err(ParseError::LongNames(_))));
+        assert!(matches!(parse(&text, &references, Translation::NEWER), Err(ParseError::LongNames(_))));
     }
 }
 
@@ -228,8 +229,8 @@ fn later(text: &str) -> String {
 #[case::additional_properties("additionalProperties")]
 fn deep_nesting_does_not_overflow_the_stack(#[case] keyword: &str) {
     let text = format!("{}{{}}{}", format!("{{\"{keyword}\":").repeat(480), "}".repeat(480));
-    assert!(parse(&text, &[], Reading::New).is_ok());
-    assert!(parse(&later(&text), &[], Reading::New).is_ok());
+    assert!(parse(&text, &[], Translation::NEWER).is_ok());
+    assert!(parse(&later(&text), &[], Translation::NEWER).is_ok());
 }
 
 #[test]
@@ -239,6 +240,6 @@ fn long_ref_chain_does_not_overflow_the_stack() {
         let definitions: Vec<String> = (0..length).map(one).collect();
         later(&format!(r##"{{"$ref":"#/$defs/d0","$defs":{{{},"d{length}":{{}}}}}}"##, definitions.join(",")))
     };
-    assert!(parse(&chain(200), &[], Reading::New).is_ok());
-    assert_eq!(parse(&chain(480), &[], Reading::New).unwrap_err(), ParseError::TooDeep);
+    assert!(parse(&chain(200), &[], Translation::NEWER).is_ok());
+    assert_eq!(parse(&chain(480), &[], Translation::NEWER).unwrap_err(), ParseError::TooDeep);
 }

@@ -1,4 +1,4 @@
-//! Reads the comments and the Confluent field options that the parser skips.
+//! Reads the comments and the Confluent options that the parser skips.
 
 use std::ops::Range;
 
@@ -99,6 +99,26 @@ impl FieldMeta {
         }
         meta
     }
+}
+
+/// The value of the parameter `logical.root`, if a file's option is `(confluent.file_meta)` and has it.
+pub(super) fn root_parameter<'a>(option: &str, value: &'a str) -> Option<&'a str> {
+    if option.trim_start_matches('.') != "confluent.file_meta" {
+        return None;
+    }
+    let mut scanner = Scanner::new(value);
+    let (mut word, mut key, mut text) = ("", None, None);
+    while let Some(token) = next_token(&mut scanner) {
+        match (token, word) {
+            ("}", _) if key == Some("logical.root") => return text,
+            ("{" | "}", _) => (key, text) = (None, None),
+            _ if token.starts_with(is_of_word) => word = token,
+            (_, "key") if token.starts_with(['"', '\'']) => key = token.get(1..token.len() - 1),
+            (_, "value") if token.starts_with(['"', '\'']) => text = token.get(1..token.len() - 1),
+            _ => {}
+        }
+    }
+    None
 }
 
 fn is_of_word(character: char) -> bool {

@@ -14,6 +14,7 @@ mod lexical;
 mod options;
 mod parser;
 mod resolve;
+mod root;
 pub(in crate::schema) mod scanner;
 #[cfg(test)]
 mod tests;
@@ -31,6 +32,7 @@ pub use elements::{
 };
 pub use error::ParseError;
 pub(crate) use resolve::Linkage;
+pub use root::Contents;
 pub(crate) use well_known::is_built_in_file;
 
 /// A Protobuf schema and its references.
@@ -40,6 +42,10 @@ pub struct Schema {
     /// The Java options of each file.
     java: Vec<java::JavaOptions>,
     types: Vec<Definition>,
+    /// The parameter `logical.root` of the main file, with the offset of its option.
+    root: Option<(Box<str>, usize)>,
+    /// Whether the main file has a service or an `extend` block.
+    has_other_declarations: bool,
 }
 
 /// Parses a schema with its references. All type names must resolve in a new schema, but not in a stored one.
@@ -166,6 +172,9 @@ impl Schema {
             extensions: parser.extensions,
             text: text.into(),
         };
+        if self.files.is_empty() {
+            (self.root, self.has_other_declarations) = (parser.root, parser.has_other_declarations);
+        }
         self.types = parser.types;
         self.files.push(file);
         self.java.push(parser.java);

@@ -3,6 +3,7 @@
 use std::collections::HashSet;
 use std::ops::Range;
 
+use super::annotations;
 use super::elements::{
     Body, Constant, Definition, Enum, Extension, Field, FieldType, Group, Label, Message, Named, Oneof, Reserved,
     Scalar, TypeId,
@@ -37,6 +38,10 @@ pub(super) struct Parser<'a> {
     taken_names: HashSet<(&'static str, &'a str)>,
     pub imports: Vec<Import>,
     pub java: JavaOptions,
+    /// The parameter `logical.root`, with the offset of its option.
+    pub root: Option<(Box<str>, usize)>,
+    /// Whether the file has a service or an `extend` block.
+    pub has_other_declarations: bool,
     /// The top-level types of this file.
     pub top: Vec<TypeId>,
     /// The fields that this file adds to messages declared elsewhere.
@@ -83,6 +88,8 @@ impl<'a> Parser<'a> {
             taken_names: HashSet::new(),
             imports: Vec::new(),
             java: JavaOptions::default(),
+            root: None,
+            has_other_declarations: false,
             top: Vec::new(),
             extensions: Vec::new(),
             other_uses: Vec::new(),
@@ -113,11 +120,19 @@ impl<'a> Parser<'a> {
         }
         let at = self.scanner.at();
         let word = self.word()?;
+        self.has_other_declarations |= matches!(word, "extend" | "service") && open.is_empty();
         match (word, open.last_mut()) {
             ("message", _) => self.open_message(at, open),
             ("enum", _) => self.enumeration(at, open),
             ("extend", _) => self.extend(open),
-            ("option", None) => self.option_statement().map(|(name, value)| self.java.set(name, unquoted(value))),
+            ("option", None) => {
+                let (name, value) = self.option_statement()?;
+                self.java.set(name, unquoted(value));
+                if let Some(root) = annotations::root_parameter(name, value) {
+                    self.root = Some((root.into(), at));
+                }
+                Ok(())
+            }
             ("option", Some(inside)) => {
                 let option = self.option_statement()?;
                 inside.message.map_entry |= option == ("map_entry", "true");

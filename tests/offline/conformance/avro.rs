@@ -1,9 +1,7 @@
-//! Avro verdicts, differences and their order, for both releases and directions.
+//! Avro verdicts, differences and their order, on Confluent 8.3.1 in both directions.
 
 use schema_registrar::api::SchemaType;
-use schema_registrar::compat::{
-    CONFLUENT_8_3, CONFLUENT_NEXT, Direction, Engine, Finding, Parsed, SchemaText, Unreadable,
-};
+use schema_registrar::compat::{CONFLUENT_8_3, Direction, Engine, Finding, Parsed, SchemaText, Unreadable};
 use schema_registrar::schema::{Reading, Reference};
 use serde_json::{Value, json};
 
@@ -13,15 +11,9 @@ use crate::conformance::vectors::{self, Case, Recorded};
 fn avro_verdicts_match_confluent() {
     let (cases, which) = vectors::pairs("AVRO");
     let mut misses = Vec::new();
-    let mut ran = 0;
+    let (ran, engine) = (cases.len(), Engine::new(&CONFLUENT_8_3));
     for case in &cases {
-        for (release, profile) in [("8.3.1", CONFLUENT_8_3), ("head", CONFLUENT_NEXT)] {
-            ran += 1;
-            let engine = Engine::new(&profile);
-            misses.extend(
-                miss(case, &case.verdicts[release], &engine).map(|miss| format!("{} at {release}: {miss}", case.id)),
-            );
-        }
+        misses.extend(miss(case, &case.verdicts["8.3.1"], &engine));
     }
     println!("{ran} verdicts on {} Avro pairs ({which}), {} agree", cases.len(), ran - misses.len());
     assert!(ran > 0, "no case was found");

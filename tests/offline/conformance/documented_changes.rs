@@ -4,7 +4,7 @@ use std::path::Path;
 
 use rstest::rstest;
 use schema_registrar::api::{Level, SchemaType};
-use schema_registrar::compat::{Answer, CONFLUENT_8_3, Direction, Engine, Report, SchemaText, UpgradeOrder, Verdict};
+use schema_registrar::compat::{Answer, CONFLUENT_8_4, Direction, Engine, Report, SchemaText, UpgradeOrder, Verdict};
 use schema_registrar::schema::Version;
 
 use Answer::{Compatible as Passes, Incompatible as Refused};
@@ -13,7 +13,7 @@ use test_support::tables::{Row, order, rows};
 fn check(schema_type: SchemaType, old: &[&str], new: &str, level: Level) -> Report {
     let schema = |text| SchemaText::new(schema_type, text);
     let versions: Vec<_> = (1..).map(version).zip(old.iter().copied().map(schema)).collect();
-    Engine::new(&CONFLUENT_8_3).check(schema(new), &versions, level).expect("the candidate is valid")
+    Engine::new(&CONFLUENT_8_4).check(schema(new), &versions, level).expect("the candidate is valid")
 }
 
 fn version(number: i64) -> Version {

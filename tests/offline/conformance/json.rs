@@ -1,10 +1,10 @@
-//! JSON Schema: verdicts, differences and their order, at both releases, STRICT and LENIENT.
+//! JSON Schema: verdicts, differences and their order, on Confluent 8.3.1, STRICT and LENIENT.
 
 use std::collections::{BTreeSet, HashSet};
 
 use schema_registrar::api::SchemaType;
 use schema_registrar::compat::{
-    CONFLUENT_8_3, CONFLUENT_NEXT, Diff, Direction, Engine, Failure, Parsed, Policy, SchemaText, Unreadable,
+    CONFLUENT_8_3, Diff, Direction, Engine, Failure, Parsed, Policy, SchemaText, Unreadable,
 };
 use schema_registrar::schema::{Reading, Reference};
 use serde_json::Value;
@@ -22,26 +22,23 @@ fn json_schema_verdicts_match_confluent() {
     let harmless = harmless_rules(&cases);
     let (mut checked, mut unsettled, mut differ, mut known) = (0, 0, 0, 0);
     for case in &cases {
-        for (release, profile) in [("8.3.1", CONFLUENT_8_3), ("head", CONFLUENT_NEXT)] {
-            let answer = case.verdicts.get(release).expect("both releases judged");
-            let engine = Engine::new(&profile);
-            checked += 1;
-            let mut tally = Tally::default();
-            judge(case, answer, &engine, &harmless, &mut tally);
-            unsettled += usize::from(tally.is_unsettled);
-            differ += usize::from(tally.differs);
-            let prefix = format!("{} {release}: ", case.id);
-            let expected = DEVIATIONS.lines().find_map(|line| line.strip_prefix(&prefix));
-            let actual = tally.wrong.join("; ");
-            if actual == expected.unwrap_or_default() {
-                known += usize::from(expected.is_some());
-            } else {
-                misses.push(prefix + &actual);
-            }
+        let (answer, engine) = (&case.verdicts["8.3.1"], Engine::new(&CONFLUENT_8_3));
+        checked += 1;
+        let mut tally = Tally::default();
+        judge(case, answer, &engine, &harmless, &mut tally);
+        unsettled += usize::from(tally.is_unsettled);
+        differ += usize::from(tally.differs);
+        let prefix = format!("{} 8.3.1: ", case.id);
+        let expected = DEVIATIONS.lines().find_map(|line| line.strip_prefix(&prefix));
+        let actual = tally.wrong.join("; ");
+        if actual == expected.unwrap_or_default() {
+            known += usize::from(expected.is_some());
+        } else {
+            misses.push(prefix + &actual);
         }
     }
     let agreed = checked - misses.len() - known;
-    println!("JSON Schema: {} pairs at 2 releases, {agreed} of {checked} agree; {which}", cases.len());
+    println!("JSON Schema: {} pairs, {agreed} of {checked} agree; {which}", cases.len());
     println!("{known} are known not to be reproduced");
     println!(
         "in {unsettled} the list hangs on how branches were matched: {differ} of them list other harmless differences"

@@ -6,6 +6,7 @@
 mod avro;
 mod bug_reports;
 mod clients;
+mod confluent_8_4;
 mod documented_changes;
 mod histories;
 mod json;

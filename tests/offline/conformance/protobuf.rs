@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 
 use schema_registrar::api::SchemaType;
-use schema_registrar::compat::{CONFLUENT_8_3, CONFLUENT_NEXT, Diff, Direction, Engine, Profile, SchemaText};
+use schema_registrar::compat::{CONFLUENT_8_3, CONFLUENT_8_4, Diff, Direction, Engine, Profile, SchemaText};
 use schema_registrar::schema::{Reading, Reference};
 use serde::Deserialize;
 
 use crate::conformance::vectors::{self, Recorded};
 
-const RELEASES: [(&str, &Profile); 2] = [("8.3.1", &CONFLUENT_8_3), ("head", &CONFLUENT_NEXT)];
+const RELEASES: [(&str, &Profile); 2] = [("8.3.1", &CONFLUENT_8_3), ("head", &CONFLUENT_8_4)];
 
 /// The engine's differences in each direction; absent if a text is invalid.
 struct Ours {
@@ -174,7 +174,7 @@ fn named_protobuf_cases_match_confluent() {
     let cases: Vec<Listed> = text.lines().map(|line| serde_json::from_str(line).expect("a line is a case")).collect();
     let mut misses = Vec::new();
     for case in &cases {
-        for (release, profile) in [("v8.3.1", &CONFLUENT_8_3), ("HEAD", &CONFLUENT_NEXT)] {
+        for (release, profile) in [("v8.3.1", &CONFLUENT_8_3), ("HEAD", &CONFLUENT_8_4)] {
             assert!(case.verdicts.contains_key(release), "{} has a verdict of {release}", case.id);
             if let Some(miss) = case.miss(release, profile) {
                 misses.push(format!("{} at {release}: {miss}", case.id));

@@ -1,6 +1,6 @@
 //! Every breaking difference has a source location in one of the two texts, unless it may be in a reference.
 
-use schema_registrar::compat::{CONFLUENT_8_3, Direction, Engine, Finding, SchemaText, locate_findings};
+use schema_registrar::compat::{CONFLUENT_8_4, Direction, Engine, Finding, SchemaText, locate_findings};
 use schema_registrar::schema::Reading;
 
 use crate::conformance::vectors;
@@ -8,7 +8,7 @@ use crate::conformance::vectors;
 #[test]
 fn every_breaking_finding_has_a_source_location() {
     let (mut reported, mut missed) = (0, Vec::new());
-    let engine = Engine::new(&CONFLUENT_8_3);
+    let engine = Engine::new(&CONFLUENT_8_4);
     let cases = ["AVRO", "JSON", "PROTOBUF"].map(|format| vectors::pairs(format).0).into_iter().flatten();
     for case in cases.filter(|case| case.old_references.is_empty() && case.new_references.is_empty()) {
         let schema_type = case.format.parse().expect("the case is of a schema type");

@@ -19,7 +19,7 @@ pub struct Case {
     pub old_references: Vec<Reference>,
     #[serde(default)]
     pub new_references: Vec<Reference>,
-    /// By release: "8.3.1" and "head".
+    /// By release: "8.3.1" or "8.4.2", and for Protobuf "head", a development build that answers as 8.4.2 does.
     pub verdicts: BTreeMap<String, Recorded>,
 }
 
@@ -79,9 +79,10 @@ pub fn pairs(format: &str) -> (Vec<Case>, &'static str) {
 pub fn folder() -> (PathBuf, &'static str) {
     match std::env::var_os("CONFORMANCE_VECTORS") {
         Some(folder) => (folder.into(), "all cases"),
-        None => {
-            let slice = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/offline/conformance/slice");
-            (slice, "the slice in this repository (set CONFORMANCE_VECTORS to run all)")
-        }
+        None => (slice(), "the slice in this repository (set CONFORMANCE_VECTORS to run all)"),
     }
+}
+
+pub fn slice() -> PathBuf {
+    PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/offline/conformance/slice")
 }

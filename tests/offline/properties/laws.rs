@@ -5,12 +5,12 @@ use std::cell::Cell;
 use schema_registrar::api::{Level, SchemaType};
 use schema_registrar::compat::steps::{Evaluation, Past, Verdict, evaluate_candidate};
 use schema_registrar::compat::{
-    Answer, CONFLUENT_7_9, CONFLUENT_8_3, CONFLUENT_NEXT, Engine, Parsed, Policy, Profile, SchemaText, Unreadable,
+    Answer, CONFLUENT_7_9, CONFLUENT_8_3, CONFLUENT_8_4, Engine, Parsed, Policy, Profile, SchemaText, Unreadable,
 };
 use schema_registrar::schema::{Reading, Reference, Version};
 
 /// The profiles that support all formats.
-pub const PROFILES: [&Profile; 3] = [&CONFLUENT_8_3, &CONFLUENT_NEXT, &CONFLUENT_7_9];
+pub const PROFILES: [&Profile; 3] = [&CONFLUENT_8_3, &CONFLUENT_8_4, &CONFLUENT_7_9];
 
 /// A schema's text and references.
 #[derive(Clone, Debug)]
@@ -78,7 +78,7 @@ pub struct Mix {
 
 impl Mix {
     pub fn count(&self, old: &Texts, new: &Texts) -> Result<(), String> {
-        let judgement = judge(new, &[old], Level::Backward, &CONFLUENT_8_3);
+        let judgement = judge(new, &[old], Level::Backward, &CONFLUENT_8_4);
         let counted = match under(&judgement, Level::Backward) {
             Answer::Compatible => &self.passed,
             Answer::Incompatible => &self.rejected,

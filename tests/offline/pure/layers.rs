@@ -106,7 +106,7 @@ const ACCEPTED_CYCLES: &[Cycle] = &[
     },
     Cycle {
         folder: "schema::protobuf",
-        members: "mod elements imports parser resolve well_known",
+        members: "mod elements imports parser resolve root well_known",
         reason: "the root's `Schema` consists of these parts, which look names up in it",
     },
 ];

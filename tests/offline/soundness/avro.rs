@@ -8,7 +8,7 @@ use apache_avro::{Days, Decimal, Duration, Millis, Months, Schema, Uuid};
 use proptest::prelude::*;
 use schema_registrar::api::SchemaType;
 use schema_registrar::compat::Code;
-use schema_registrar::compat::{CONFLUENT_8_3, Profile};
+use schema_registrar::compat::{CONFLUENT_8_4, Profile};
 use serde_json::{Map, Value as Json, json};
 
 use crate::generate::avro::{Avro, changes};
@@ -16,7 +16,7 @@ use crate::generate::for_all;
 use crate::soundness::tally::Tally;
 use crate::soundness::verdict::{self, Spot, Texts};
 
-const PROFILE: &Profile = &CONFLUENT_8_3;
+const PROFILE: &Profile = &CONFLUENT_8_4;
 /// Values generated per pair.
 const VALUES: u64 = 12;
 

@@ -8,7 +8,7 @@ use std::collections::{HashMap, HashSet};
 use apache_avro::types::Value;
 use proptest::prelude::*;
 use schema_registrar::api::SchemaType;
-use schema_registrar::compat::CONFLUENT_8_3;
+use schema_registrar::compat::CONFLUENT_8_4;
 use schema_registrar::compat::Code;
 use serde_json::{Value as Json, json};
 
@@ -35,10 +35,10 @@ fn fields_matched_by_alias_keep_their_values() {
 }
 
 fn proves(reader: &Texts, writer: &Texts, seed: u64, tally: &Tally) -> Result<(), String> {
-    if verdict::reads(SchemaType::Avro, reader, writer, &CONFLUENT_8_3) != Some(true) {
+    if verdict::reads(SchemaType::Avro, reader, writer, &CONFLUENT_8_4) != Some(true) {
         return tally.skip("the verdict is not compatible");
     }
-    if UNREAD.is_advised(SchemaType::Avro, reader, writer, &CONFLUENT_8_3).is_ok() {
+    if UNREAD.is_advised(SchemaType::Avro, reader, writer, &CONFLUENT_8_4).is_ok() {
         tally.excused(UNREAD);
         return Ok(());
     }

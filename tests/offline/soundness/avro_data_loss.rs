@@ -5,7 +5,7 @@ use apache_avro::reader::datum::GenericDatumReader;
 use apache_avro::types::Value;
 use apache_avro::writer::datum::GenericDatumWriter;
 use schema_registrar::api::SchemaType;
-use schema_registrar::compat::CONFLUENT_8_3;
+use schema_registrar::compat::CONFLUENT_8_4;
 
 use crate::soundness::verdict;
 
@@ -19,7 +19,7 @@ const CURR: &str = r#"{"type":"record","name":"Order","fields":[{"name":"id","ty
 /// Decodes an order whose last field has the given value.
 fn read_as(reader: &str, writer: &str, last: (&str, &str)) -> Vec<(String, Value)> {
     let texts = |text: &str| verdict::text(text.to_owned());
-    let reads = verdict::reads(SchemaType::Avro, &texts(reader), &texts(writer), &CONFLUENT_8_3);
+    let reads = verdict::reads(SchemaType::Avro, &texts(reader), &texts(writer), &CONFLUENT_8_4);
     assert_eq!(reads, Some(true), "the registry takes the change");
     let schema = |text: &str| Schema::parse_str(text).expect("the text is Avro");
     let (reader, writer) = (schema(reader), schema(writer));
@@ -52,5 +52,5 @@ fn a_field_renamed_without_an_alias_takes_its_default() {
     assert_eq!(fields[2], ("curr".to_owned(), Value::String("RUB".to_owned())));
     let reported = verdict::Spot::new("renamed", &[schema_registrar::compat::Code::RenameWithoutAlias]);
     let texts = |text: &str| verdict::text(text.to_owned());
-    assert_eq!(reported.is_advised(SchemaType::Avro, &texts(CURR), &texts(CURRENCY), &CONFLUENT_8_3), Ok(()));
+    assert_eq!(reported.is_advised(SchemaType::Avro, &texts(CURR), &texts(CURRENCY), &CONFLUENT_8_4), Ok(()));
 }

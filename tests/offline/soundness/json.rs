@@ -4,7 +4,7 @@ use jsonschema::{Draft, Registry, Validator};
 use proptest::prelude::*;
 use schema_registrar::api::SchemaType;
 use schema_registrar::compat::steps::Impact;
-use schema_registrar::compat::{CONFLUENT_8_3, CONFLUENT_NEXT, Policy, Profile};
+use schema_registrar::compat::{CONFLUENT_8_3, CONFLUENT_8_4, Policy, Profile};
 use serde_json::Value;
 
 use crate::generate::for_all;
@@ -24,7 +24,7 @@ fn data_stays_valid_if_generated_schemas_are_judged_compatible() {
     for_all(600, (changes(), drafts(), any::<u64>()), |((old, new), draft, seed)| {
         let texts = |schema: &Json| verdict::text(schema.text(*draft));
         for rules in
-            [(&CONFLUENT_8_3, Policy::Strict), (&CONFLUENT_NEXT, Policy::Strict), (&CONFLUENT_NEXT, Policy::Lenient)]
+            [(&CONFLUENT_8_3, Policy::Strict), (&CONFLUENT_8_4, Policy::Strict), (&CONFLUENT_8_4, Policy::Lenient)]
         {
             proves(&texts(new), &texts(old), *seed, rules, &tally)?;
             proves(&texts(old), &texts(new), *seed, rules, &tally)?;
@@ -39,7 +39,7 @@ fn data_stays_valid_if_recorded_schemas_are_judged_compatible() {
     let tally = Tally::default();
     for (seed, (id, reader, writer)) in (0..).zip(verdict::judged_pairs("JSON")) {
         for policy in Policy::ALL {
-            let proof = proves(&reader, &writer, seed, (&CONFLUENT_NEXT, policy), &tally);
+            let proof = proves(&reader, &writer, seed, (&CONFLUENT_8_4, policy), &tally);
             assert!(proof.is_ok(), "{id} {policy:?}: {}", proof.err().unwrap_or_default());
         }
     }
@@ -166,7 +166,19 @@ fn rejected_change_described_as_harmless_invalidates_no_data() {
 }
 
 fn rules_out_none(reader: &Texts, writer: &Texts, seed: u64, tally: &Tally) -> Result<(), String> {
-    let breaking = verdict::breaking(SchemaType::Json, reader, writer, &CONFLUENT_8_3).unwrap_or_default();
+    [&CONFLUENT_8_4, &CONFLUENT_8_3]
+        .into_iter()
+        .try_for_each(|profile| rules_out_none_by(profile, reader, writer, seed, tally))
+}
+
+fn rules_out_none_by(
+    profile: &Profile,
+    reader: &Texts,
+    writer: &Texts,
+    seed: u64,
+    tally: &Tally,
+) -> Result<(), String> {
+    let breaking = verdict::breaking(SchemaType::Json, reader, writer, profile).unwrap_or_default();
     if breaking.is_empty() || breaking.iter().any(|difference| difference.harm != Impact::None) {
         return tally.skip("the change is accepted, or affects data");
     }

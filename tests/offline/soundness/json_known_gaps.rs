@@ -2,7 +2,7 @@
 
 use schema_registrar::api::SchemaType;
 use schema_registrar::compat::Code;
-use schema_registrar::compat::{CONFLUENT_NEXT, Policy};
+use schema_registrar::compat::{CONFLUENT_8_4, Policy};
 use serde_json::{Map, Value, json};
 
 use crate::soundness::json::validator;
@@ -271,7 +271,7 @@ pub fn known_to_pass_wrongly(
     if !each.is_empty() {
         return Some(each);
     }
-    if verdict::reads(SchemaType::Json, reader, writer, &CONFLUENT_NEXT) == Some(false) {
+    if verdict::reads(SchemaType::Json, reader, writer, &CONFLUENT_8_4) == Some(false) {
         return Some(vec![if policy == Policy::Lenient { LENIENT } else { RECURSION }]);
     }
     let all: Vec<Rewrite> = BLIND_SPOTS.iter().map(|(_, rewrite)| *rewrite).collect();

@@ -7,9 +7,9 @@ use prost_reflect::{DynamicMessage, ReflectMessage};
 use rstest::rstest;
 use schema_registrar::api::{Level, SchemaType};
 use schema_registrar::compat::{
-    APICURIO_3, CONFLUENT_8_3, Engine, KARAPACE_6, Policy, Profile, Report, SchemaText, Verdict,
+    APICURIO_3, CONFLUENT_8_3, CONFLUENT_8_4, Engine, KARAPACE_6, Policy, Profile, Report, SchemaText, Verdict,
 };
-use schema_registrar::schema::Version;
+use schema_registrar::schema::{Reference, Version};
 
 use super::avro::{Side, any_value, decoded, has_alias_of_another, has_endless_default, written};
 use super::protobuf::{any_message, compiled, declared, local_name, lost};
@@ -33,6 +33,11 @@ fn losses(schema_type: SchemaType, texts: &[String], level: Level) -> String {
         Vec::from_iter(report.losses.iter().map(|loss| format!("{} {}", loss.code, loss.path))).join(", ")
     };
     let found = with(&CONFLUENT_8_3);
+    // Confluent 8.4 rejects more changes of oneofs, and must not pass a loss in their place.
+    let newest = check(Engine::new(&CONFLUENT_8_4).with_policy(Policy::Lenient), schema_type, texts, level);
+    if !matches!(newest.expect("it is valid").verdict, Verdict::Incompatible(_)) {
+        assert_eq!(with(&CONFLUENT_8_4), found);
+    }
     // The operator estimates the rules that the other registries have for JSON Schema.
     for other in [&KARAPACE_6, &APICURIO_3].into_iter().filter(|_| schema_type != SchemaType::Json) {
         assert_eq!(with(other), found, "{}", other.name);
@@ -121,7 +126,7 @@ fn avro_change_that_misreads_a_record_is_a_loss(
 #[case::fewer_digits(decimal(4, 2), "more digits than they expect")]
 fn decimal_with_the_same_digits_and_another_meaning_is_a_loss(#[case] new: String, #[case] message: &str) {
     let texts = [avro(&decimal(12, 2)), avro(&new)];
-    let report = check(Engine::new(&CONFLUENT_8_3), SchemaType::Avro, &texts, Level::Backward).unwrap();
+    let report = check(Engine::new(&CONFLUENT_8_4), SchemaType::Avro, &texts, Level::Backward).unwrap();
     assert!(matches!(&report.losses[..], [loss] if loss.message.ends_with(message)), "{:?}", report.losses);
 }
 
@@ -259,14 +264,48 @@ fn other_protobuf_change_depends_on_its_history(#[case] bodies: &[&str], #[case]
 fn each_text_of_a_key_has_a_path_of_its_own() {
     let path = |doc: &str| {
         let texts = [avro(&text_field("id", "")), avro(&text_field("id", &format!(r#", "doc": "{doc}""#)))];
-        let report = check(Engine::new(&CONFLUENT_8_3).for_keys(), SchemaType::Avro, &texts, Level::Backward).unwrap();
+        let report = check(Engine::new(&CONFLUENT_8_4).for_keys(), SchemaType::Avro, &texts, Level::Backward).unwrap();
         report.losses[0].path.clone()
     };
     assert_ne!(path("The id."), path("An id."));
 }
 
+/// Confluent 8.4 accepts a file that moves its messages into the one that it re-exports.
+#[test]
+fn field_that_changes_its_number_while_it_moves_into_a_reexported_file_is_a_loss() {
+    let file = |body: &str| format!("syntax = \"proto3\"; {body}");
+    let (old, new) = (file("message M { int32 a = 1; }"), file("import public \"m.proto\";"));
+    let moved = file("message M { int32 a = 2; }");
+    let references = [Reference { name: "m.proto", text: &moved }];
+    let candidate = SchemaText::new(SchemaType::Protobuf, &new).with_references(&references);
+    let versions = [(Version::FIRST, SchemaText::new(SchemaType::Protobuf, &old))];
+
+    let report = Engine::new(&CONFLUENT_8_4).check(candidate, &versions, Level::Backward).unwrap();
+
+    assert_eq!(report.verdict, Verdict::Compatible);
+    assert_eq!(Vec::from_iter(report.losses.iter().map(|loss| &*loss.path)), ["M.a"]);
+}
+
+/// Confluent does not see `unevaluatedProperties` beside `$defs`.
+#[test]
+fn object_that_is_closed_unseen_by_the_registry_is_reported() {
+    let schema = |more: &str| {
+        let draft = "https://json-schema.org/draft/2020-12/schema";
+        format!(r#"{{"$schema": "{draft}", "type": "object", "$defs": {{"A": {{}}}}{more}}}"#)
+    };
+    let texts = [schema(""), schema(r#", "unevaluatedProperties": false"#)];
+
+    let report = check(Engine::new(&CONFLUENT_8_4), SchemaType::Json, &texts, Level::Backward).unwrap();
+
+    assert_eq!(report.verdict, Verdict::Compatible);
+    assert_eq!(
+        Vec::from_iter(report.advice.iter().map(|advice| advice.code.as_str())),
+        ["AcceptedThoughUnreadable", "LatestClients"]
+    );
+}
+
 fn passes_silently(schema_type: SchemaType, texts: &[String]) -> bool {
-    let report = check(Engine::new(&CONFLUENT_8_3), schema_type, texts, Level::Backward);
+    let report = check(Engine::new(&CONFLUENT_8_4), schema_type, texts, Level::Backward);
     report.is_some_and(|report| report.verdict == Verdict::Compatible && report.advice.is_empty())
 }
 

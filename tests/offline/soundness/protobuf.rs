@@ -12,7 +12,7 @@ use prost_reflect::{
 use protox::file::{ChainFileResolver, File, FileResolver, GoogleFileResolver};
 use schema_registrar::api::SchemaType;
 use schema_registrar::compat::Code;
-use schema_registrar::compat::{CONFLUENT_8_3, CONFLUENT_NEXT, Policy, Profile};
+use schema_registrar::compat::{CONFLUENT_8_3, CONFLUENT_8_4, Policy, Profile};
 
 use crate::generate::for_all;
 use crate::generate::protobuf::{Proto, changes};
@@ -28,7 +28,7 @@ fn data_decodes_without_loss_if_generated_schemas_are_judged_compatible() {
     let tally = Tally::default();
     for_all(500, (changes(), any::<u64>()), |((old, new), seed)| {
         let texts = |file: &Proto| verdict::text(file.text());
-        for profile in [&CONFLUENT_8_3, &CONFLUENT_NEXT] {
+        for profile in [&CONFLUENT_8_3, &CONFLUENT_8_4] {
             proves(&texts(new), &texts(old), *seed, profile, &tally)?;
             proves(&texts(old), &texts(new), *seed, profile, &tally)?;
         }
@@ -41,7 +41,7 @@ fn data_decodes_without_loss_if_generated_schemas_are_judged_compatible() {
 fn data_decodes_without_loss_if_recorded_schemas_are_judged_compatible() {
     let tally = Tally::default();
     for (seed, (id, reader, writer)) in (0..).zip(verdict::judged_pairs("PROTOBUF")) {
-        let proof = proves(&reader, &writer, seed, &CONFLUENT_NEXT, &tally);
+        let proof = proves(&reader, &writer, seed, &CONFLUENT_8_4, &tally);
         assert!(proof.is_ok(), "{id}: {}", proof.err().unwrap_or_default());
     }
     tally.report("Protobuf that registries judged", 300);
@@ -200,8 +200,8 @@ impl Loss {
     }
 
     fn is_seen_later(&self, reader: &Texts, writer: &Texts) -> Option<Spot> {
-        let next = verdict::reads(SchemaType::Protobuf, reader, writer, &CONFLUENT_NEXT);
-        (next == Some(false)).then_some(ONEOFS)
+        let newer = verdict::reads(SchemaType::Protobuf, reader, writer, &CONFLUENT_8_4);
+        (newer == Some(false)).then_some(ONEOFS)
     }
 }
 

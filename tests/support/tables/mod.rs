@@ -122,7 +122,7 @@ fn protobuf_claims() -> Vec<Row> {
             "one-field-into-an-existing-oneof",
             "oneof o { int32 a = 1; } int32 b = 2;",
             "oneof o { int32 a = 1; int32 b = 2; }",
-            NOTHING,
+            FORWARD,
         ),
         row("a-removed-number-is-not-reserved", two, one, ALL),
         row("a-removed-number-is-reserved", two, "int32 a = 1; reserved 2;", ALL),

@@ -27,7 +27,7 @@ use crate::repository::tree::disk::Disk;
 use crate::api::{Level, SchemaType};
 use crate::compat::advice::Code;
 use crate::compat::model::levels::directions;
-use crate::compat::model::profile::{Policy, Profile};
+use crate::compat::model::profile::{DEFAULT_PROFILE, Policy, Profile};
 use crate::compat::verdicts::Answer;
 use comparison::{CompareResult, ComparisonOptions};
 
@@ -52,9 +52,9 @@ pub struct CompareArguments {
     /// that NEW's manifest declares, or else BACKWARD.
     #[arg(long, value_parser = values::parse_level)]
     level: Option<Level>,
-    /// The registry rules to apply: confluent-8.3, confluent-7.9, confluent-next, karapace-6, redpanda-25 or
-    /// apicurio-3.
-    #[arg(long, default_value = "confluent-8.3", value_parser = values::parse_profile)]
+    /// The registry rules to apply: confluent-8.4, confluent-8.3, confluent-7.9, confluent-next (the newest that are
+    /// known), karapace-6, redpanda-25 or apicurio-3.
+    #[arg(long, default_value = DEFAULT_PROFILE.name, value_parser = values::parse_profile)]
     profile: &'static Profile,
     /// STRICT, or LENIENT to let JSON Schemas open and close their content models.
     #[arg(long, default_value = "STRICT", value_parser = values::parse_policy)]

@@ -10,7 +10,7 @@ use self::output_directory::{OutputDirectory, generated_manifests};
 use crate::cli::output::print_diagnostic;
 use crate::cli::output::{self, files, message_line, print_warning};
 use crate::compat::diff::listed;
-use crate::compat::model::profile::CONFLUENT_8_3;
+use crate::compat::model::profile::DEFAULT_PROFILE;
 use crate::gate::compare::invalid::{self, SchemaErrorCause};
 use crate::gate::compare::locations::location_in_text;
 use crate::gate::decide::diagnostic::Severity;
@@ -174,7 +174,7 @@ fn skip_own_file_references(checked: &mut Vec<(Rc<Resource>, Verdict)>, revision
     let mut causes = HashMap::new();
     for (resource, _) in checked.iter().filter(|(_, entry)| entry.action == Action::Rejected) {
         let snapshot = resource.schema().and_then(|schema| catalogs[&resource.id].snapshot(resource, schema).ok());
-        let invalid = snapshot.and_then(|snapshot| invalid::find_first_error(&snapshot, &CONFLUENT_8_3, true));
+        let invalid = snapshot.and_then(|snapshot| invalid::find_first_error(&snapshot, DEFAULT_PROFILE, true));
         if let Some(invalid) = invalid.filter(|invalid| invalid.cause == SchemaErrorCause::OwnFileReference) {
             let place = location_in_text(catalogs[&resource.id], resource, invalid.offset);
             causes.insert(resource.id, format!("{place}: {}", invalid.message));

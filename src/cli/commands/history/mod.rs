@@ -10,7 +10,7 @@ use crate::cli::connect::{RegistryFlags, warn_if_subjects_may_be_hidden};
 use crate::cli::output::{self, Format, files};
 use crate::cli::values;
 use crate::compat::assess::Versions;
-use crate::compat::model::profile::{CONFLUENT_8_3, Profile};
+use crate::compat::model::profile::{DEFAULT_PROFILE, Profile, TOLERANT_PROFILE};
 use crate::gate::history::pasts::SHALLOW_CLONE_ERROR;
 use crate::gate::input::needed;
 use crate::reconcile::history::{self, History};
@@ -44,7 +44,7 @@ pub struct HistoryArguments {
     /// Only this many of the newest versions.
     #[arg(long, value_name = "N", default_value_t = 25, value_parser = clap::value_parser!(u8).range(1..=100))]
     last: u8,
-    /// The registry rules to apply. Default: the registry's if they are known, or else confluent-8.3.
+    /// The registry rules to apply. Default: the registry's if they are known, or else confluent-8.4.
     #[arg(long, value_parser = values::parse_profile)]
     profile: Option<&'static Profile>,
     /// Also writes a self-contained page, where a click on a cell shows the differences.
@@ -70,7 +70,7 @@ pub async fn run(arguments: &HistoryArguments) -> Result<u8, CommandError> {
         &history,
         &descriptions,
         total,
-        arguments.profile.or(known).unwrap_or(&CONFLUENT_8_3),
+        arguments.profile.or(known).unwrap_or(DEFAULT_PROFILE),
     );
     if let Some(file) = &arguments.html {
         files::write_page(file, include_str!("page.html"), &matrix)?;
@@ -130,7 +130,7 @@ fn from_git(arguments: &HistoryArguments) -> Result<SubjectHistory, CommandError
     let incomplete =
         |why: String| CommandError::for_file(file, format!("{why} (-I DIR adds the files that it references)"));
     let snapshot = placed.catalog.snapshot(&placed.resource, schema).map_err(|error| incomplete(error.to_string()))?;
-    snapshot.parse(Reading::New, &CONFLUENT_8_3).map_err(|error| incomplete(error.to_string()))?;
+    snapshot.parse(Reading::New, TOLERANT_PROFILE).map_err(|error| incomplete(error.to_string()))?;
 
     let top = git::repository_root(placed.path())?;
     if git::is_shallow(&top) {
@@ -165,5 +165,5 @@ fn from_git(arguments: &HistoryArguments) -> Result<SubjectHistory, CommandError
     let history = History::from_versions(
         newest.into_iter().map(|version| (version.label, version.snapshot.stored, version.snapshot.references)),
     );
-    Ok(SubjectHistory { history, descriptions, total: versions.len(), detected: &CONFLUENT_8_3 })
+    Ok(SubjectHistory { history, descriptions, total: versions.len(), detected: DEFAULT_PROFILE })
 }

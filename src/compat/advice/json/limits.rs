@@ -55,8 +55,11 @@ impl<'v> Adviser<'_, 'v> {
         }
     }
 
-    /// Reports a lowered `exclusiveMaximum` that the registry misses because it reads `maximum` by mistake.
+    /// Reports a lowered `exclusiveMaximum` that older releases miss because they read `maximum` by mistake.
     fn exclusive_maximum(&mut self, pair: &Pair<'v>, new: &'v Object<'v>, old: &'v Object<'v>) {
+        if self.change.profile.json.is_some_and(|rules| !rules.confuses_maximums) {
+            return;
+        }
         let keyword = "exclusiveMaximum";
         let (Some(is), Some(was)) = (number(new, keyword), number(old, keyword)) else { return };
         let is_hidden = |reader: &'v Object<'v>, limit: &str, writers: &str| {

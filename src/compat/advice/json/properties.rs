@@ -18,8 +18,11 @@ impl<'v> Adviser<'_, 'v> {
         self.free_beside_patterns(pair, (old, new), Direction::Forward);
     }
 
-    /// Reports changes to `required` that the registry misses. It compares `required` only for declared properties.
+    /// Reports changes to `required` that the registry misses. Older releases compare it only for declared properties.
     fn required(&mut self, pair: &Pair<'v>, new: &'v Object<'v>, old: &'v Object<'v>) {
+        if self.change.profile.json.is_some_and(|rules| rules.compares_all_required) {
+            return;
+        }
         let names = |object: &'v Object<'v>| list(object, "required").iter().filter_map(Value::as_str);
         let unlisted = |one: &'v Object<'v>, other: &'v Object<'v>| -> Vec<&'v str> {
             let others: HashSet<&str> = names(other).collect();

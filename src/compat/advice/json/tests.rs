@@ -647,6 +647,6 @@ fn warns_about_recursion_that_makes_the_registry_slow() {
     let (quick, slow) = (mutual(3), mutual(4));
     assert_eq!(reported(&case("7", &quick, &quick)), "");
     assert_eq!(reported(&case("7", &slow, &slow)), "RegistrySlow ");
-    let next = Case { profile: &crate::compat::model::profile::CONFLUENT_NEXT, ..case("7", &slow, &slow) };
-    assert_eq!(reported(&next), "");
+    let memoized = Case { profile: &crate::compat::model::profile::CONFLUENT_8_4, ..case("7", &slow, &slow) };
+    assert_eq!(reported(&memoized), "");
 }

@@ -125,7 +125,7 @@ impl<'a> Adviser<'a> {
             moved: Vec::new(),
             name_bytes: 0,
         };
-        adviser.compare_scope("#".to_owned(), new.main().types.clone(), old.main().types.clone());
+        adviser.compare_scope("#".to_owned(), own_types(new, old), own_types(old, new));
         if !new.refers_to_the_same(old) {
             adviser.compare_scope("#".to_owned(), used_imports(new), used_imports(old));
         }
@@ -222,6 +222,17 @@ impl<'a> Adviser<'a> {
 /// Lists names in double quotes: `"a", "b" and "c"`.
 fn quoted_list(names: &[&str]) -> String {
     listed(&names.iter().map(|name| format!("\"{name}\"")).collect::<Vec<_>>())
+}
+
+/// The top-level types of the main file. If it only re-exports a file, and the other schema declares types, those of that
+/// file: registries may accept such a move. [`used_imports`] covers two schemas that both re-export.
+fn own_types(schema: &Schema, other: &Schema) -> Vec<TypeId> {
+    let contents = match schema.reexported() {
+        Some(contents) if !other.main().types.is_empty() => contents,
+        _ => schema.contents(),
+    };
+    let declared = |target| if let Target::Declared(id) = target { Some(id) } else { None };
+    contents.types.into_iter().filter_map(declared).collect()
 }
 
 /// The top-level types of references that the schema's own messages use, directly or indirectly.

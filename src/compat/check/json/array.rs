@@ -13,12 +13,11 @@ impl Checker<'_> {
         self.tuples(old_side, old, new_side, new)?;
         let (a, b) = (old_side.maybe(old.additional), new_side.maybe(new.additional));
         self.rest(Rest::AdditionalItems, (old.permits_additional, a), (new.permits_additional, b))?;
-        if self.rules.compares_unevaluated {
-            let (a, b) = (old_side.maybe(old.unevaluated), new_side.maybe(new.unevaluated));
-            self.unevaluated(Rest::UnevaluatedItems, a, b)?;
-        }
+        let (a, b) = (old_side.maybe(self.unevaluated_items(old)), new_side.maybe(self.unevaluated_items(new)));
+        self.unevaluated(Rest::UnevaluatedItems, a, b)?;
+        let (before, after) = (self.newer_keywords(old), self.newer_keywords(new));
         let has_more = |array: &ArrayNode| array.unevaluated.is_some() || array.contains.is_some();
-        self.took_shortcut |= !self.rules.compares_unevaluated && (has_more(old) || has_more(new));
+        self.took_shortcut |= before.is_none() && has_more(old) || after.is_none() && has_more(new);
         self.bound(Bound::MaxItems, old.max_items, new.max_items);
         self.bound(Bound::MinItems, old.min_items, new.min_items);
         match (old.unique_items, new.unique_items) {
@@ -26,11 +25,16 @@ impl Checker<'_> {
             (true, false) => self.add_at("uniqueItems", Rule::UniqueItemsRemoved),
             _ => {}
         }
-        if self.rules.compares_unevaluated {
-            self.limit(Bound::MaxContains, old.max_contains.as_ref(), new.max_contains.as_ref());
-            self.limit(Bound::MinContains, old.min_contains.as_ref(), new.min_contains.as_ref());
-        }
+        let [most_before, most] = [before, after].map(|array| array?.max_contains.as_ref());
+        self.limit(Bound::MaxContains, most_before, most);
+        let [least_before, least] = [before, after].map(|array| array?.min_contains.as_ref());
+        self.limit(Bound::MinContains, least_before, least);
         Ok(())
+    }
+
+    /// The array, if the registry sees its `unevaluatedItems`, `minContains` and `maxContains`.
+    fn newer_keywords<'a>(&self, array: &'a ArrayNode) -> Option<&'a ArrayNode> {
+        self.sees_newer_keywords(array.hides_newer_keywords).then_some(array)
     }
 
     /// Compares `items`. If one side is a tuple, the finding refers to its whole array instead.
@@ -69,8 +73,8 @@ impl Checker<'_> {
 
     fn item_removed(&mut self, before: At, new_side: Side, new: &ArrayNode) -> Result<(), Stop> {
         let outer = std::mem::replace(&mut self.subjects, (Some(before), None));
-        let rule = match self.cover(new) {
-            _ if self.is_open(new) => Rule::Listed(Part::Item, Listing::RemovedFromOpen),
+        let rule = match self.cover(new_side, new) {
+            _ if self.is_open(new_side, new) => Rule::Listed(Part::Item, Listing::RemovedFromOpen),
             Some(cover) => {
                 let start = self.findings.mark();
                 self.compare(before, new_side.at(cover))?;
@@ -92,11 +96,11 @@ impl Checker<'_> {
 
     fn item_added(&mut self, old_side: Side, old: &ArrayNode, after: At) -> Result<(), Stop> {
         let outer = std::mem::replace(&mut self.subjects, (None, Some(after)));
-        let rule = match self.cover(old) {
-            _ if self.is_open(old) && matches!(self.node(after).kind, Kind::Empty | Kind::True) => {
+        let rule = match self.cover(old_side, old) {
+            _ if self.is_open(old_side, old) && matches!(self.node(after).kind, Kind::Empty | Kind::True) => {
                 Rule::Listed(Part::Item, Listing::AnythingAddedToOpen)
             }
-            _ if self.is_open(old) => {
+            _ if self.is_open(old_side, old) => {
                 self.subjects.0 = old_side.maybe(old.all_items);
                 Rule::Listed(Part::Item, Listing::AddedToOpen)
             }
@@ -116,12 +120,18 @@ impl Checker<'_> {
         Ok(())
     }
 
-    fn is_open(&self, array: &ArrayNode) -> bool {
-        array.permits_additional && self.cover(array).is_none()
+    fn is_open(&self, side: Side, array: &ArrayNode) -> bool {
+        let is_free = |id| matches!(self.node(side.at(id)).kind, Kind::Empty | Kind::True);
+        array.permits_additional && array.additional.is_none() && self.unevaluated_items(array).is_none_or(is_free)
     }
 
-    /// The schema for items beyond the tuple.
-    fn cover(&self, array: &ArrayNode) -> Option<NodeId> {
-        array.additional.or(array.unevaluated.filter(|_| self.rules.compares_unevaluated))
+    /// The schema for items beyond the tuple, unless the array is closed.
+    fn cover(&self, side: Side, array: &ArrayNode) -> Option<NodeId> {
+        let covers = |id: &NodeId| array.permits_additional && !matches!(self.node(side.at(*id)).kind, Kind::False);
+        array.additional.or_else(|| self.unevaluated_items(array).filter(covers))
+    }
+
+    fn unevaluated_items(&self, array: &ArrayNode) -> Option<NodeId> {
+        self.newer_keywords(array)?.unevaluated
     }
 }

@@ -68,6 +68,15 @@ pub struct Outcome {
     pub took_shortcut: bool,
 }
 
+impl Outcome {
+    /// The registry reports a cycle of `$ref`s instead of all other differences, and without a path.
+    fn of_cycle(at: At) -> Outcome {
+        let (old, new) = if at.side == Side::Writer { (Some(at), None) } else { (None, Some(at)) };
+        let found = vec![RawFinding { rule: Rule::InvalidReference, path: String::new(), old, new }];
+        Outcome { found, is_nondeterministic: false, is_slow: false, took_shortcut: false }
+    }
+}
+
 /// Compares two schemas.
 pub fn compare_roots(
     reader: &Schema,
@@ -98,6 +107,7 @@ impl From<Stop> for Failure {
         match stop {
             Stop::Failure(failure) => failure,
             Stop::TooDeep => Failure::Unsupported("these schemas nest too deeply to be compared".to_owned()),
+            Stop::Cycle(_) => Failure::Unsupported("a $ref leads only to other $refs, in a cycle".to_owned()),
             Stop::TooLong => Failure::Unsupported("comparing these schemas takes too long".to_owned()),
         }
     }
@@ -153,12 +163,15 @@ impl<'s> Checker<'s> {
             Err(Stop::TooDeep) => self.max_depth == MAX_DEPTH_ON_OWN_STACK,
             _ => false,
         };
-        if is_given_up && ![self.reader, self.writer].into_iter().any(can_fail) {
+        if is_given_up && ![self.reader, self.writer].into_iter().any(|schema| can_fail(schema, self.rules)) {
             let (reader, writer, rules, policy) = (self.reader, self.writer, self.rules, self.policy);
             let spent_before = self.spent();
             *self = Checker { spent_before, ..Checker::new(reader, writer, rules, policy, self.max_depth) };
             (self.is_in_rounds, self.is_frugal, self.budget) = (true, true, Limits::FRUGAL);
             result = self.compare_in_rounds(old, new);
+        }
+        if let Err(Stop::Cycle(at)) = result {
+            return Ok(Outcome::of_cycle(at));
         }
         result?;
         let findings = std::mem::replace(&mut self.findings, Findings::new(self.policy));
@@ -175,7 +188,8 @@ impl<'s> Checker<'s> {
 
     /// Whether the node is an enum or const, which usually discriminates union branches.
     fn is_value(&self, at: At) -> bool {
-        matches!(self.node(self.followed(at)).kind, Kind::Const(_) | Kind::Enum(_))
+        let schema = self.schema(at.side);
+        matches!(schema.node(schema.followed(at.id)).kind, Kind::Const(_) | Kind::Enum(_))
     }
 
     /// Whether the node has no subschemas to compare.
@@ -194,8 +208,24 @@ impl<'s> Checker<'s> {
         self.schema(at.side).node(at.id)
     }
 
-    fn followed(&self, at: At) -> At {
-        At { id: self.schema(at.side).followed(at.id), ..at }
+    /// Follows a `$ref` as far as the registry does.
+    fn followed(&mut self, at: At) -> Result<At, Stop> {
+        let schema = self.schema(at.side);
+        let mut id = schema.followed(at.id);
+        let mut steps = 0;
+        while self.rules.follows_reference_chains && matches!(schema.node(id).kind, Kind::Reference(_)) {
+            if steps == schema.size() {
+                return Err(Stop::Cycle(At { id, ..at }));
+            }
+            (id, steps) = (schema.followed(id), steps + 1);
+        }
+        self.budget.work(steps);
+        Ok(At { id, ..at })
+    }
+
+    /// Whether the registry compares the keywords of a node that came with draft 2019-09.
+    pub fn sees_newer_keywords(&self, are_hidden: bool) -> bool {
+        self.rules.compares_unevaluated && !are_hidden
     }
 
     /// Records a difference at the current path.
@@ -242,7 +272,7 @@ impl<'s> Checker<'s> {
 
     fn breaks_on_surface(&mut self, old: At, new: At) -> Result<bool, Stop> {
         self.step()?;
-        let (old, new) = (self.followed(old), self.followed(new));
+        let (old, new) = (self.followed(old)?, self.followed(new)?);
         let is_combined = |at: At| matches!(self.node(at).kind, Kind::Combined(_));
         if is_combined(old) || is_combined(new) {
             return Ok(false);
@@ -272,7 +302,7 @@ impl<'s> Checker<'s> {
         }
         self.step()?;
         self.depth += 1;
-        let (old, new) = (self.followed(old), self.followed(new));
+        let (old, new) = (self.followed(old)?, self.followed(new)?);
         let before = std::mem::replace(&mut self.subjects, (Some(old), Some(new)));
         let result = if self.is_in_rounds && !(self.is_leaf(old) && self.is_leaf(new)) {
             self.compare_once(old, new)
@@ -289,7 +319,8 @@ impl<'s> Checker<'s> {
             return Ok(());
         }
         let (old_node, new_node) = (self.node(old), self.node(new));
-        if class(&old_node.kind) != class(&new_node.kind) {
+        let are_values = self.rules.constant_is_enum && self.is_value(old) && self.is_value(new);
+        if class(&old_node.kind) != class(&new_node.kind) && !are_values {
             let is_any = matches!(old_node.kind, Kind::False) || matches!(new_node.kind, Kind::Empty | Kind::True);
             let are_bytes = old_node.is_connect_bytes && new_node.is_connect_bytes;
             if !is_any && !are_bytes {
@@ -387,6 +418,8 @@ impl<'s> Checker<'s> {
             (Kind::Number(a), Kind::Number(b)) => self.numbers(a, b)?,
             (Kind::Enum(a), Kind::Enum(b)) => self.enums(a, b),
             (Kind::Const(a), Kind::Const(b)) => self.constants(a, b)?,
+            (Kind::Const(a), Kind::Enum(b)) => self.enums(&a.as_enum(), b),
+            (Kind::Enum(a), Kind::Const(b)) => self.enums(a, &b.as_enum()),
             (Kind::Not(a), Kind::Not(b)) => self.negations(At { id: *a, ..old }, At { id: *b, ..new })?,
             (Kind::Object(a), Kind::Object(b)) => self.objects(old.side, a, new.side, b)?,
             (Kind::Array(a), Kind::Array(b)) => self.arrays(old.side, a, new.side, b)?,
@@ -443,10 +476,16 @@ fn has_references(schema: &Schema) -> bool {
 }
 
 /// Whether the schema has a construct on which the registry's checker can throw.
-fn can_fail(schema: &Schema) -> bool {
+fn can_fail(schema: &Schema, rules: &JsonRules) -> bool {
     schema.nodes().any(|node| match &node.kind {
-        Kind::Const(value) => value.key.is_none(),
-        Kind::Number(number) => number.exclusive_maximum.is_some() || number.multiple_of.is_some(),
+        Kind::Const(value) => rules.fails_on_null_constant && value.key.is_none(),
+        Kind::Number(number) => {
+            rules.confuses_maximums && number.exclusive_maximum.is_some()
+                || rules.multiple_of_as_integers && number.multiple_of.is_some()
+        }
+        Kind::Reference(reference) if rules.follows_reference_chains => {
+            matches!(schema.node(schema.end_of_chain(reference.target)).kind, Kind::Reference(_))
+        }
         Kind::Object(_) => unwritable(schema, node).is_some(),
         _ => false,
     })

@@ -127,12 +127,11 @@ impl Memo {
 mod tests {
     use crate::compat::check::json::checker::Checker;
     use crate::compat::check::json::node::Side;
-    use crate::compat::model::profile::{CONFLUENT_NEXT, Policy};
-    use crate::schema::Reading;
-    use crate::schema::json::{Schema, parse};
+    use crate::compat::model::profile::{CONFLUENT_8_4, Policy};
+    use crate::schema::json::{Schema, Translation, parse};
 
     fn read(text: &str) -> Schema {
-        parse(text, &[], Reading::New).unwrap_or_else(|error| panic!("{text}: {error}"))
+        parse(text, &[], Translation::NEWER).unwrap_or_else(|error| panic!("{text}: {error}"))
     }
 
     /// Generates definitions that refer to each other at random through unions, `not` and `items`.
@@ -180,7 +179,7 @@ mod tests {
             let (reader, writer) = (read(&new), read(&old));
             let breaks = |is_frugal: bool| {
                 let mut checker =
-                    Checker::new(&reader, &writer, CONFLUENT_NEXT.json.as_ref().unwrap(), Policy::Strict, 100);
+                    Checker::new(&reader, &writer, CONFLUENT_8_4.json.as_ref().unwrap(), Policy::Strict, 100);
                 (checker.is_in_rounds, checker.is_frugal) = (true, is_frugal);
                 let start = checker.findings.mark();
                 let roots = (Side::Writer.at(writer.root()), Side::Reader.at(reader.root()));

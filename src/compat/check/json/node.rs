@@ -30,10 +30,12 @@ impl Side {
 
 /// Why a comparison ends early.
 #[derive(Debug)]
-pub enum Stop {
+pub(crate) enum Stop {
     Failure(Failure),
     TooDeep,
     TooLong,
+    /// A `$ref` leads only to `$ref`s.
+    Cycle(At),
 }
 
 impl From<Failure> for Stop {

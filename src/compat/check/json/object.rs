@@ -1,10 +1,14 @@
 //! Compares objects: required, declared and additional properties, dependencies and counts.
 
+use std::cell::LazyCell;
+use std::collections::HashSet;
+
 use super::checker::Checker;
 use super::node::{At, Side, Stop};
 use super::order::{self, Key};
 use crate::compat::model::finding::Failure;
 use crate::compat::model::rule::json::{Bound, Listing, Part, Rest, Rule};
+use crate::schema::java_hash_order;
 use crate::schema::json::{Kind, NodeId, ObjectNode, Property, Text};
 
 /// An object's rule for one undeclared property.
@@ -27,23 +31,27 @@ impl<'s> Checker<'s> {
         new_side: Side,
         new: &'s ObjectNode,
     ) -> Result<(), Stop> {
-        self.budget.work((old.properties.len() + new.properties.len()) * WORK_OF_PROPERTY);
+        let size = |object: &ObjectNode| object.properties.len().max(object.required.len());
+        self.budget.work((size(old) + size(new)) * WORK_OF_PROPERTY);
         self.within("required", |checker| checker.required(new_side, old, new));
         self.within("properties", |checker| checker.properties(old_side, old, new_side, new))?;
         self.within("dependencies", |checker| checker.dependencies(old_side, old, new_side, new))?;
         let (a, b) = (old_side.maybe(old.additional), new_side.maybe(new.additional));
         self.rest(Rest::AdditionalProperties, (old.permits_additional, a), (new.permits_additional, b))?;
-        if self.rules.compares_unevaluated {
-            let (a, b) = (old_side.maybe(old.unevaluated), new_side.maybe(new.unevaluated));
-            self.unevaluated(Rest::UnevaluatedProperties, a, b)?;
-        }
-        self.took_shortcut |= !self.rules.compares_unevaluated && old.unevaluated.or(new.unevaluated).is_some();
+        let (a, b) = (self.unevaluated_properties(old), self.unevaluated_properties(new));
+        self.unevaluated(Rest::UnevaluatedProperties, old_side.maybe(a), new_side.maybe(b))?;
+        self.took_shortcut |= (a, b) != (old.unevaluated, new.unevaluated);
         self.bound(Bound::MaxProperties, old.max_properties, new.max_properties);
         self.bound(Bound::MinProperties, old.min_properties, new.min_properties);
         Ok(())
     }
 
-    /// Compares `required` for the properties that both sides declare.
+    /// The schema of `unevaluatedProperties`, if the registry sees it.
+    fn unevaluated_properties(&self, object: &ObjectNode) -> Option<NodeId> {
+        if self.sees_newer_keywords(object.hides_newer_keywords) { object.unevaluated } else { None }
+    }
+
+    /// Compares `required`, except for the properties that only the new side declares.
     fn required(&mut self, new_side: Side, old: &'s ObjectNode, new: &'s ObjectNode) {
         for before in &old.properties {
             let Some(after) = new.property(&before.name, before.hash) else { continue };
@@ -54,6 +62,21 @@ impl<'s> Checker<'s> {
                 _ => continue,
             };
             self.add_at(&before.name, rule);
+        }
+        if self.rules.compares_all_required && old.required != new.required {
+            self.required_undeclared(old, new);
+        }
+    }
+
+    /// Compares `required` for the names that the new side does not declare.
+    fn required_undeclared(&mut self, old: &'s ObjectNode, new: &'s ObjectNode) {
+        for (one, other, rule) in [(old, new, Rule::RequiredRemoved), (new, old, Rule::RequiredAdded)] {
+            let mut known: HashSet<&Text> = other.required.iter().collect();
+            for name in &one.required {
+                if known.insert(name) && new.property(name, java_hash_order::hash(name)).is_none() {
+                    self.add_at(name, rule);
+                }
+            }
         }
     }
 
@@ -68,13 +91,15 @@ impl<'s> Checker<'s> {
         new_side: Side,
         new: &'s ObjectNode,
     ) -> Result<(), Stop> {
+        let required_before: LazyCell<HashSet<&Text>, _> = LazyCell::new(|| old.required.iter().collect());
         for key in order::properties(old, new) {
             match key {
                 Key::Old(before) => self.within(&*before.name, |checker| {
                     checker.property_removed(old_side.at(before.schema), before, new_side, new)
                 })?,
                 Key::New(after) => self.within(&*after.name, |checker| {
-                    checker.property_added(old_side, old, new_side.at(after.schema), after)
+                    let becomes_required = after.required && !required_before.contains(&after.name);
+                    checker.property_added(old_side, old, new_side.at(after.schema), after, becomes_required)
                 })?,
                 Key::Both(before, after) => self.within(&*before.name, |checker| {
                     checker.compare(old_side.at(before.schema), new_side.at(after.schema))
@@ -125,11 +150,13 @@ impl<'s> Checker<'s> {
         old: &'s ObjectNode,
         new: At,
         after: &'s Property,
+        becomes_required: bool,
     ) -> Result<(), Stop> {
         let outer = std::mem::replace(&mut self.subjects, (None, Some(new)));
         let has_default = self.node(new).has_default();
+        let is_anything = matches!(self.node(new).kind, Kind::Empty | Kind::True);
         match self.model(old_side, old, &after.name)? {
-            Model::Open if matches!(self.node(new).kind, Kind::Empty | Kind::True) => {
+            Model::Open if is_anything && !(becomes_required && self.rules.compares_all_required) => {
                 self.add(Rule::Listed(Part::Property, Listing::AnythingAddedToOpen));
             }
             Model::Open if !self.rules.splits_added_properties => {
@@ -202,9 +229,9 @@ impl<'s> Checker<'s> {
     /// `patternProperties` at all.
     fn model(&mut self, side: Side, object: &'s ObjectNode, name: &str) -> Result<Model, Failure> {
         let is_open = object.patterns.is_empty() && object.additional.is_none() && object.permits_additional;
-        let unevaluated = object.unevaluated.filter(|_| self.rules.compares_unevaluated);
+        let unevaluated = self.unevaluated_properties(object);
         let unevaluated = unevaluated.map(|id| (id, &self.schema(side).node(id).kind));
-        if is_open && matches!(unevaluated, None | Some((_, Kind::True))) {
+        if is_open && matches!(unevaluated, None | Some((_, Kind::Empty | Kind::True))) {
             return Ok(Model::Open);
         }
         for (pattern, schema) in &object.patterns {
@@ -225,7 +252,9 @@ impl<'s> Checker<'s> {
         }
         Ok(match (object.additional, unevaluated) {
             (Some(cover), _) => Model::Covered(cover),
-            (None, Some((cover, kind))) if object.permits_additional && !matches!(kind, Kind::False | Kind::True) => {
+            (None, Some((cover, kind)))
+                if object.permits_additional && !matches!(kind, Kind::False | Kind::Empty | Kind::True) =>
+            {
                 Model::Covered(cover)
             }
             _ => Model::Closed,

@@ -1,5 +1,5 @@
-//! Reproduces a registry bug: it uses the path of a breaking difference as a Java format string, so a `%` in a name
-//! fails.
+//! Reproduces a bug of Confluent up to 8.4.0: it uses the path of a breaking difference as a Java format string, so a
+//! `%` in a name fails.
 
 use super::findings::RawFinding;
 use crate::compat::model::finding::Failure;

@@ -61,8 +61,8 @@ impl Checker<'_> {
         self.limited(bound, old.map(Number::double), new.map(Number::double));
     }
 
-    /// The registry reads the new `maximum` instead of `exclusiveMaximum` here. It fails if that is absent, and misses
-    /// the change if it is larger.
+    /// Older releases read the new `maximum` instead of `exclusiveMaximum` here. They fail if that is absent, and
+    /// miss the change if it is larger.
     fn exclusive_maximum(&mut self, old: &NumberNode, new: &NumberNode) -> Result<(), Stop> {
         let (Some(old_limit), Some(new_limit)) = (&old.exclusive_maximum, &new.exclusive_maximum) else {
             self.limit(Bound::ExclusiveMaximum, old.exclusive_maximum.as_ref(), new.exclusive_maximum.as_ref());
@@ -72,7 +72,7 @@ impl Checker<'_> {
         if old_limit.java_equals(new_limit) {
             return Ok(());
         }
-        if old_limit.double() < new_limit.double() {
+        if old_limit.double() < new_limit.double() || !self.rules.confuses_maximums {
             self.limited(Bound::ExclusiveMaximum, Some(old_limit.double()), Some(new_limit.double()));
             return Ok(());
         }
@@ -93,7 +93,7 @@ impl Checker<'_> {
             (None, None) => return Ok(()),
             (None, Some(_)) => Rule::Bound(Bound::MultipleOf, Change::Added),
             (Some(_), None) => Rule::Bound(Bound::MultipleOf, Change::Removed),
-            (Some(old), Some(new)) if old.java_equals(new) => return Ok(()),
+            (Some(old), Some(new)) if self.is_same_factor(old, new) => return Ok(()),
             (Some(old), Some(new)) => {
                 if self.is_multiple(new, old)? {
                     Rule::Bound(Bound::MultipleOf, Change::Tightened)
@@ -108,6 +108,11 @@ impl Checker<'_> {
         Ok(())
     }
 
+    /// Older releases tell 0.5 from 0.50, and 2 from 2.0.
+    fn is_same_factor(&self, old: &Number, new: &Number) -> bool {
+        old.java_equals(new) || !self.rules.multiple_of_as_integers && old.has_value_of(new)
+    }
+
     /// Charges the work budget for parsing both numbers.
     fn digits(&mut self, old: Option<&Number>, new: Option<&Number>) {
         self.budget.work(old.into_iter().chain(new).map(|number| number.text().len()).sum());
@@ -116,7 +121,7 @@ impl Checker<'_> {
     fn is_multiple(&mut self, a: &Number, b: &Number) -> Result<bool, Failure> {
         if !self.rules.multiple_of_as_integers {
             if b.double() == 0.0 {
-                return Err(Failure::RegistryError("its checker divides by multipleOf 0".to_owned()));
+                return Ok(false);
             }
             let why = "multipleOf has too many digits to be compared; round it";
             return a.is_multiple_of(b).ok_or_else(|| Failure::Unsupported(why.to_owned()));
@@ -146,9 +151,9 @@ impl Checker<'_> {
         self.add_at("enum", rule);
     }
 
-    /// Compares two `const` values, which must be equal. The registry fails if the old one is null.
+    /// Compares two `const` values, which must be equal. Older releases fail if the old one is null.
     pub fn constants(&mut self, old: &ConstNode, new: &ConstNode) -> Result<(), Stop> {
-        if old.key.is_none() {
+        if old.key.is_none() && self.rules.fails_on_null_constant {
             return Err(Failure::RegistryError("its checker fails on const: null".to_owned()).into());
         }
         if old.key != new.key {

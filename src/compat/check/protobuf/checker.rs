@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 
 use super::equivalence::Equivalence;
-use super::node::{EnumNode, MessageNode, Node, enum_names, enums, messages, names, own};
+use super::node::{EnumNode, MessageNode, Node, enum_names, enums, messages, names};
 use super::order::pairs;
 use super::{oneofs_by_name, oneofs_by_origin, operands};
 use crate::compat::model::element::Element;
@@ -13,7 +13,7 @@ use crate::compat::model::operands::Operands;
 use crate::compat::model::profile::{Oneof, ProtobufRules};
 use crate::compat::model::rule::protobuf::Rule;
 use crate::schema::MAX_DEPTH;
-use crate::schema::protobuf::{Schema, Target};
+use crate::schema::protobuf::{Contents, Schema, Target};
 
 /// The limit on repeated field comparisons. The registry compares a message again for each field that uses it; beyond
 /// the limit we reuse the first result.
@@ -94,7 +94,8 @@ impl Checker {
     }
 
     pub fn compare_files(&mut self, reader: &Schema, writer: &Schema) -> Result<(), Stop> {
-        let packages = (&*reader.main().package, &*writer.main().package);
+        let (after, before) = (self.contents(reader), self.contents(writer));
+        let packages = (after.package, before.package);
         if packages.0 != packages.1 {
             self.add(
                 Rule::PackageChanged,
@@ -102,7 +103,18 @@ impl Checker {
             )?;
         }
         self.same_references = reader.refers_to_the_same(writer);
-        self.compare_types(own(reader), own(writer))
+        let nodes = |schema, types: Vec<Target>| types.into_iter().map(|target| Node::new(schema, target)).collect();
+        self.compare_types(nodes(reader, after.types), nodes(writer, before.types))
+    }
+
+    /// The declarations that the registry compares.
+    ///
+    /// Source: <https://github.com/confluentinc/schema-registry/blob/v8.4.2/protobuf-provider/src/main/java/io/confluent/kafka/schemaregistry/protobuf/diff/SchemaDiff.java#L84>
+    fn contents<'a>(&self, schema: &'a Schema) -> Contents<'a> {
+        match schema.reexported() {
+            Some(contents) if self.rules.follows_public_import => contents,
+            _ => schema.contents(),
+        }
     }
 
     /// Compares sibling types: messages, then enums.

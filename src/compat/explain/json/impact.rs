@@ -30,6 +30,10 @@ pub fn impact(found: &RawFinding, reader: &Schema, writer: &Schema, subsumption:
             (Some(all), Some(Kind::Array(listed))) => return impact_on_tuple(all, listed, subsumption),
             (all, _) => return harm_of_whole(all, None, subsumption, reader, writer),
         },
+        Rule::InvalidReference => return Impact::Possible,
+        // The registry rejects `{}` only if the property becomes required.
+        Rule::RequiredAddedToOpen if matches!(new, Some(Kind::Empty | Kind::True)) => return Impact::Certain,
+        Rule::RequiredWithDefaultAddedToOpen if matches!(new, Some(Kind::Empty)) => return Impact::Possible,
         Rule::SchemaRemoved
         | Rule::TypeExtended
         | Rule::TypeNarrowed

@@ -120,7 +120,8 @@ impl<'t> Source<'t> {
             | Rule::EnumNarrowed
             | Rule::EnumChanged
             | Rule::NotExtended
-            | Rule::NotNarrowed => None,
+            | Rule::NotNarrowed
+            | Rule::InvalidReference => None,
         }
     }
 

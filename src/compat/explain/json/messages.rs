@@ -119,11 +119,11 @@ impl<'a> Message<'a> {
             Rule::RequiredAddedToOpen | Rule::RequiredAddedToUnopen if self.impact == Impact::Possible => {
                 format!("{subject} is undeclared in {at_writer} but required in {at_reader}, {so}")
             }
-            Rule::RequiredAddedToOpen => format!(
+            Rule::RequiredAddedToOpen if !reader_value.is_anything() => format!(
                 "{subject} is undeclared in {at_writer} but required in {at_reader}, so data written with \
                  {writer} may lack it or have any value there"
             ),
-            Rule::RequiredAddedToUnopen => format!(
+            Rule::RequiredAddedToOpen | Rule::RequiredAddedToUnopen => format!(
                 "{subject} is undeclared in {at_writer} but required in {at_reader}, so data written with \
                  {writer} may lack it"
             ),
@@ -165,6 +165,13 @@ impl<'a> Message<'a> {
             | Rule::BranchesChanged
             | Rule::NotExtended => self.both(is) + ", " + so,
             Rule::TypeExtended | Rule::CombinationExtended | Rule::NotNarrowed => self.both(is),
+            Rule::InvalidReference => {
+                let (target, side) =
+                    if reader_value.is_none() { (writer_value, at_writer) } else { (reader_value, at_reader) };
+                format!(
+                    "the $ref {target} in {side} leads only to $refs, in a cycle, so the registry cannot compare it"
+                )
+            }
         }
     }
 

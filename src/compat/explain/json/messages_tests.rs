@@ -14,7 +14,7 @@ use crate::compat::model::budget::Budget;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::impact::Coverage;
 use crate::compat::model::levels::Violation;
-use crate::compat::model::profile::{CONFLUENT_7_9, CONFLUENT_8_3, Policy, Profile};
+use crate::compat::model::profile::{CONFLUENT_7_9, CONFLUENT_8_3, CONFLUENT_8_4, Policy, Profile};
 use crate::schema::{Reading, Version};
 
 const FIRST_DRAFT: &str = "http://json-schema.org/draft-07/schema#";
@@ -27,8 +27,9 @@ fn of_a(schema: &str, draft: &str) -> String {
 
 /// The message and hint for a rule, from the first draft and release that report it.
 fn reported(rule: &str, old: &str, new: &str) -> (String, String) {
-    for (draft, profile) in
-        [FIRST_DRAFT, LATER].into_iter().flat_map(|draft| [(draft, &CONFLUENT_8_3), (draft, &CONFLUENT_7_9)])
+    for (draft, profile) in [FIRST_DRAFT, LATER]
+        .into_iter()
+        .flat_map(|draft| [(draft, &CONFLUENT_8_4), (draft, &CONFLUENT_8_3), (draft, &CONFLUENT_7_9)])
     {
         if let Some(reported) = rendered_by(profile, rule, &of_a(old, draft), &of_a(new, draft)) {
             return reported;
@@ -61,6 +62,26 @@ fn rendered_by(profile: &Profile, rule: &str, old: &str, new: &str) -> Option<(S
 /// Breaking changes: rule, old and new schema of property `a`, message, hint.
 #[rustfmt::skip]
 const BREAKING: &[[&str; 5]] = &[
+    ["INVALID_REFERENCE",
+        r#"{"type":"string"}"#, r##"{"$ref":"#/properties/a"}"##,
+        r##"the $ref "#/properties/a" in this schema leads only to $refs, in a cycle, so the registry cannot compare it"##,
+        r##"revert "#/properties/a" to version 3"##],
+    ["REQUIRED_ATTRIBUTE_ADDED",
+        r#"{"type":"object"}"#, r#"{"type":"object","required":["b"]}"#,
+        r#"property "a.b" is optional in version 3 but required in this schema, so data written with version 3 may lack it"#,
+        r#"make property "a.b" optional"#],
+    ["REQUIRED_PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL",
+        r#"{"type":"object"}"#, r#"{"type":"object","properties":{"b":{}},"required":["b"]}"#,
+        r#"property "a.b" is undeclared in version 3 but required in this schema, so data written with version 3 may lack it"#,
+        r#"make property "a.b" optional"#],
+    ["EXCLUSIVE_MAXIMUM_DECREASED",
+        r#"{"exclusiveMaximum":9}"#, r#"{"exclusiveMaximum":5}"#,
+        r#"exclusiveMaximum of property "a" is 9 in version 3 but 5 in this schema, so this schema rejects data that version 3 allows"#,
+        r#"keep exclusiveMaximum 9 for property "a""#],
+    ["ENUM_ARRAY_NARROWED",
+        r#"{"enum":["x","y"]}"#, r#"{"const":"x"}"#,
+        r#"property "a" allows "y" in version 3 but not in this schema, so this schema rejects data that version 3 allows"#,
+        r#"revert enum of property "a" to version 3, and remove const"#],
     ["TYPE_CHANGED",
         r#"{"type":"string"}"#, r#"{"type":"number"}"#,
         r#"property "a" changed from string to number, so this schema rejects data that version 3 allows"#,
@@ -685,9 +706,9 @@ fn constraint_moved_into_all_of_is_described_as_harmless() {
 fn applying_a_hint_causes_no_new_advice() {
     for [rule, old, new, _, hint] in BREAKING {
         let (old, new) = (of_a(old, FIRST_DRAFT), of_a(new, FIRST_DRAFT));
-        let read = |text: &str| formats::read(Json, text, &[], Reading::New, &CONFLUENT_8_3);
+        let read = |text: &str| formats::read(Json, text, &[], Reading::New, &CONFLUENT_8_4);
         let (Ok(old), Ok(parsed)) = (read(&old), read(&new)) else { continue };
-        let all = differences(&parsed, &old, &CONFLUENT_8_3, Policy::Strict).unwrap();
+        let all = differences(&parsed, &old, &CONFLUENT_8_4, Policy::Strict).unwrap();
         let Some(difference) = all.iter().find(|one| one.rule.name() == *rule) else { continue };
         let Some(fixed) = crate::compat::hint::json::fix::fix(&new, difference, Direction::Backward, Policy::Strict)
         else {
@@ -698,7 +719,7 @@ fn applying_a_hint_causes_no_new_advice() {
             new: &read(&fixed.text).unwrap(),
             old_name: "version 3",
             level: Level::Backward,
-            profile: &CONFLUENT_8_3,
+            profile: &CONFLUENT_8_4,
             policy: Policy::Strict,
             is_key: false,
         };

@@ -57,7 +57,9 @@ pub fn compare(
     let policy = rules.policy(policy);
     let checker::Outcome { found, is_nondeterministic, is_slow, took_shortcut } =
         checker::compare_roots(reader, writer, rules, policy, budget)?;
-    percent_quirk::check(&found, policy)?;
+    if rules.fails_on_percent_sign {
+        percent_quirk::check(&found, policy)?;
+    }
     let (mut subsumption, mut explainer) =
         (Subsumption::new(reader, writer), Explainer::new(reader, writer, rules, policy));
     let mut differences: Vec<Finding> = Vec::with_capacity(found.len());
@@ -115,9 +117,10 @@ pub fn without_shortcuts(
     let plain = JsonRules {
         multiple_of_as_integers: false,
         memoizes_recursion: true,
+        constant_is_enum: true,
         compares_unevaluated: true,
         splits_added_properties: true,
-        has_lenient: rules.has_lenient,
+        ..*rules
     };
     let (reader, writer) = (reader.without_shortcuts(), writer.without_shortcuts());
     compare(&reader, &writer, &plain, policy, &mut Budget::default()).map(|compared| compared.differences)

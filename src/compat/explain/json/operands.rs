@@ -31,6 +31,9 @@ pub fn operands(found: &RawFinding, reader: &Schema, writer: &Schema) -> Operand
     let part = |at: At| Part { schema: if at.side == Side::Reader { reader } else { writer }, id: at.id };
     let (reader, writer) = match (found.new.map(part), found.old.map(part)) {
         (Some(new), Some(old)) => both(found, new, old),
+        (new, old) if found.rule == Rule::InvalidReference => {
+            [new, old].map(|part| part.map_or(Operand::None, Part::reference)).into()
+        }
         (new, old) => [new, old].map(|part| part.map_or(Operand::None, |it| it.describe().into())).into(),
     };
     let subject = match is_about_one_branch(found) {
@@ -56,6 +59,13 @@ struct Part<'s> {
 impl<'s> Part<'s> {
     fn kind(self) -> &'s Kind {
         &self.schema.node(self.id).kind
+    }
+
+    /// The fragment of its `$ref`, in quotes.
+    fn reference(self) -> Operand {
+        let Kind::Reference(node) = self.kind() else { return Operand::None };
+        let start = node.reference.find('#').unwrap_or(0);
+        Operand::prose(serde_json::Value::from(&node.reference[start..]).to_string())
     }
 
     fn describe(self) -> Description {
@@ -120,7 +130,8 @@ fn both(found: &RawFinding, new: Part<'_>, old: Part<'_>) -> (Operand, Operand) 
         | Rule::CombinationChanged
         | Rule::BranchesChanged
         | Rule::NotExtended
-        | Rule::NotNarrowed => wholes(new, old),
+        | Rule::NotNarrowed
+        | Rule::InvalidReference => wholes(new, old),
     }
 }
 

@@ -358,7 +358,7 @@ impl<'s> Explainer<'s> {
 
     fn kind(&self, at: At) -> &'s Kind {
         let schema = self.schema(at);
-        &schema.node(schema.followed(at.id)).kind
+        &schema.node(schema.end_of_chain(at.id)).kind
     }
 
     fn schema(&self, at: At) -> &'s Schema {

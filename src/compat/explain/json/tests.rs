@@ -8,16 +8,16 @@ use crate::compat::hint::model::Fix;
 use crate::compat::model::budget::Budget;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::finding::{Failure, Finding, MAX_REPORTED};
-use crate::compat::model::profile::{CONFLUENT_7_9, CONFLUENT_8_3, CONFLUENT_NEXT, JsonRules, Policy, Profile};
-use crate::schema::json::{Schema, parse};
-use crate::schema::{Reading, Reference};
+use crate::compat::model::profile::{CONFLUENT_7_9, CONFLUENT_8_3, CONFLUENT_8_4, JsonRules, Policy, Profile};
+use crate::schema::Reference;
+use crate::schema::json::{Schema, Translation, parse};
 
 fn rules(profile: &Profile) -> JsonRules {
     profile.json.expect("it judges JSON Schema")
 }
 
 fn read(text: &str) -> Schema {
-    parse(text, &[], Reading::New).unwrap_or_else(|error| panic!("{text}: {error}"))
+    parse(text, &[], Translation::NEWER).unwrap_or_else(|error| panic!("{text}: {error}"))
 }
 
 fn differences(reader: &Schema, writer: &Schema, rules: &JsonRules, policy: Policy) -> Result<Vec<Finding>, Failure> {
@@ -203,7 +203,7 @@ fn lenient_policy_accepts_adding_and_removing_optional_properties() {
 #[test]
 fn lenient_policy_is_ignored_by_releases_that_lack_it() {
     let (old, new) = (r#"{"type":"object"}"#, r#"{"type":"object","properties":{"b":{"type":"string"}}}"#);
-    for (profile, passes) in [(&CONFLUENT_7_9, false), (&CONFLUENT_8_3, true), (&CONFLUENT_NEXT, true)] {
+    for (profile, passes) in [(&CONFLUENT_7_9, false), (&CONFLUENT_8_3, true), (&CONFLUENT_8_4, true)] {
         let found = differences(&read(new), &read(old), &rules(profile), Policy::Lenient).unwrap();
         assert_eq!(!found.iter().any(|difference| difference.breaks), passes, "{}", profile.name);
     }
@@ -245,7 +245,7 @@ fn hint_for_a_newly_required_ref_property_only_makes_it_optional() {
 fn multiple_of_with_thousands_of_digits_is_reported_as_unsupported() {
     let with = |value: &str| read(&format!(r#"{{"type":"number","multipleOf":{value}}}"#));
     let (old, new) = (with("0.5"), with(&format!("0.{}", "3".repeat(5_000))));
-    let failure = differences(&new, &old, &rules(&CONFLUENT_NEXT), Policy::Strict).unwrap_err();
+    let failure = differences(&new, &old, &rules(&CONFLUENT_8_4), Policy::Strict).unwrap_err();
     assert_eq!(
         failure.to_string(),
         "cannot determine compatibility: multipleOf has too many digits to be compared; round it"
@@ -255,8 +255,8 @@ fn multiple_of_with_thousands_of_digits_is_reported_as_unsupported() {
 #[test]
 fn changes_that_crash_the_registry_are_reported_as_registry_errors() {
     let rows = [
-        (r#"{"const":null}"#, r#"{"const":"a"}"#, true, true),
-        (r#"{"type":"number","exclusiveMaximum":10}"#, r#"{"type":"number","exclusiveMaximum":5}"#, true, true),
+        (r#"{"const":null}"#, r#"{"const":"a"}"#, true, false),
+        (r#"{"type":"number","exclusiveMaximum":10}"#, r#"{"type":"number","exclusiveMaximum":5}"#, true, false),
         (r#"{"type":"number","multipleOf":0.5}"#, r#"{"type":"number","multipleOf":1}"#, true, false),
         (r#"{"type":"number","multipleOf":0.1}"#, r#"{"type":"number","multipleOf":0.10}"#, true, false),
         ("{}", r#"{"anyOf":[{"dependencies":{"a":["b"],"c":{}}}]}"#, false, false),
@@ -281,8 +281,8 @@ fn changes_that_crash_the_registry_are_reported_as_registry_errors() {
             false,
         ),
     ];
-    for (old, new, released, next) in rows {
-        for (profile, fails) in [(CONFLUENT_8_3, released), (CONFLUENT_NEXT, next)] {
+    for (old, new, older, newer) in rows {
+        for (profile, fails) in [(CONFLUENT_8_3, older), (CONFLUENT_8_4, newer)] {
             let found = differences(&read(new), &read(old), &rules(&profile), Policy::Strict);
             assert_eq!(matches!(found, Err(Failure::RegistryError(_))), fails, "{} {old} {new}", profile.name);
         }
@@ -375,7 +375,8 @@ fn hundreds_of_branches_that_all_fit_each_other_are_compared() {
 fn references_are_compared_by_content() {
     let text = r#"{"properties":{"a":{"$ref":"a.json"}}}"#;
     let with = |text_of_a| {
-        parse(text, &[Reference { name: "a.json", text: text_of_a }], Reading::New).expect("the reference is there")
+        parse(text, &[Reference { name: "a.json", text: text_of_a }], Translation::NEWER)
+            .expect("the reference is there")
     };
     let (old, new) = (with(r#"{"type":"string"}"#), with(r#"{"type":"integer"}"#));
     let found = differences(&new, &old, &rules(&CONFLUENT_8_3), Policy::Strict).unwrap();
@@ -392,7 +393,7 @@ fn recursive_schema_comparison_terminates_in_old_and_new_releases() {
         found.into_iter().map(|difference| difference.path).collect()
     };
     assert_eq!(paths(&CONFLUENT_8_3), ["#/properties/parent/properties/kind", "#/properties/kind"]);
-    assert_eq!(paths(&CONFLUENT_NEXT)[0], "#/properties/parent/properties/parent/properties/kind");
+    assert_eq!(paths(&CONFLUENT_8_4)[0], "#/properties/parent/properties/parent/properties/kind");
 }
 
 #[test]
@@ -411,7 +412,7 @@ fn pathological_schemas_are_compared_within_the_budget() {
     let chain = format!(r##"{{"definitions":{{{}}},"$ref":"#/definitions/D0"}}"##, chain.join(","));
     for text in [unions(6), unions(12), nested(490), chain] {
         let schema = read(&text);
-        for profile in [CONFLUENT_8_3, CONFLUENT_NEXT] {
+        for profile in [CONFLUENT_8_3, CONFLUENT_8_4] {
             let found = differences(&schema, &schema, &rules(&profile), Policy::Strict);
             assert!(found.is_ok_and(|found| !found.iter().any(|difference| difference.breaks)), "{}", profile.name);
         }
@@ -504,7 +505,7 @@ fn mutual(count: usize, kind: &str) -> Schema {
 #[test]
 fn mutually_recursive_definitions_stay_within_the_work_and_size_limits() {
     for count in [30, 300, 2_000] {
-        for profile in [CONFLUENT_8_3, CONFLUENT_NEXT] {
+        for profile in [CONFLUENT_8_3, CONFLUENT_8_4] {
             let (old, new) = (mutual(count, "string"), mutual(count, "integer"));
             let mut budget = Budget::default();
             let found = compare(&new, &old, &rules(&profile), Policy::Strict, &mut budget).unwrap().differences;
@@ -525,7 +526,7 @@ fn truncated_list_of_findings_still_contains_the_breaking_one() {
         let many = (0..25_000).map(|at| format!(r#""{tag}{at}":{{}}"#)).collect::<Vec<_>>().join(",");
         read(&old.replace(r#""X":{}"#, &many).replace("string", kind))
     };
-    for profile in [CONFLUENT_8_3, CONFLUENT_NEXT] {
+    for profile in [CONFLUENT_8_3, CONFLUENT_8_4] {
         let found = differences(&wide("null", "a"), &wide("string", "b"), &rules(&profile), Policy::Strict).unwrap();
         let breaking: Vec<&str> = found.iter().filter(|one| one.breaks).map(|one| one.path.as_str()).collect();
         assert_eq!(breaking, ["#/properties/z"], "{} of {}", found.len(), profile.name);

@@ -10,7 +10,7 @@ use crate::compat::hint::protobuf::fix::fixes;
 use crate::compat::model::budget::Budget;
 use crate::compat::model::direction::Direction::{self, Backward, Forward};
 use crate::compat::model::finding::Finding;
-use crate::compat::model::profile::{CONFLUENT_8_3, CONFLUENT_NEXT, ProtobufRules};
+use crate::compat::model::profile::{CONFLUENT_8_3, CONFLUENT_8_4, ProtobufRules};
 use crate::schema::Reading;
 use crate::schema::protobuf::parse;
 
@@ -26,7 +26,7 @@ fn all(old: &str, new: &str, direction: Direction, rules: ProtobufRules) -> Vec<
 }
 
 fn reported(old: &str, new: &str, direction: Direction, rule: &str) -> (Finding, String) {
-    let rules = [CONFLUENT_8_3, CONFLUENT_NEXT].map(|profile| profile.protobuf.unwrap());
+    let rules = [CONFLUENT_8_3, CONFLUENT_8_4].map(|profile| profile.protobuf.unwrap());
     let found = rules.into_iter().flat_map(|rules| all(old, new, direction, rules));
     let difference = found.into_iter().find(|difference| difference.rule.name() == rule).expect("the rule speaks");
     let render = render(&difference, Sides::new(direction, "version 3"));
@@ -611,7 +611,7 @@ fn applying_the_hint_makes_the_schema_compatible(
     let (difference, _) = reported(old, new, direction, rule);
     let Fix { hint, text: fixed } = fixes(new, &difference, direction).swap_remove(0);
     assert_eq!(hint, expected);
-    for rules in [CONFLUENT_8_3, CONFLUENT_NEXT].map(|profile| profile.protobuf.unwrap()) {
+    for rules in [CONFLUENT_8_3, CONFLUENT_8_4].map(|profile| profile.protobuf.unwrap()) {
         let left: Vec<_> = all(old, &fixed, direction, rules).into_iter().filter(|left| left.breaks).collect();
         assert_eq!(left, [], "{fixed}");
     }

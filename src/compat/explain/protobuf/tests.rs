@@ -8,7 +8,7 @@ use crate::compat::model::budget::Budget;
 use crate::compat::model::direction::Direction::{self, Backward, Forward};
 use crate::compat::model::finding::{Failure, Finding};
 use crate::compat::model::impact::Impact;
-use crate::compat::model::profile::{CONFLUENT_8_3, CONFLUENT_NEXT, ProtobufRules};
+use crate::compat::model::profile::{CONFLUENT_8_3, CONFLUENT_8_4, ProtobufRules};
 use crate::schema::protobuf::{Schema, parse};
 use crate::schema::{Reading, Reference};
 
@@ -17,7 +17,7 @@ fn by_name() -> ProtobufRules {
 }
 
 fn by_origin() -> ProtobufRules {
-    CONFLUENT_NEXT.protobuf.unwrap()
+    CONFLUENT_8_4.protobuf.unwrap()
 }
 
 /// The added semicolon lets a case use an empty schema, which the parser would reject as blank.

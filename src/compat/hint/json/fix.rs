@@ -47,8 +47,8 @@ pub fn fix(text: &str, difference: &Finding, direction: Direction, policy: Polic
         (Rule::RequiredAdded, Forward) => editor.keep_required(),
         (Rule::RequiredAdded, Backward) => editor.make_optional("required"),
         (Rule::RequiredAddedToUnopen, Backward) => editor.make_optional("properties"),
-        // LENIENT accepts the property once it is optional.
-        (rule, Backward) if rule.is_property_added_to_open() && policy == Policy::Lenient => {
+        // Once it is optional, LENIENT accepts any property, and STRICT one without a type.
+        (rule, Backward) if rule.is_property_added_to_open() && (policy == Policy::Lenient || editor.is_untyped()) => {
             editor.make_optional("properties")
         }
         (rule, Backward) if rule.is_property_added_to_open() => editor.make_untyped(),
@@ -64,8 +64,11 @@ pub fn fix(text: &str, difference: &Finding, direction: Direction, policy: Polic
 
 /// Whether switching to the policy LENIENT would accept this kind of finding.
 pub fn is_accepted_by_lenient(finding: &Finding, direction: Direction, policy: Policy) -> bool {
-    let rule = finding.reason().unwrap_or(finding).rule;
+    let Finding { rule, facts, .. } = finding.reason().unwrap_or(finding);
+    // STRICT accepts a property without a type too, once it is optional.
+    let is_only_required = rule.of_json() == Some(Rule::RequiredAddedToOpen) && facts.reader.is_anything();
     policy == Policy::Strict
+        && !is_only_required
         && direction == Direction::Backward
         && rule.of_json().is_some_and(Rule::is_property_added_to_open)
 }
@@ -133,6 +136,10 @@ impl SchemaEditor<'_> {
         let (outer, property) = holder(self.path, keyword)?;
         set_required(part(&mut self.root, outer)?, &property, false)?;
         Some(format!("make {} optional", self.subject))
+    }
+
+    fn is_untyped(&mut self) -> bool {
+        part(&mut self.root, self.path).is_some_and(|schema| schema.is_empty())
     }
 
     fn make_untyped(&mut self) -> Option<String> {

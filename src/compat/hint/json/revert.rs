@@ -27,7 +27,14 @@ pub fn reverts(new: &str, old: &str, old_name: &str, difference: &Finding, direc
             _ => continue,
         };
         let reverter = Reverter { new: &new, old: &old, old_name, new_path, old_path, subject: &one.facts.subject };
-        all.extend(one.rule.of_json().into_iter().flat_map(|rule| reverter.reverts(rule)));
+        match one.rule.of_json() {
+            Some(Rule::InvalidReference) => {
+                let reference = if direction == Direction::Backward { &one.facts.reader } else { &one.facts.writer };
+                all.extend(reverter.target(&reference.to_string()));
+            }
+            Some(rule) => all.extend(reverter.reverts(rule)),
+            None => {}
+        }
     }
     all
 }
@@ -185,6 +192,13 @@ impl Reverter<'_> {
         )
     }
 
+    /// Reverts the target of a `$ref`, which is given in quotes.
+    fn target(&self, quoted: &str) -> Option<Fix> {
+        let reference: String = serde_json::from_str(quoted).ok()?;
+        let pointer = reference.strip_prefix('#').filter(|pointer| !pointer.is_empty())?;
+        self.revert_at(pointer.to_owned(), pointer, quoted)
+    }
+
     fn revert_at(&self, pointer: String, old_pointer: &str, what: &str) -> Option<Fix> {
         let mut new = self.new.clone();
         *new.pointer_mut(&pointer)? = self.old.pointer(old_pointer)?.clone();
@@ -329,6 +343,7 @@ fn keywords(rule: Rule) -> Option<(&'static [&'static str], &'static [&'static s
         | Rule::RequiredAddedToUnopen
         | Rule::RequiredWithDefaultAddedToUnopen
         | Rule::UniqueItemsAdded
-        | Rule::UniqueItemsRemoved => None,
+        | Rule::UniqueItemsRemoved
+        | Rule::InvalidReference => None,
     }
 }

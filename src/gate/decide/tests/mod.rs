@@ -22,7 +22,7 @@ use super::files;
 use super::unit::decide;
 use super::verdict::{Action, Verdict};
 use crate::api::Reason;
-use crate::compat::model::profile::CONFLUENT_8_3;
+use crate::compat::model::profile::DEFAULT_PROFILE;
 use crate::gate::compare::engine::Assumptions;
 use crate::gate::facts::pipeline::{Pipeline, Stage};
 use crate::gate::facts::removals::removals;
@@ -98,7 +98,7 @@ impl Row {
         };
 
         let mut facts =
-            Facts::new(&head, Assumptions { level: None, profile: &CONFLUENT_8_3, may_be_registered: false });
+            Facts::new(&head, Assumptions { level: None, profile: DEFAULT_PROFILE, may_be_registered: false });
         facts.base = Some(BaseRevision { tip: &base, label: "the base", files: Some(&base.inventory) });
         facts.fail_on.projects = Some(&head.inventory.projects);
         facts.pasts = head.schemas.iter().map(past_of).collect();

@@ -17,6 +17,7 @@ use super::model::{
 use super::number::Number;
 use super::pattern;
 use super::pieces::{Pieces, array, number, object_piece, string, untyped_array, untyped_object};
+use super::translation::Translation;
 use super::value::{Object, Value};
 use crate::schema::java_hash_order;
 use values::{annotations, any_number, boolean, dependent_required, int, list, map, names, of_type, text};
@@ -34,6 +35,7 @@ pub fn load<'v>(
     resources: &mut Resources<'v>,
     root: &'v Value<'v>,
     max_depth: usize,
+    translation: Translation,
     splits_branches: bool,
 ) -> Result<Schema, ParseError> {
     let place = resources.root(root)?;
@@ -45,6 +47,8 @@ pub fn load<'v>(
         done: HashMap::new(),
         depth: 0,
         max_depth,
+        translation,
+        root,
         splits_branches,
         has_split: false,
         is_checking: false,
@@ -64,6 +68,8 @@ struct Loader<'r, 'v> {
     done: HashMap<*const Value<'v>, NodeId>,
     depth: usize,
     max_depth: usize,
+    translation: Translation,
+    root: &'v Value<'v>,
     /// Whether to split a branch with several pieces into separate branches, as the registry does. See
     /// [`Loader::combined`].
     splits_branches: bool,
@@ -146,7 +152,7 @@ impl<'v> Loader<'_, 'v> {
     /// Builds a node from its pieces. A single piece is used directly; several become a synthetic `allOf`.
     fn joined(&mut self, object: &'v Object<'v>, pieces: Pieces) -> Result<Node, ParseError> {
         let mut pieces = pieces.0;
-        let kind = match pieces.len() {
+        let mut kind = match pieces.len() {
             0 => Kind::Empty,
             1 => pieces.remove(0),
             _ => {
@@ -154,8 +160,16 @@ impl<'v> Loader<'_, 'v> {
                 Kind::Combined(Box::new(CombinedNode::made(Criterion::All, branches)))
             }
         };
+        kind.hide_newer_keywords(object.iter().any(|(name, value)| is_unprocessed(name, value)));
+        let mut annotations = annotations(object, &kind, self.translation);
+        if self.translation.keeps_root_id
+            && self.root.as_object().is_some_and(|root| std::ptr::eq(root, object))
+            && let Some(id) = object.get("$id").and_then(Value::as_str)
+        {
+            annotations.get_or_insert_default().id = Some(id.into());
+        }
         Ok(Node {
-            annotations: annotations(object),
+            annotations,
             unprocessed: if self.keeps_rest { rest(object, is_known) } else { Box::default() },
             is_connect_bytes: object.get("connect.type").and_then(Value::as_str) == Some("bytes"),
             written: Some(std::ptr::from_ref(object) as usize),
@@ -198,7 +212,7 @@ impl<'v> Loader<'_, 'v> {
             let unevaluated = Some(self.child(place, "unevaluatedProperties", value)?);
             pieces.add(object_piece(ObjectNode { unevaluated, ..untyped_object() }));
         }
-        pieces.settle(&mut self.nodes);
+        pieces.settle(&mut self.nodes, self.translation);
         for piece in &mut pieces.0 {
             finish(piece);
             if let Kind::Combined(types) = piece
@@ -387,6 +401,9 @@ impl<'v> Loader<'_, 'v> {
         let mut node = untyped_array();
         match value {
             Value::Bool(permits) if has_prefix => node.permits_additional = *permits,
+            Value::Bool(true) => {}
+            // The registry closes the array, which is an empty tuple.
+            Value::Bool(false) => (node.items, node.permits_additional) = (Some(Vec::new()), false),
             _ if has_prefix => node.additional = Some(self.schema(place, value)?),
             _ => node.all_items = Some(self.schema(place, value)?),
         }
@@ -441,6 +458,11 @@ impl<'v> Loader<'_, 'v> {
         }
         Ok((!node.patterns.is_empty()).then(|| object_piece(node)))
     }
+}
+
+/// Whether the translation stores a keyword among the unknown ones.
+fn is_unprocessed(name: &str, value: &Value) -> bool {
+    !is_known(name) || name == "$defs" && value.as_object().is_some_and(|definitions| definitions.len() > 0)
 }
 
 /// Sorts an object's properties into Java's hash order, once all its keywords are merged.

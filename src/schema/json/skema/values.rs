@@ -5,6 +5,7 @@ use crate::schema::json::keys::key;
 use crate::schema::json::model::{Annotations, ArrayNode, Default_, Kind, NumberNode, ObjectNode, StringNode, Text};
 use crate::schema::json::number::Number;
 use crate::schema::json::pieces::{array, number, object_piece, string, untyped_object};
+use crate::schema::json::translation::Translation;
 use crate::schema::json::value::{Object, Value};
 
 pub(super) fn of_type(name: &str) -> Result<Kind, ParseError> {
@@ -33,8 +34,8 @@ pub(super) fn dependent_required(value: &Value) -> Result<Kind, ParseError> {
     Ok(object_piece(node))
 }
 
-/// Loads a schema's annotations. They omit `$id`, which this loader does not keep.
-pub(super) fn annotations(object: &Object) -> Option<Box<Annotations>> {
+/// Loads a schema's annotations. They omit `$id`.
+pub(super) fn annotations(object: &Object, kind: &Kind, translation: Translation) -> Option<Box<Annotations>> {
     let mut annotations = Annotations::default();
     let mut any = false;
     for (name, value) in object.iter() {
@@ -42,8 +43,9 @@ pub(super) fn annotations(object: &Object) -> Option<Box<Annotations>> {
             "title" => annotations.title = value.as_str().map(Text::from),
             "description" => annotations.description = value.as_str().map(Text::from),
             "default" => {
-                let is_null = matches!(value, Value::Null); // this loader treats null as no default
-                annotations.default = (!is_null).then(|| Default_ { key: Some(key(value, Number::skema)) });
+                let is_dropped = matches!(value, Value::Null) && !translation.keeps_null_default
+                    || matches!(kind, Kind::Reference(_)) && !translation.keeps_default_of_reference;
+                annotations.default = (!is_dropped).then(|| Default_ { key: Some(key(value, Number::skema)) });
             }
             _ => continue,
         }

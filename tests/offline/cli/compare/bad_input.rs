@@ -107,6 +107,6 @@ fn invalid_arguments_exit_with_2_and_a_message(#[case] arguments: &str, #[case] 
 #[test]
 fn profile_without_rules_for_the_format_is_an_error() {
     let reported = rejected(&["--profile", "karapace-6", "customers-1.json", "customers-2.json"]);
-    let known = "they are known for confluent-8.3, confluent-7.9, confluent-next";
+    let known = "they are known for confluent-8.4, confluent-8.3, confluent-7.9, confluent-next";
     assert_eq!(reported, format!("customers-1.json: the JSON rules of karapace-6 are not known; {known}"));
 }

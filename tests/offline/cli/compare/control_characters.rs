@@ -106,7 +106,7 @@ fn only_fifty_of_500_differences_are_shown_and_all_are_counted() {
     };
     let reported = compared(&fields("string"), &fields("int"));
     assert!(reported.starts_with(
-        "Incompatible: /new.avsc is not BACKWARD compatible with /old.avsc (confluent-8.3): 500 violations.\n"
+        "Incompatible: /new.avsc is not BACKWARD compatible with /old.avsc (confluent-8.4): 500 violations.\n"
     ));
     assert_eq!(reported.matches("error[TYPE_MISMATCH]").count(), 50);
     assert!(reported.contains("\n… and 450 more; -o json lists them all.\n"));

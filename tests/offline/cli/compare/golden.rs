@@ -28,8 +28,8 @@ fn golden(name: &str) -> PathBuf {
     "--all -o json --reference money.proto=money.proto payments-1.proto payments-2.proto",
     1
 )]
-#[case::registry_error("registry-error.txt", "ratio-1.json ratio-2.json", 2)]
-#[case::registry_error_json("registry-error.json", "-o json ratio-1.json ratio-2.json", 2)]
+#[case::registry_error("registry-error.txt", "--profile confluent-8.3 ratio-1.json ratio-2.json", 2)]
+#[case::registry_error_json("registry-error.json", "--profile confluent-8.3 -o json ratio-1.json ratio-2.json", 2)]
 #[case::another_type("another-type.txt", "orders-1.avsc customers-1.json", 1)]
 fn output_matches_the_golden_file(#[case] name: &str, #[case] arguments: &str, #[case] code: i32) {
     let ran = compare(arguments);

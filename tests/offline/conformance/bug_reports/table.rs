@@ -2,7 +2,7 @@
 
 use schema_registrar::api::{Level, SchemaType};
 use schema_registrar::compat::{
-    CONFLUENT_7_9, CONFLUENT_8_3, CONFLUENT_NEXT, Engine, Policy, SchemaText, Verdict, Violation,
+    CONFLUENT_7_9, CONFLUENT_8_3, CONFLUENT_8_4, Engine, Policy, SchemaText, Verdict, Violation,
 };
 use schema_registrar::schema::{Reference, Version};
 
@@ -19,7 +19,7 @@ pub struct Row {
     pub old_references: &'static [(&'static str, &'static str)],
     /// The candidate's references.
     pub new_references: &'static [(&'static str, &'static str)],
-    /// Pairs of settings (`BACKWARD`, `FULL LENIENT`, `BACKWARD next`) and expected result: `ok`, `500`, `42201`, or
+    /// Pairs of settings (`BACKWARD`, `FULL LENIENT`, `BACKWARD 8.4`) and expected result: `ok`, `500`, `42201`, or
     /// `RULE path, RULE path`, prefixed with the version if there are several.
     pub says: &'static [(&'static str, &'static str)],
 }
@@ -81,7 +81,7 @@ fn understand(question: &str) -> (Level, Engine) {
     let level = words.next().and_then(|word| word.parse().ok()).unwrap_or_else(|| unreachable!("{question}"));
     for word in words {
         match word {
-            "next" => profile = &CONFLUENT_NEXT,
+            "8.4" => profile = &CONFLUENT_8_4,
             "7.9" => profile = &CONFLUENT_7_9,
             "LENIENT" => policy = Policy::Lenient,
             _ => unreachable!("{question}"),

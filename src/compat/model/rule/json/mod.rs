@@ -30,7 +30,7 @@ pub enum Rule {
     PatternAdded,
     PatternRemoved,
     PatternChanged,
-    /// A property that both sides declare became required.
+    /// A property became required that both sides declare, or that the reader does not.
     RequiredAdded,
     RequiredWithDefaultAdded,
     RequiredRemoved,
@@ -72,6 +72,8 @@ pub enum Rule {
     /// The subschema of `not` forbids more values.
     NotExtended,
     NotNarrowed,
+    /// A `$ref` leads only to `$ref`s, in a cycle.
+    InvalidReference,
 }
 
 /// The registry's verdict on a rule.
@@ -114,6 +116,7 @@ impl Rule {
             Rule::PatternAdded => ("PATTERN_ADDED", Breaks),
             Rule::PatternRemoved => ("PATTERN_REMOVED", Harmless),
             Rule::PatternChanged => ("PATTERN_CHANGED", Breaks),
+            Rule::InvalidReference => ("INVALID_REFERENCE", Breaks),
             Rule::RequiredAdded => ("REQUIRED_ATTRIBUTE_ADDED", Breaks),
             Rule::RequiredWithDefaultAdded => ("REQUIRED_ATTRIBUTE_WITH_DEFAULT_ADDED", Harmless),
             Rule::RequiredRemoved => ("REQUIRED_ATTRIBUTE_REMOVED", Harmless),
