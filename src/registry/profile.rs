@@ -7,7 +7,7 @@ use crate::compat::model::profile::Profile;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ChosenProfile {
     pub profile: &'static Profile,
-    /// Whether the profile is known to match this release.
+    /// Whether this release's rules were compared with the profile's.
     pub is_known: bool,
 }
 

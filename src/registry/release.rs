@@ -1,5 +1,8 @@
 //! The release number of a registry.
 
+/// The suffixes of final releases: none, those of Confluent's two editions, and Apicurio's.
+const FINAL_SUFFIXES: [&str; 4] = ["", "-ccs", "-ce", ".Final"];
+
 /// `major.minor.patch`, ignoring suffixes such as `-ccs` or `.Final`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Release(pub u32, pub u32, pub u32);
@@ -11,6 +14,13 @@ impl Release {
             digits.parse::<u32>().ok()
         });
         Some(Release(numbers.next()??, numbers.next().flatten().unwrap_or(0), numbers.next().flatten().unwrap_or(0)))
+    }
+
+    /// The release, if the text names exactly one final release. A snapshot or a build such as `8.4.2-0` does not.
+    pub fn parse_final(text: &str) -> Option<Release> {
+        let release @ Release(major, minor, patch) = Release::parse(text)?;
+        let suffix = text.trim_start_matches('v').strip_prefix(&format!("{major}.{minor}.{patch}"))?;
+        FINAL_SUFFIXES.contains(&suffix).then_some(release)
     }
 }
 

@@ -64,11 +64,11 @@ impl Dialect {
         let release = version.and_then(Release::parse);
         match implementation {
             Implementation::Confluent => {
-                Dialect { profile: compared::confluent(release), ..confluent::dialect(release) }
+                Dialect { profile: compared::confluent(version), ..confluent::dialect(release) }
             }
-            Implementation::Karapace => Dialect { profile: compared::karapace(release), ..karapace::dialect(release) },
+            Implementation::Karapace => Dialect { profile: compared::karapace(version), ..karapace::dialect(release) },
             Implementation::Redpanda => redpanda::dialect(),
-            Implementation::Apicurio => Dialect { profile: compared::apicurio(release), ..apicurio::dialect(release) },
+            Implementation::Apicurio => Dialect { profile: compared::apicurio(version), ..apicurio::dialect(release) },
             Implementation::Unknown => unknown::dialect(release),
         }
     }

@@ -12,7 +12,7 @@ const WITHOUT_CONTEXTS: &str = "this Redpanda has no contexts, or the account ma
 pub(super) fn dialect() -> Dialect {
     let assumed = Dialect::assumed("Redpanda");
     Dialect {
-        profile: ChosenProfile { profile: &REDPANDA_25, is_known: true },
+        profile: ChosenProfile { profile: &REDPANDA_25, is_known: false },
         capabilities: Capabilities {
             check_all_versions: false,
             contexts: Contexts::Unknown,

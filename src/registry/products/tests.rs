@@ -4,7 +4,7 @@ use rstest::rstest;
 
 use super::{Capabilities, Dialect, Implementation};
 use crate::api::VerdictChoice;
-use crate::compat::model::profile::{CONFLUENT_7_9, CONFLUENT_8_3, CONFLUENT_NEXT, Profile};
+use crate::compat::model::profile::{CONFLUENT_7_9, CONFLUENT_8_3, CONFLUENT_8_4, Profile};
 use crate::registry::profile::ChosenProfile;
 
 fn choose(implementation: Implementation, version: Option<&str>) -> ChosenProfile {
@@ -12,15 +12,29 @@ fn choose(implementation: Implementation, version: Option<&str>) -> ChosenProfil
 }
 
 #[rstest]
-#[case::released(Some("8.3.1"), &CONFLUENT_8_3, true)]
-#[case::with_a_suffix(Some("8.3.1-ccs"), &CONFLUENT_8_3, true)]
-#[case::long_term(Some("7.9.2"), &CONFLUENT_7_9, true)]
+#[case::newest(Some("8.4.2"), &CONFLUENT_8_4, true)]
+#[case::backported(Some("8.3.4"), &CONFLUENT_8_4, true)]
+#[case::oldest_line_with_the_backport(Some("8.0.10"), &CONFLUENT_8_4, true)]
+#[case::before_the_backport(Some("8.3.1"), &CONFLUENT_8_3, true)]
+#[case::community_edition(Some("8.3.1-ccs"), &CONFLUENT_8_3, true)]
+#[case::enterprise_edition(Some("8.4.2-ce"), &CONFLUENT_8_4, true)]
+#[case::long_term(Some("7.9.9"), &CONFLUENT_7_9, true)]
+#[case::long_term_before_its_fixes(Some("7.9.2"), &CONFLUENT_7_9, false)]
+#[case::long_term_with_new_oneofs(Some("7.9.10"), &CONFLUENT_7_9, false)]
+#[case::older_line_with_new_oneofs(Some("7.6.14"), &CONFLUENT_7_9, false)]
 #[case::older(Some("7.4.0"), &CONFLUENT_7_9, false)]
-#[case::upcoming(Some("8.5.0-0"), &CONFLUENT_NEXT, true)]
-#[case::before_the_package_rule(Some("7.6.0"), &CONFLUENT_7_9, false)]
-#[case::future(Some("9.0.0"), &CONFLUENT_NEXT, false)]
-#[case::between(Some("8.2.0"), &CONFLUENT_8_3, false)]
-#[case::hidden(None, &CONFLUENT_8_3, false)]
+#[case::before_8_3(Some("8.2.0"), &CONFLUENT_8_3, false)]
+#[case::between_the_profiles(Some("8.3.2"), &CONFLUENT_8_4, false)]
+#[case::first_of_8_4(Some("8.4.0"), &CONFLUENT_8_4, false)]
+#[case::before_the_rules_for_required(Some("8.4.1"), &CONFLUENT_8_4, false)]
+#[case::later_patch(Some("8.4.3"), &CONFLUENT_8_4, false)]
+#[case::later_patch_of_an_older_line(Some("8.3.5"), &CONFLUENT_8_4, false)]
+#[case::later_minor(Some("8.5.0"), &CONFLUENT_8_4, false)]
+#[case::later_major(Some("9.0.0"), &CONFLUENT_8_4, false)]
+#[case::build_before_the_release(Some("8.4.2-0"), &CONFLUENT_8_4, false)]
+#[case::snapshot(Some("8.3.1-SNAPSHOT"), &CONFLUENT_8_3, false)]
+#[case::without_its_patch(Some("8.3"), &CONFLUENT_8_3, false)]
+#[case::hidden(None, &CONFLUENT_8_4, false)]
 fn confluent_profile_is_chosen_by_release(
     #[case] version: Option<&str>,
     #[case] profile: &'static Profile,
@@ -31,11 +45,16 @@ fn confluent_profile_is_chosen_by_release(
 
 #[rstest]
 #[case::karapace(Implementation::Karapace, Some("6.2.0"), true)]
+#[case::later_karapace(Implementation::Karapace, Some("6.2.5"), false)]
+#[case::development_build_of_karapace(Implementation::Karapace, Some("6.2.4.dev3+g1a2b3c"), false)]
 #[case::older_karapace(Implementation::Karapace, Some("5.0.3"), false)]
 #[case::apicurio(Implementation::Apicurio, Some("3.3.3"), true)]
+#[case::final_apicurio(Implementation::Apicurio, Some("3.0.9.Final"), true)]
+#[case::later_apicurio(Implementation::Apicurio, Some("3.4.2"), false)]
+#[case::redpanda(Implementation::Redpanda, None, false)]
 #[case::older_apicurio(Implementation::Apicurio, Some("2.6.5.Final"), false)]
 #[case::hidden(Implementation::Apicurio, None, false)]
-fn other_profiles_are_trusted_only_for_measured_releases(
+fn other_profiles_are_trusted_only_for_compared_releases(
     #[case] of: Implementation,
     #[case] version: Option<&str>,
     #[case] is_known: bool,

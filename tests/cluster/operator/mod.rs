@@ -7,6 +7,7 @@ mod alternation;
 mod apicurio;
 mod bad_input;
 mod bypasses;
+mod compared_releases;
 mod config_maps;
 mod confluent;
 mod connections;
