@@ -420,10 +420,18 @@ pub struct LastApplied {
     pub version: i64,
     /// The registry's id of the version.
     pub id: i64,
-    /// The fingerprint of the text that the registry stored, if that differs.
+    /// The fingerprint of the text that the registry returned for this version. The status of an earlier release may
+    /// lack it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 128))]
     pub stored: Option<String>,
+}
+
+impl LastApplied {
+    /// Whether both record one version, whether or not they have the registry's spelling.
+    pub(crate) fn is_same_version(&self, other: &LastApplied) -> bool {
+        (&self.fingerprint, self.version, self.id) == (&other.fingerprint, other.version, other.id)
+    }
 }
 
 /// A version whose id the registry has lost.
@@ -439,7 +447,8 @@ pub struct MissingVersion {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 100))]
     pub references: Vec<ReferenceStatus>,
-    /// The fingerprint of the text that the registry stored, if that differs.
+    /// The fingerprint of the text that the registry returned for this version. The status of an earlier release may
+    /// lack it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 128))]
     pub stored: Option<String>,

@@ -130,8 +130,8 @@ async fn record_revert(
 
     status.references = references_of(&latest);
     let fingerprint = with_references(form, &subject, &status.references).fingerprint().as_str().to_owned();
-    status.last_applied =
-        Some(LastApplied { fingerprint, version: latest.version.number(), id: latest.id.0, stored: None });
+    let stored = Some(fingerprint.clone());
+    status.last_applied = Some(LastApplied { fingerprint, version: latest.version.number(), id: latest.id.0, stored });
     status.earlier_version = Some(EarlierVersion { version, id });
     Ok(())
 }

@@ -155,7 +155,7 @@ impl ListedSubject<'_> {
     fn confirms(&self, status: &SchemaStatus) -> bool {
         let (Some(applied), Some(reported)) = (&status.last_applied, &status.compatibility) else { return false };
         let consumers = status.consumers.as_ref().map_or(0, |consumers| consumers.count);
-        // `applied.stored` is set if the registry stored another text than the one that was sent.
+        // Earlier releases left `applied.stored` out if it was equal.
         self.age < MAX_AGE
             && self.latest == (applied.version, applied.id, applied.stored.as_ref().unwrap_or(&applied.fingerprint))
             && status.latest_version == Some(applied.version)

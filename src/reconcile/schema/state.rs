@@ -255,9 +255,7 @@ impl SchemaState {
         let write = self.unread_write.take_if(|write| {
             write.id == Some(latest.id) || form.is_some_and(|form| form.fingerprint() == write.fingerprint)
         })?;
-        let stored = form.map(CanonicalForm::fingerprint).filter(|stored| *stored != write.fingerprint);
-        self.unreported =
-            Some(Applied { fingerprint: write.fingerprint, version: latest.version, id: latest.id, stored });
+        self.unreported = Some(Applied::of(write.fingerprint, latest, form));
         self.unreported.clone()
     }
 
@@ -478,7 +476,7 @@ pub(crate) mod tests {
             let stored = stored.map(CanonicalForm::fingerprint);
             Some(Applied { fingerprint: int.fingerprint(), version: Version::new(3).unwrap(), id: SchemaId(7), stored })
         };
-        assert_eq!(shown(record_write(None), Some(&int)), ours(None), "by its form");
+        assert_eq!(shown(record_write(None), Some(&int)), ours(Some(&int)), "by its form");
         assert_eq!(shown(record_write(Some(7)), Some(&long)), ours(Some(&long)), "by its id");
         assert_eq!(shown(record_write(None), Some(&long)), None, "someone else's");
         assert_eq!(shown(record_write(Some(8)), None), None, "someone else's, which cannot be read");

@@ -93,10 +93,8 @@ pub async fn recover_applied(
         && let Some(version) = spec_at
         && let Some(stored) = target.version(version).await?
     {
-        let fingerprint = target.form.fingerprint();
-        let stored_as = form_in(target, &stored).await.map(|form| form.fingerprint());
-        let other = stored_as.filter(|stored_as| *stored_as != fingerprint);
-        return Ok(Some(Applied { fingerprint, version, id: stored.id, stored: other }));
+        let form = form_in(target, &stored).await;
+        return Ok(Some(Applied::of(target.form.fingerprint(), &stored, form.as_ref())));
     }
 
     // A manifest has no status. Without this assumption, every edit would be reported as NotAdopted.
@@ -118,5 +116,5 @@ pub async fn recover_applied(
 async fn as_applied(target: &Target, version: Version) -> Result<Option<Applied>> {
     let Some(stored) = target.version(version).await? else { return Ok(None) };
     let form = form_in(target, &stored).await;
-    Ok(form.map(|form| Applied { fingerprint: form.fingerprint(), version, id: stored.id, stored: None }))
+    Ok(form.map(|form| Applied::of(form.fingerprint(), &stored, Some(&form))))
 }

@@ -1,8 +1,8 @@
 //! Migrates `status.lastApplied` to the current fingerprint algorithm, so that an upgrade never looks like an edit.
 //!
-//! `status.lastApplied` has the fingerprint of the spec (`fingerprint`) and, if the registry stored another text, that
-//! text's (`stored`). Users copy fingerprints into `spec.override` to permit one breaking change, so those must keep
-//! matching.
+//! `status.lastApplied` has the fingerprint of the spec (`fingerprint`), and that of the registry's text (`stored`),
+//! which earlier releases left out if it was equal. Users copy fingerprints into `spec.override` to permit one breaking
+//! change, so those must keep matching.
 
 use std::sync::Arc;
 
@@ -74,7 +74,7 @@ pub async fn by_stored(baseline: &Baseline<'_>, latest: Option<&Stored>) -> Resu
     if !applied.fingerprint.is_of_present_algorithm() && !is_named_by_overrides && !hides_edit {
         applied.fingerprint = current.clone();
     }
-    applied.stored = Some(current).filter(|stored| *stored != applied.fingerprint);
+    applied.stored = Some(current);
     Ok(Some(applied))
 }
 

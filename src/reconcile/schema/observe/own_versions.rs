@@ -41,8 +41,7 @@ pub async fn recognise(
         sent = sent_before_a_crash(baseline, latest, form).await?;
     }
     let Some(fingerprint) = sent.filter(|sent| !is_spec(sent.as_str())) else { return Ok(None) };
-    let stored = Some(stored).filter(|stored| *stored != fingerprint);
-    Ok(Some(Applied { fingerprint, version: latest.version, id: latest.id, stored }))
+    Ok(Some(Applied::of(fingerprint, latest, Some(form))))
 }
 
 /// Only Confluent's lookup knows how it rewrites a text, such as the imported type names of Protobuf.

@@ -124,7 +124,7 @@ pub async fn read(
         lost: review.lost,
     };
     // The latest version also counts as the spec if registering the spec returned its id.
-    let snapshot = state.as_taken(observed, snapshot);
+    let mut snapshot = state.as_taken(observed, snapshot);
 
     let is_candidate = is_new_text && baseline.is_pending() && !snapshot.latest.as_ref().is_some_and(Latest::is_spec);
     let type_clash = if is_candidate { type_clash::find(target, stored.as_ref()).await } else { None };
@@ -132,9 +132,9 @@ pub async fn read(
     let unusable = if is_candidate { evaluate::why_unusable(target).await? } else { None };
     let override_fingerprints = migrate::for_override(observed, target, stored.as_ref(), form.as_ref()).await?;
 
-    let now = Instant::now();
     // This needs the pending write, which `unread` clears.
-    let last_applied = own_write(&baseline, &snapshot, state).or(baseline.applied);
+    let last_applied = own_write(&baseline, &mut snapshot, state).await?.or(baseline.applied);
+    let now = Instant::now();
     mark_seen(observed, &snapshot, last_applied.as_ref(), state);
     let unread_write = state.unread(observed, &snapshot, now);
     let regressed_for = state.regressed_for(&snapshot, observed.provenance.last_read, now);
@@ -234,30 +234,38 @@ async fn level_and_mode(
 }
 
 /// Records and returns the version that an accepted write of the spec became, if this read shows it.
-fn own_write(baseline: &Baseline<'_>, snapshot: &SubjectSnapshot, state: &mut SchemaState) -> Option<Applied> {
-    let write = state.unread_write.as_ref()?;
-    if baseline.observed.spec.fingerprint.as_ref() != Ok(&write.fingerprint) {
-        return None;
+async fn own_write(
+    baseline: &Baseline<'_>,
+    snapshot: &mut SubjectSnapshot,
+    state: &mut SchemaState,
+) -> Result<Option<Applied>> {
+    let Some(write) = &state.unread_write else { return Ok(None) };
+    if write.id.is_none() || baseline.observed.spec.fingerprint.as_ref() != Ok(&write.fingerprint) {
+        return Ok(None);
     }
-    let id = write.id?;
     let fingerprint = write.fingerprint.clone();
 
-    let applied = match &snapshot.latest {
-        Some(latest) if latest.is_spec() => latest.applied(fingerprint),
+    let applied = match (&snapshot.latest, snapshot.spec_at) {
+        (Some(latest), _) if latest.is_spec() => latest.applied(fingerprint),
         // An earlier write of this resource has overtaken it.
-        Some(latest)
+        (Some(latest), _)
             if baseline.applied.as_ref().is_some_and(|applied| applied.version == latest.version) && !snapshot.lags =>
         {
-            return None;
+            return Ok(None);
         }
-        // Another client may have registered a newer version immediately after ours.
-        _ if write.change.placement() == Placement::Append => {
-            Applied { fingerprint, version: snapshot.spec_at?, id, stored: None }
+        // The latest version came from a lagging node, or another client has registered one immediately after ours.
+        (_, Some(version)) if write.change.placement() == Placement::Append => {
+            // Only this read shows how the registry has spelled the text.
+            let Some(stored) = baseline.target.version(version).await? else {
+                snapshot.lags = true;
+                return Ok(None);
+            };
+            Applied::of(fingerprint, &stored, form_in(baseline.target, &stored).await.as_ref())
         }
-        _ => return None,
+        _ => return Ok(None),
     };
     state.unreported = Some(applied.clone());
-    Some(applied)
+    Ok(Some(applied))
 }
 
 /// Finds undefined names in a new text. Some registries accept them, but no client could use such a version.
@@ -296,10 +304,7 @@ async fn locate(
     state: &mut SchemaState,
 ) -> Result<Located> {
     let target = baseline.target;
-    // The fingerprint of the stored text, if it differs from the spec's.
-    let stored_as = form
-        .map(CanonicalForm::fingerprint)
-        .filter(|fingerprint| baseline.observed.spec.fingerprint.as_ref() != Ok(fingerprint));
+    let stored_as = form.map(CanonicalForm::fingerprint);
     let was_registered =
         !baseline.is_pending() && was_registered_as(baseline.applied.as_ref(), stored, stored_as.as_ref());
     let mut has_schema = match form {
@@ -395,12 +400,12 @@ async fn find_older(
     Ok(found)
 }
 
-/// Whether an earlier register call returned this version for the spec. Compares the text too, because a wiped registry
-/// reuses ids.
+/// Whether an earlier register call returned this version for the spec, in another spelling. Compares the text too,
+/// because a wiped registry reuses ids.
 fn was_registered_as(applied: Option<&Applied>, latest: &Stored, stored_as: Option<&Fingerprint>) -> bool {
     applied.is_some_and(|applied| {
         (applied.version, applied.id) == (latest.version, latest.id)
-            && stored_as.is_some()
+            && stored_as.is_some_and(|stored_as| *stored_as != applied.fingerprint)
             && applied.stored.as_ref() == stored_as
     })
 }

@@ -4,7 +4,8 @@ use std::time::Duration;
 
 use crate::api::{EarlierVersion, Level, UnansweredWrite};
 use crate::compat::diff::Changes;
-use crate::schema::{Fingerprint, SchemaId, Version};
+use crate::registry::Stored;
+use crate::schema::{CanonicalForm, Fingerprint, SchemaId, Version};
 
 /// How far the stored status and the last read can be trusted.
 #[derive(Clone, Debug, Default)]
@@ -112,8 +113,16 @@ pub struct Applied {
     pub fingerprint: Fingerprint,
     pub version: Version,
     pub id: SchemaId,
-    /// The fingerprint of the text that the registry stored, if that differs.
+    /// The fingerprint of the text that a read of this version returned. None if that text does not parse, or if an
+    /// earlier release made the record.
     pub stored: Option<Fingerprint>,
+}
+
+impl Applied {
+    /// The record of a version that was just read, and has this `form`. `fingerprint` is that of the spec behind it.
+    pub(crate) fn of(fingerprint: Fingerprint, read: &Stored, form: Option<&CanonicalForm>) -> Applied {
+        Applied { fingerprint, version: read.version, id: read.id, stored: form.map(CanonicalForm::fingerprint) }
+    }
 }
 
 /// A write that has not been read back.

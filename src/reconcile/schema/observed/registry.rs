@@ -46,7 +46,7 @@ pub struct SubjectSnapshot {
     pub earlier_schema: Option<Box<EarlierSchema>>,
     /// The accepted earlier version, if the spec still is that one and it is gone.
     pub missing_earlier: Option<Version>,
-    /// Whether the latest version came from a lagging node: the lookup found the spec at a higher version.
+    /// Whether a lagging node has answered: the lookup found the spec at a version that another read does not show.
     pub lags: bool,
     /// Whether the last applied version still exists with the same content.
     pub applied_is_there: bool,
@@ -86,7 +86,7 @@ pub struct Latest {
     pub(crate) has_java_strings: bool,
     /// Whether it differs from the spec only by `avro.java.*` properties.
     pub(crate) is_java_variant: bool,
-    /// Its fingerprint, if it parses and differs from the spec's.
+    /// Its fingerprint, if it parses.
     pub stored: Option<Fingerprint>,
 }
 

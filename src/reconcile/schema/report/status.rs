@@ -83,12 +83,19 @@ fn progressing(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> Schem
 fn new_status(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> SchemaStatus {
     let applied = last_applied(observed, plan);
     let last_applied = applied.as_ref().map(|applied| applied_status(applied, &observed.provenance));
-    let is_same_applied = last_applied == before.last_applied;
+    let is_same_applied = records_version(before, last_applied.as_ref());
     let fingerprint = observed.spec.fingerprint.as_ref().ok();
     let is_spec_applied = fingerprint == applied.as_ref().map(|applied| &applied.fingerprint);
     let candidate = if is_spec_applied { None } else { fingerprint.map(|fingerprint| fingerprint.as_str().to_owned()) };
     let (latest_version, id) = match confirmed_reading(observed, plan) {
-        Some(_) => observed.latest().map(|latest| (latest.version.number(), latest.id.0)).unzip(),
+        Some(reading) if !reading.lags => {
+            observed.latest().map(|latest| (latest.version.number(), latest.id.0)).unzip()
+        }
+        // Later reads are compared with this version, so it must be the newest that any node has shown.
+        Some(_) => {
+            let own = last_applied.as_ref().map(|applied| (applied.version, applied.id));
+            before.latest_version.zip(before.id).max(own).unzip()
+        }
         None => (before.latest_version, before.id),
     };
 
@@ -236,7 +243,7 @@ fn registry_epoch(
 ) -> Option<String> {
     let provenance = &observed.provenance;
     let keeps_gone_id = provenance.recorded_ids.as_ref().is_some_and(|ids| {
-        (ids.is_applied_id_gone && last_applied == before.last_applied.as_ref())
+        (ids.is_applied_id_gone && records_version(before, last_applied))
             || (ids.is_earlier_id_gone && earlier_version == before.earlier_version)
     });
     let is_found = confirmed_reading(observed, plan).is_some_and(|reading| reading.applied_is_there);
@@ -262,7 +269,8 @@ fn inherited_settings(observed: &Observed, plan: &Plan, before: &SchemaStatus) -
 
 /// Returns the record of the data contract that the applied spec declares.
 fn declared_entries(observed: &Observed, applied: Option<&Applied>) -> Option<String> {
-    let was_rewritten = applied.is_some_and(|applied| applied.stored.is_some());
+    let was_rewritten =
+        applied.is_some_and(|applied| applied.stored.as_ref().is_some_and(|stored| *stored != applied.fingerprint));
     match &observed.contract.declared {
         // Record "no entries" explicitly. Normally the stored text's fingerprint shows that, but not if it was
         // rewritten.
@@ -359,7 +367,16 @@ fn applied_status(applied: &Applied, provenance: &Provenance) -> LastApplied {
 
 /// Whether a status already records the observed last applied version.
 pub fn has_applied(status: &SchemaStatus, observed: &Observed) -> bool {
-    status.last_applied == observed.last_applied.as_ref().map(|applied| applied_status(applied, &observed.provenance))
+    let applied = observed.last_applied.as_ref().map(|applied| applied_status(applied, &observed.provenance));
+    records_version(status, applied.as_ref())
+}
+
+/// Adding the registry's spelling to a record is no change.
+fn records_version(status: &SchemaStatus, applied: Option<&LastApplied>) -> bool {
+    match (&status.last_applied, applied) {
+        (Some(recorded), Some(applied)) => recorded.is_same_version(applied),
+        (recorded, applied) => recorded.is_none() && applied.is_none(),
+    }
 }
 
 /// Parses `status.lastApplied`.
