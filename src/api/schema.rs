@@ -199,6 +199,14 @@ pub enum ReadyWhen {
     Registered,
 }
 
+impl SchemaSpec {
+    /// The declared metadata and rule set, as a register request has them.
+    pub(crate) fn contract(&self) -> serde_json::Map<String, serde_json::Value> {
+        let all = [("metadata", serde_json::json!(self.metadata)), ("ruleSet", serde_json::json!(self.rule_set))];
+        all.into_iter().filter(|(_, value)| !value.is_null()).map(|(key, value)| (key.to_owned(), value)).collect()
+    }
+}
+
 impl ReadyWhen {
     /// Whether a Schema with this setting may be Ready at a version that is not the latest. A key always may, because
     /// it would get another id as a new version.

@@ -17,6 +17,8 @@ pub enum IdAnswer {
     /// Apicurio keeps such a schema for a time in its native API. Its counter does not fall afterwards.
     Orphaned,
     OtherSchema,
+    /// Another text, which may be the registry's spelling of the recorded one. [`super::respelled::settle`] decides.
+    MayBeRespelled,
     /// The id is not found.
     Nothing,
     /// There is no answer, for example because the account may not read the subject.
@@ -128,7 +130,7 @@ fn state_of(observation: &Observation<'_>, issued: &HighestIssuedIds, has_live_i
         IdAnswer::OtherSchema => IdState::Reissued,
         IdAnswer::Nothing if is_purged(&observation.known, issued, has_live_id_gone) => IdState::Deleted,
         IdAnswer::Nothing => IdState::Missing,
-        IdAnswer::Unreadable => IdState::Unknown,
+        IdAnswer::Unreadable | IdAnswer::MayBeRespelled => IdState::Unknown,
     }
 }
 

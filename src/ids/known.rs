@@ -33,8 +33,8 @@ pub struct IdRecord<'a> {
 pub enum RecordedSchema<'a> {
     /// The digests of a schema in a backup.
     Meaning(SchemaDigests),
-    /// The fingerprints in a status: of the text that was sent, and of the text that the registry stored.
-    Fingerprint { sent: &'a str, stored: Option<&'a str>, references: &'a [ReferenceStatus] },
+    /// The fingerprints in the status of `schema`: of the text that was sent, and of the one that the registry returned.
+    Fingerprint { sent: &'a str, stored: Option<&'a str>, references: &'a [ReferenceStatus], schema: &'a Schema },
     /// A version of which a status has only the id, such as another client's.
     Nothing,
 }
@@ -75,7 +75,7 @@ impl IdRecord<'_> {
 
     /// Converts a record with a fingerprint to an entry of `status.missingVersions`.
     pub fn status_record(&self) -> Option<MissingVersion> {
-        let RecordedSchema::Fingerprint { sent, stored, references } = self.recorded else { return None };
+        let RecordedSchema::Fingerprint { sent, stored, references, .. } = self.recorded else { return None };
         Some(MissingVersion {
             id: self.id.number,
             version: self.version,
@@ -97,6 +97,11 @@ impl IdRecord<'_> {
 
     pub fn has_schema(&self) -> bool {
         !matches!(self.recorded, RecordedSchema::Nothing)
+    }
+
+    /// Whether an earlier release may have made the record without reading the version.
+    pub fn lacks_spelling(&self) -> bool {
+        matches!(self.recorded, RecordedSchema::Fingerprint { stored: None, .. })
     }
 
     pub fn is_from_backup(&self) -> bool {
@@ -131,25 +136,30 @@ pub fn in_status<'a>(
 
     let mut missing = Vec::new();
     for MissingVersion { id, version, fingerprint, stored, references } in &status.missing_versions {
-        let recorded = RecordedSchema::Fingerprint { sent: fingerprint, stored: stored.as_deref(), references };
+        let recorded = RecordedSchema::Fingerprint { sent: fingerprint, stored: stored.as_deref(), references, schema };
         missing.push(known(*id, *version, recorded, LastSeen::Gone));
     }
 
     let applied = match &status.last_applied {
         Some(applied) if !is_listed_as_missing(status, applied.id, &applied.fingerprint) => {
             let stored = applied.stored.as_deref();
-            let recorded =
-                RecordedSchema::Fingerprint { sent: &applied.fingerprint, stored, references: &status.references };
+            let recorded = RecordedSchema::Fingerprint {
+                sent: &applied.fingerprint,
+                stored,
+                references: &status.references,
+                schema,
+            };
             Some(known(applied.id, applied.version, recorded, LastSeen::Live))
         }
         _ => None,
     };
 
     let earlier = match (status.earlier_version, &status.earlier_schema) {
-        (Some(earlier), Some(schema)) if !is_listed_as_missing(status, earlier.id, &schema.fingerprint) => {
-            let stored = schema.stored.as_deref();
-            let recorded =
-                RecordedSchema::Fingerprint { sent: &schema.fingerprint, stored, references: &schema.references };
+        (Some(earlier), Some(accepted)) if !is_listed_as_missing(status, earlier.id, &accepted.fingerprint) => {
+            // Every release has made this record from a read.
+            let sent = accepted.fingerprint.as_str();
+            let stored = Some(accepted.stored.as_deref().unwrap_or(sent));
+            let recorded = RecordedSchema::Fingerprint { sent, stored, references: &accepted.references, schema };
             Some(known(earlier.id, earlier.version, recorded, LastSeen::Live))
         }
         // The status of an earlier release has only the id.

@@ -19,6 +19,7 @@ pub mod danger;
 pub mod known;
 pub mod loss;
 pub mod meaning;
+pub mod respelled;
 pub mod set;
 pub mod snapshot;
 #[cfg(test)]

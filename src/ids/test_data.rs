@@ -1,11 +1,15 @@
 //! A short notation for the ledger's tables.
 
+use std::sync::LazyLock;
+
 use super::account::{HighestIssuedIds, IdAnswer, Observation};
 use super::known::{IdRecord, LastSeen, RecordSource, RecordedSchema};
 use super::meaning::DigestCache;
 use super::set::Id;
-use crate::api::SchemaType;
+use crate::api::{Schema, SchemaType};
 use crate::registry::archive::model::ArchivedVersion;
+
+static SCHEMA: LazyLock<Schema> = LazyLock::new(|| Schema::new("a", serde_json::from_str("{}").unwrap()));
 
 /// The highest issued id of the default context. Zero means that the registry shows none.
 pub fn issued(highest: i64) -> HighestIssuedIds {
@@ -13,8 +17,8 @@ pub fn issued(highest: i64) -> HighestIssuedIds {
 }
 
 /// One word for each id, counted from 1. It starts with the registry's answer: `same`, `unlisted`, `orphaned`, `other`,
-/// `nothing` or `unreadable`. The id is a live one from a backup, unless the word goes on with `,status`, `,outlived`,
-/// `,soft`, `,was-unlisted`, `,gone`, `,transient` or `,given-up`.
+/// `respelled`, `nothing` or `unreadable`. The id is a live one from a backup, unless the word goes on with `,status`,
+/// `,outlived`, `,soft`, `,was-unlisted`, `,gone`, `,transient` or `,given-up`.
 pub fn observations(words: &str) -> Vec<Observation<'static>> {
     let meaning = DigestCache::default().get(&ArchivedVersion::default()).with_referenced_ids([].into_iter());
     let observation = |(number, word): (i64, &str)| {
@@ -24,6 +28,7 @@ pub fn observations(words: &str) -> Vec<Observation<'static>> {
             Some("unlisted") => IdAnswer::SameWithoutVersion,
             Some("orphaned") => IdAnswer::Orphaned,
             Some("other") => IdAnswer::OtherSchema,
+            Some("respelled") => IdAnswer::MayBeRespelled,
             Some("nothing") => IdAnswer::Nothing,
             _ => IdAnswer::Unreadable,
         };
@@ -34,7 +39,7 @@ pub fn observations(words: &str) -> Vec<Observation<'static>> {
             other_subjects: &[],
             schema_type: SchemaType::Avro,
             recorded: match has("status") {
-                true => RecordedSchema::Fingerprint { sent: "", stored: None, references: &[] },
+                true => RecordedSchema::Fingerprint { sent: "", stored: None, references: &[], schema: &SCHEMA },
                 false => RecordedSchema::Meaning(meaning),
             },
             source: if has("outlived") { RecordSource::OutlivedBackup } else { RecordSource::Backup },

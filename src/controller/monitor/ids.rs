@@ -16,6 +16,7 @@ use crate::ids::set::IdSet;
 use crate::reconcile::connection::findings::Findings;
 use crate::reconcile::connection::id_check::compare::compare;
 use crate::reconcile::connection::id_check::evidence::{self, KnownIdSources};
+use crate::reconcile::connection::id_check::respelled::SpecTexts;
 use crate::reconcile::connection::id_check::{guard, read};
 use crate::reconcile::connection::ledger::Backups;
 use crate::reconcile::connection::suspension::Suspension;
@@ -136,7 +137,7 @@ async fn has_changed(findings: &Findings, connection: &Connection, env: &Env) ->
         }
     });
     match records.into_iter().max_by_key(|record| record.known.id.number) {
-        Some(highest) => read::served(highest.via, &highest.known).await == Ok(IdAnswer::Same),
+        Some(highest) => read::served(highest.via, &highest.known, SpecTexts::Cached(env)).await == Ok(IdAnswer::Same),
         None => false,
     }
 }

@@ -18,6 +18,8 @@ pub struct Findings {
     /// The ids that now stand for another schema.
     pub reissued: IdSet,
     pub unreadable: IdSet,
+    /// The ids whose records lack the registry's spelling, and that pass only because the other ids prove the registry.
+    pub respelled: IdSet,
     /// The ids of backups that were deleted on purpose.
     pub deleted: IdSet,
     /// The ids that the registry still serves, although their versions were deleted permanently.
@@ -70,6 +72,7 @@ impl Findings {
             missing: enforced_ids(IdState::Missing),
             reissued: enforced_ids(IdState::Reissued),
             unreadable: enforced_ids(IdState::Unknown),
+            respelled: IdSet::default(),
             deleted: ids_where(entries, |entry| entry.state == IdState::Deleted && entry.known.is_from_backup()),
             unlisted: ids_where(entries, |entry| entry.state == IdState::Unlisted),
             blocking: ids_where(entries, |entry| danger_of(entry, issued) >= ReissueRisk::Unknown),

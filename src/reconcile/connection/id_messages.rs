@@ -5,7 +5,7 @@
 use super::findings::Findings;
 use crate::api::{DELETED_IDS_ANNOTATION, SchemaRegistry};
 use crate::ids::known::Annotations;
-use crate::ids::set::IdSet;
+use crate::ids::set::{Id, IdSet};
 use crate::matching::{is_transient, matches_subject};
 use crate::reconcile::common::messages::shell_quote;
 use crate::reconcile::key_of;
@@ -136,6 +136,14 @@ pub fn intact(resource: &SchemaRegistry, deleted: &IdSet) -> String {
         ),
         _ => intact.to_owned(),
     }
+}
+
+/// The message for an id whose record lacks the registry's spelling, while the other ids cannot be read.
+pub fn undecided(resource: &SchemaRegistry, id: Id<'_>) -> String {
+    format!(
+        "cannot confirm id {id}, because registry {:?} does not return other known ids; see its condition IdsIntact",
+        key_of(resource).name
+    )
 }
 
 /// The message for known ids that cannot be read, and that nothing else proves to be safe.

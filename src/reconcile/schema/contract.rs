@@ -19,8 +19,7 @@ const DERIVED_PARAMS: [&str; 2] = ["encrypt.kek.name", "encrypt.kms.type"];
 
 /// Returns the contract in a spec: its `metadata` and `ruleSet`, where they are set.
 pub fn declared(spec: &SchemaSpec) -> Contract {
-    let all = [("metadata", json!(spec.metadata)), ("ruleSet", json!(spec.rule_set))];
-    all.into_iter().filter(|(_, value)| !value.is_null()).map(|(key, value)| (key.to_owned(), value)).collect()
+    spec.contract()
 }
 
 /// Whether two specs declare the same entries. An empty `properties` has none, like an absent one.

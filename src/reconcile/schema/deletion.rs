@@ -14,7 +14,7 @@ use crate::ids::known::in_status;
 use crate::reconcile::common::deletion::{DeletionError, open_as_owner};
 use crate::reconcile::common::force::ForceMark;
 use crate::reconcile::common::messages::versions;
-use crate::reconcile::connection::id_check::read;
+use crate::reconcile::connection::id_check::guard;
 use crate::reconcile::consumer::impact::Consumer;
 use crate::reconcile::{Env, ObjectState, RegistryFailure, Result, Session, Timings, Writer, subject_of};
 use crate::registry::admin::WriteResult;
@@ -277,7 +277,7 @@ async fn has_applied_schema(schema: &Schema, applied: &LastApplied, session: &Se
     let has_contexts = session.connection.reader().has_contexts();
     let records: Vec<_> = schema.status.iter().flat_map(|status| in_status(schema, status, has_contexts)).collect();
     match records.into_iter().rfind(|known| known.id.number == applied.id) {
-        Some(known) => Ok(read::served_or_error(&session.connection, &known).await? == IdAnswer::Same),
+        Some(known) => Ok(guard::served(&session.connection, &session.env, &known).await? == IdAnswer::Same),
         None => Ok(false),
     }
 }

@@ -26,6 +26,8 @@ pub enum Update {
     Session(SessionFacts),
     References(Resolution),
     Subject(Box<SubjectRead>),
+    /// The last applied version, now with the registry's spelling.
+    Spelled(Applied),
     /// Whether the registry still serves the schema ids in status.
     RecordedIds(RecordedIds),
     /// A read failed.
@@ -176,6 +178,7 @@ impl Observed {
             Update::Session(facts) => self.merge_session(facts),
             Update::References(resolution) => self.merge_references(resolution),
             Update::Subject(read) => self.merge_subject(*read),
+            Update::Spelled(applied) => self.last_applied = Some(applied),
             Update::RecordedIds(ids) => self.provenance.recorded_ids = Some(ids),
             Update::Unavailable { failure, unread_write } => {
                 self.registry = RegistryView::Away(failure);

@@ -11,7 +11,8 @@ use crate::ids::account::{HighestIssuedIds, IdAnswer};
 use crate::ids::known::{Annotations, IdRecord, LastSeen, in_status};
 use crate::ids::loss::Loss;
 use crate::ids::set::Id;
-use crate::reconcile::connection::id_check::read;
+use crate::reconcile::connection::id_check::respelled::SpecTexts;
+use crate::reconcile::connection::id_check::{compare, read};
 use crate::reconcile::index::dependencies::config_map_of;
 use crate::reconcile::resources::schema_text;
 use crate::reconcile::schema::{contract, with_references};
@@ -57,16 +58,18 @@ pub async fn read_recorded_versions(
 
     let (mut issued, damaged_records) = highest_lost_ids(&registries);
     let mut versions = Vec::new();
-    let mut skipped = Vec::new();
-    for schema in list_resources::<Schema>(&server, ("Schema", "schemas")).await? {
-        let Some(annotations) = annotations.get(&key_of(&schema).registry(&schema.spec.registry_ref)) else { continue };
+    let mut all = Vec::new();
+    let mut not_rebuilt = Vec::new();
+    let schemas: Vec<Schema> = list_resources(&server, ("Schema", "schemas")).await?;
+    for schema in &schemas {
+        let Some(annotations) = annotations.get(&key_of(schema).registry(&schema.spec.registry_ref)) else { continue };
         let Some(status) = schema.status.as_ref().filter(|status| annotations.counts(status)) else { continue };
-        let records: Vec<_> = in_status(&schema, status, has_contexts).collect();
-        raise_to_ids_of(&mut issued, &schema, &records, has_contexts);
+        let records: Vec<_> = in_status(schema, status, has_contexts).collect();
+        raise_to_ids_of(&mut issued, schema, &records, has_contexts);
         for known in records.iter().filter(|known| !annotations.deleted_ids.contains(known.id)) {
             let rebuilt = match known.status_record() {
                 Some(recorded) => {
-                    declared_text(&server, &schema).await?.and_then(|text| rebuild(&schema, &recorded, text))
+                    declared_text(&server, schema).await?.and_then(|text| rebuild(schema, &recorded, text))
                 }
                 None if status.earlier_version.is_some_and(|earlier| earlier.id == known.id.number) => {
                     Err("its status has only the id, so restore it from a backup".to_owned())
@@ -75,12 +78,12 @@ pub async fn read_recorded_versions(
             };
             match rebuilt {
                 Ok(version) => versions.push((known.last_seen == LastSeen::Gone, Arc::new(version))),
-                // A backup may have brought it back.
-                Err(_) if read::served(connection, known).await? == IdAnswer::Same => {}
-                Err(why) => skipped.push(SkippedVersion::new(&schema, known, &why)),
+                Err(why) => not_rebuilt.push((*known, SkippedVersion::new(schema, known, &why))),
             }
+            all.push(*known);
         }
     }
+    let skipped = lacking(not_rebuilt, all, connection).await?;
     if issued.0.is_empty() {
         return Err(CommandError::Cluster(
             "no Schema of this registry has an id in its status; restore from a backup".into(),
@@ -100,6 +103,29 @@ pub async fn read_recorded_versions(
         skipped,
         damaged_records,
     })
+}
+
+/// Keeps the versions that the registry does not have. A backup may have brought the others back.
+async fn lacking(
+    not_rebuilt: Vec<(IdRecord<'_>, SkippedVersion)>,
+    all: Vec<IdRecord<'_>>,
+    connection: &Connection,
+) -> Result<Vec<SkippedVersion>, CommandError> {
+    let mut lacking = Vec::new();
+    let mut in_doubt = Vec::new();
+    for (known, skipped) in not_rebuilt {
+        match read::served(connection, &known, SpecTexts::Inline).await? {
+            IdAnswer::Same => {}
+            IdAnswer::MayBeRespelled => in_doubt.push((known.id, skipped)),
+            _ => lacking.push(skipped),
+        }
+    }
+    if !in_doubt.is_empty() {
+        let observations = compare::observe_known(connection, all, None).await?;
+        let is_lacking = |id| observations.iter().any(|found| found.known.id == id && found.served != IdAnswer::Same);
+        lacking.extend(in_doubt.into_iter().filter(|(id, _)| is_lacking(*id)).map(|(_, skipped)| skipped));
+    }
+    Ok(lacking)
 }
 
 impl SkippedVersion {

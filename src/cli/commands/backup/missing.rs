@@ -11,7 +11,7 @@ use crate::ids::account::{HighestIssuedIds, account};
 use crate::ids::set::IdSet;
 use crate::ids::timeline::{IdHistory, Record};
 use crate::reconcile::Connection;
-use crate::reconcile::connection::id_check::compare::observe_backups;
+use crate::reconcile::connection::id_check::compare::observe_known;
 use crate::registry::archive::model::matches_any;
 use crate::repository::error::CommandError;
 
@@ -125,6 +125,6 @@ pub async fn unaccounted_ids(
     issued: &HighestIssuedIds,
 ) -> Result<IdSet, CommandError> {
     let known = records.map(Record::known).collect();
-    let entries = account(&observe_backups(connection, known, None).await?, issued);
+    let entries = account(&observe_known(connection, known, None).await?, issued);
     Ok(entries.iter().filter(|entry| !entry.state.is_accounted_for()).map(|entry| entry.known.id).collect())
 }

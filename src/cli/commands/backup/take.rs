@@ -14,7 +14,7 @@ use crate::ids::set::IdSet;
 use crate::ids::timeline::{Declarations, Timeline};
 use crate::reconcile::Connection;
 use crate::reconcile::connection::findings::Findings;
-use crate::reconcile::connection::id_check::compare::observe_backups;
+use crate::reconcile::connection::id_check::compare::observe_known;
 use crate::registry::archive::versions::Scan;
 use crate::repository::error::CommandError;
 
@@ -104,7 +104,7 @@ async fn account_for_earlier_ids(
     let is_after_loss = earlier.was_restored_since(&captured.snapshot);
     let known = earlier.known().filter(|known| !given_up.contains(known.id));
     let known = known.map(|known| if is_after_loss { known.after_loss() } else { known }).collect();
-    let observations = observe_backups(connection, known, Some(&captured.snapshot)).await?;
+    let observations = observe_known(connection, known, Some(&captured.snapshot)).await?;
     let issued = HighestIssuedIds(captured.summary.highest_ids.clone());
     Ok(Findings::of(&account(&observations, &issued), &issued))
 }

@@ -11,11 +11,13 @@ use tokio::sync::MutexGuard;
 use tokio::time::Instant;
 
 use super::evidence::{self, IdToCheck, KnownIdSources};
+use super::respelled::SpecTexts;
 use super::{read, transient};
 use crate::api::{Management, Mode, Reason};
 use crate::ids::account::{AccountedId, HighestIssuedIds, IdAnswer, Observation, account};
 use crate::ids::known::{IdRecord, RecordSource};
 use crate::ids::loss::Loss;
+use crate::ids::respelled;
 use crate::ids::set::{Id, IdSet};
 use crate::ids::snapshot::{Snapshot, SnapshotBuilder};
 use crate::reconcile::connection::findings::{self, Findings};
@@ -112,7 +114,8 @@ async fn compare_and_store(
     }
     rule_out_purges(&mut records, previous_findings.as_deref(), is_after_loss);
 
-    let observations = observe(connection, records, snapshot).await?;
+    let mut observations = observe(connection, records, snapshot, SpecTexts::Cached(env)).await?;
+    let respelled = respelled::settle(&mut observations);
     // The counters are read last, so that a wipe during the other reads is not mistaken for a few missing ids.
     let lost_before = loss.map(|loss| loss.highest_ids.clone()).unwrap_or_default();
     let counters = read_counters(connection, &observations, &lost_before, snapshot).await?;
@@ -120,6 +123,7 @@ async fn compare_and_store(
 
     let entries = account(&observations, &counters.issued);
     let mut findings = summarize(&entries, &counters.issued, loss, &annotations.deleted_ids);
+    findings.respelled = respelled;
     if active_suspension.is_some() && findings.blocking.is_empty() {
         findings.is_restoring = is_restore_unfinished(connection).await?;
     }
@@ -211,8 +215,8 @@ async fn try_list(connection: &Connection) -> Option<Snapshot> {
     list(connection).await.ok()
 }
 
-/// Reads what the registry serves for each of these ids from backups. For the command line.
-pub async fn observe_backups<'a>(
+/// Reads what the registry serves for each of these ids. For the command line.
+pub async fn observe_known<'a>(
     connection: &'a Connection,
     known: Vec<IdRecord<'a>>,
     listing: Option<&Snapshot>,
@@ -223,7 +227,9 @@ pub async fn observe_backups<'a>(
         .into_iter()
         .map(|known| IdToCheck { known, via: connection, is_given_up: false, is_transient: false })
         .collect();
-    observe(connection, records, listing.or(own_listing.as_ref())).await
+    let mut observations = observe(connection, records, listing.or(own_listing.as_ref()), SpecTexts::Inline).await?;
+    respelled::settle(&mut observations);
+    Ok(observations)
 }
 
 /// Finds out what the registry serves for each record, the highest id first.
@@ -233,6 +239,7 @@ async fn observe<'a>(
     connection: &Connection,
     mut records: Vec<IdToCheck<'a>>,
     listing: Option<&Snapshot>,
+    texts: SpecTexts<'_>,
 ) -> Result<Vec<Observation<'a>>> {
     records.sort_by_key(|record| Reverse(record.known.id.number));
     let served_but_unlisted = meaning_of_unlisted_id(connection);
@@ -249,7 +256,7 @@ async fn observe<'a>(
         let mut served = match listed {
             Some(listed) if is_conclusive(listed, &record, confirmations) => listed,
             _ if failed_peers.contains(&&via.registry) => continue,
-            _ => match read::served_via(via, connection, &known).await {
+            _ => match read::served_via(via, connection, &known, texts).await {
                 Ok(IdAnswer::Unreadable) if is_from_peer => continue,
                 Err(failure) if is_from_peer && !failure.is_transient() => {
                     failed_peers.push(&via.registry);
@@ -283,7 +290,7 @@ fn is_conclusive(listed: IdAnswer, record: &IdToCheck<'_>, confirmations: usize)
     }
     match listed {
         IdAnswer::Same => true,
-        // The fingerprint in a status may differ only because an earlier algorithm made it.
+        // The fingerprint in a status may be of an earlier algorithm, or lack the registry's spelling.
         IdAnswer::OtherSchema => record.known.is_from_backup(),
         IdAnswer::Nothing => confirmations >= ENOUGH_CONFIRMATIONS,
         _ => false,

@@ -9,9 +9,10 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-use super::compare::{compare, compare_locked};
+use super::compare::{compare, compare_locked, compare_unless_suspended};
 use super::evidence::{self, IdToCheck, KnownIdSources};
 use super::read;
+use super::respelled::SpecTexts;
 use crate::api::{Reason, SchemaRegistry, condition, find_condition};
 use crate::ids::account::IdAnswer;
 use crate::ids::danger::ReissueRisk;
@@ -197,6 +198,30 @@ pub async fn check_highest(connection: &Connection, env: &Env, context: &str) ->
     }
 }
 
+/// Reads the id of one Schema's record. Where only the other known ids can tell, it asks them, so the answer is never
+/// [`IdAnswer::MayBeRespelled`].
+pub async fn served(connection: &Connection, env: &Env, known: &IdRecord<'_>) -> Result<IdAnswer> {
+    let served = read::served_or_error(connection, known, SpecTexts::Cached(env)).await?;
+    if served != IdAnswer::MayBeRespelled {
+        return Ok(served);
+    }
+    if connection.ledger.findings().is_some_and(|findings| findings.respelled.contains(known.id)) {
+        Box::pin(check_highest(connection, env, known.id.context)).await?;
+    } else {
+        Box::pin(compare_unless_suspended(connection, env)).await?;
+    }
+    expect_readable(connection).await?;
+
+    match connection.ledger.findings() {
+        Some(findings) if findings.respelled.contains(known.id) => Ok(IdAnswer::Same),
+        Some(findings) if findings.unreadable.contains(known.id) => {
+            let message = id_messages::undecided(&connection.resource, known.id);
+            Err(RegistryFailure::transient(Reason::RegistryError, message))
+        }
+        _ => Ok(IdAnswer::OtherSchema),
+    }
+}
+
 fn unreadable_ids_error(connection: &Connection, findings: &Findings) -> RegistryFailure {
     RegistryFailure::transient(Reason::RegistryError, id_messages::unreadable(&connection.resource, &findings.blocking))
 }
@@ -221,7 +246,7 @@ async fn confirm_findings(connection: &Connection, env: &Env, context: &str) -> 
     let mut proof = Proof::NothingIsKnown;
     let mut highest_lacking = None;
     while let Some(IdToCheck { known, via, .. }) = take_highest(&mut records) {
-        let served = match read::served_via(via, connection, &known).await {
+        let served = match read::served_via(via, connection, &known, SpecTexts::Cached(env)).await {
             Err(failure) if failure.is_transient() => return Err(failure),
             // Another account's error must neither block this connection nor replace its check.
             Ok(IdAnswer::Unreadable) | Err(_) if matches!(known.source, RecordSource::OtherStatus) => {
@@ -232,10 +257,11 @@ async fn confirm_findings(connection: &Connection, env: &Env, context: &str) -> 
         };
 
         let was_lacking = findings.lacks(known.id);
-        let is_unchanged = if was_lacking {
-            matches!(served, IdAnswer::Nothing | IdAnswer::Unreadable)
-        } else {
-            served == IdAnswer::Same
+        let is_unchanged = match served {
+            IdAnswer::MayBeRespelled => findings.respelled.contains(known.id) || findings.unreadable.contains(known.id),
+            IdAnswer::Nothing | IdAnswer::Unreadable => was_lacking,
+            IdAnswer::Same => !was_lacking,
+            _ => false,
         };
         if !is_unchanged {
             return Ok(None);
@@ -245,10 +271,10 @@ async fn confirm_findings(connection: &Connection, env: &Env, context: &str) -> 
         if was_lacking {
             highest_lacking = Some(known.id);
             records.retain(|record| !findings.lacks(record.known.id));
-        } else if known.has_schema() {
+        } else if known.has_schema() && served == IdAnswer::Same {
             break;
         } else {
-            // The id exists, but only a record with a schema can show that the registry was not wiped and refilled.
+            // The id exists, but only a matching schema can show that the registry was not wiped and refilled.
             records.retain(|record| record.known.has_schema());
         }
     }
@@ -267,7 +293,8 @@ async fn confirm_findings(connection: &Connection, env: &Env, context: &str) -> 
 /// Whether [`confirm_findings`] would read only this record, whatever the other statuses have. None has an id above `bound`.
 fn is_enough(known: &IdRecord<'_>, context: &str, bound: Option<i64>, findings: &Findings) -> bool {
     let is_highest = known.id.context == context && bound.is_some_and(|bound| known.id.number >= bound);
-    is_highest && matches!(known.source, RecordSource::Status(_)) && known.has_schema() && !findings.lacks(known.id)
+    let is_proof = known.has_schema() && !findings.lacks(known.id) && !findings.respelled.contains(known.id);
+    is_highest && is_proof && matches!(known.source, RecordSource::Status(_))
 }
 
 /// Keeps the records of `context` that can block a write. If it has none, it keeps those of the context with the

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use super::respelled::{self, SpecTexts};
 use crate::ids::account::IdAnswer;
 use crate::ids::known::{IdRecord, RecordedSchema};
 use crate::ids::meaning::ExpectedSchema;
@@ -14,8 +15,8 @@ use crate::schema::{Subject, Version};
 /// Reads a known id, and compares the registry's schema with the recorded one.
 ///
 /// An error that concerns only the id's subject becomes [`IdAnswer::Unreadable`].
-pub async fn served(connection: &Connection, known: &IdRecord<'_>) -> Result<IdAnswer> {
-    match served_or_error(connection, known).await {
+pub async fn served(connection: &Connection, known: &IdRecord<'_>, texts: SpecTexts<'_>) -> Result<IdAnswer> {
+    match served_or_error(connection, known, texts).await {
         Err(failure) => tolerate(connection, failure).await.map(|()| IdAnswer::Unreadable),
         answer => answer,
     }
@@ -29,16 +30,21 @@ pub async fn tolerate(connection: &Connection, failure: RegistryFailure) -> Resu
 }
 
 /// Like [`served`], through the connection `via` that knows the id. If that is an unavailable peer, `own` reads the id.
-pub async fn served_via(via: &Connection, own: &Connection, known: &IdRecord<'_>) -> Result<IdAnswer> {
-    match served_or_error(via, known).await {
-        Err(failure) if failure.is_transient() && via.registry != own.registry => served(own, known).await,
+pub async fn served_via(
+    via: &Connection,
+    own: &Connection,
+    known: &IdRecord<'_>,
+    texts: SpecTexts<'_>,
+) -> Result<IdAnswer> {
+    match served_or_error(via, known, texts).await {
+        Err(failure) if failure.is_transient() && via.registry != own.registry => served(own, known, texts).await,
         Err(failure) => tolerate(via, failure).await.map(|()| IdAnswer::Unreadable),
         answer => answer,
     }
 }
 
 /// Like [`served`], but returns every error.
-pub async fn served_or_error(connection: &Connection, known: &IdRecord<'_>) -> Result<IdAnswer> {
+pub async fn served_or_error(connection: &Connection, known: &IdRecord<'_>, texts: SpecTexts<'_>) -> Result<IdAnswer> {
     let wanted = ArchivedVersion {
         subject: known.subject.to_owned(),
         version: known.version,
@@ -57,13 +63,18 @@ pub async fn served_or_error(connection: &Connection, known: &IdRecord<'_>) -> R
     if is_expected_schema(&expected, &found).await {
         return Ok(IdAnswer::Same);
     }
-    if found.references.is_empty() {
-        return Ok(IdAnswer::OtherSchema);
-    }
 
     // A restore may have given a referenced version another number, so compare the references by id as well.
-    read_reference_ids(connection, &mut found).await?;
-    if is_expected_schema(&expected, &found).await { Ok(IdAnswer::Same) } else { Ok(IdAnswer::OtherSchema) }
+    if !found.references.is_empty() {
+        read_reference_ids(connection, &mut found).await?;
+        if is_expected_schema(&expected, &found).await {
+            return Ok(IdAnswer::Same);
+        }
+    }
+    if known.lacks_spelling() {
+        return Box::pin(respelled::examine(connection, known, texts)).await;
+    }
+    Ok(IdAnswer::OtherSchema)
 }
 
 async fn read_reference_ids(connection: &Connection, version: &mut ArchivedVersion) -> Result<()> {

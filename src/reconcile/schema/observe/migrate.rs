@@ -1,4 +1,4 @@
-//! Migrates `status.lastApplied` to the current fingerprint algorithm, so that an upgrade never looks like an edit.
+//! Migrates the `status.lastApplied` of earlier releases, so that an upgrade looks like neither an edit nor a loss.
 //!
 //! `status.lastApplied` has the fingerprint of the spec (`fingerprint`), and that of the registry's text (`stored`),
 //! which earlier releases left out if it was equal. Users copy fingerprints into `spec.override` to permit one breaking
@@ -7,8 +7,12 @@
 use std::sync::Arc;
 
 use super::equality::Baseline;
-use crate::api::{Override, SchemaType};
+use crate::api::{Override, Schema, SchemaStatus, SchemaType};
+use crate::ids::account::IdAnswer;
+use crate::ids::known::in_status;
 use crate::reconcile::Result;
+use crate::reconcile::connection::id_check::guard;
+use crate::reconcile::connection::version_cache::PLANNED_ID;
 use crate::reconcile::history::references::{self, NamedReference, borrowed};
 use crate::reconcile::schema::update::OverrideFingerprints;
 use crate::reconcile::schema::{Applied, Observed, Target, form_in};
@@ -76,6 +80,36 @@ pub async fn by_stored(baseline: &Baseline<'_>, latest: Option<&Stored>) -> Resu
     }
     applied.stored = Some(current);
     Ok(Some(applied))
+}
+
+/// Records the last applied version again, if it lacks the registry's spelling and still is that version. A latest
+/// version that is the spec gets a new record anyway.
+pub async fn add_spelling(
+    schema: &Schema,
+    before: &SchemaStatus,
+    observed: &Observed,
+    target: &Target,
+) -> Result<Option<Applied>> {
+    let Some(applied) = &observed.last_applied else { return Ok(None) };
+    if applied.stored.is_some() || applied.id == PLANNED_ID || observed.latest().is_none_or(|latest| latest.is_spec()) {
+        return Ok(None);
+    }
+    let Some(stored) = target.version(applied.version).await?.filter(|stored| stored.id == applied.id) else {
+        return Ok(None);
+    };
+    let Some(form) = form_in(target, &stored).await else { return Ok(None) };
+
+    if !form.has_fingerprint(applied.fingerprint.as_str()) {
+        let (connection, env) = (&target.session.connection, &target.session.env);
+        let has_contexts = connection.reader().has_contexts();
+        let known = in_status(schema, before, has_contexts)
+            .find(|known| (known.id.number, known.version) == (applied.id.0, applied.version.number()));
+        let Some(known) = known else { return Ok(None) };
+        if guard::served(connection, env, &known).await? != IdAnswer::Same {
+            return Ok(None);
+        }
+    }
+    Ok(Some(Applied::of(applied.fingerprint.clone(), &stored, Some(&form))))
 }
 
 /// Computes other fingerprints of the spec and of the latest version, if an `override` block uses their kind: those

@@ -136,6 +136,13 @@ async fn read_registry(
 
     let was_read_only = has_reason(&before.conditions, Reason::RegistryReadOnly);
     observed.update(subject::read(observed, target, was_read_only, state).await?);
+    if let Some(applied) = Box::pin(migrate::add_spelling(schema, before, observed, target)).await? {
+        observed.update(Update::Spelled(applied));
+        // Without its spelling, the version was not recognised.
+        if observed.reading().is_some_and(|reading| !reading.applied_is_there) {
+            observed.update(Box::pin(subject::read(observed, target, was_read_only, state)).await?);
+        }
+    }
     observed.update(recorded_ids::observe(schema, before, observed, target).await?);
 
     let (planned, assumed) = planned::observe(schema, observed, target).await?;

@@ -7,6 +7,7 @@ use crate::api::{MissingVersion, Schema, SchemaStatus};
 use crate::ids::account::IdAnswer;
 use crate::ids::known::{IdRecord, LastSeen, in_status};
 use crate::reconcile::Result;
+use crate::reconcile::connection::id_check::respelled::SpecTexts;
 use crate::reconcile::connection::id_check::{compare, evidence, guard, read};
 use crate::reconcile::schema::observed::RecordedIds;
 use crate::reconcile::schema::{Observed, Target, Update};
@@ -33,7 +34,10 @@ pub async fn observe(schema: &Schema, before: &SchemaStatus, observed: &Observed
         let served = if is_confirmed(&known, before, observed) {
             IdAnswer::Same
         } else {
-            read::served(connection, &known).await?
+            match read::served(connection, &known, SpecTexts::Cached(env)).await? {
+                IdAnswer::MayBeRespelled => guard::served(connection, env, &known).await?,
+                served => served,
+            }
         };
         let is_gone = served != IdAnswer::Same;
         let is_last_applied = before.last_applied.as_ref().is_some_and(|applied| applied.id == known.id.number);
