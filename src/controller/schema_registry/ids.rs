@@ -126,7 +126,8 @@ fn ids_intact(
     content.into_condition(condition::IDS_INTACT, previous, generation, now)
 }
 
-/// Decides `IdsIntact`. None before the first check, while the registry loads, and while a loss is unconfirmed.
+/// Decides `IdsIntact`. None before the first check, while the registry loads, and while ids that are gone
+/// are unconfirmed.
 fn verdict(registry: &SchemaRegistry, report: &IdReport) -> Option<ConditionContent> {
     let findings = report.findings.as_ref()?;
     match report.suspension {
@@ -135,6 +136,7 @@ fn verdict(registry: &SchemaRegistry, report: &IdReport) -> Option<ConditionCont
             Some(ConditionContent::new(ConditionStatus::False, Reason::RegistryIdentityChanged, message))
         }
         Some(Suspension::Loading | Suspension::Suspect { .. }) => None,
+        None if findings.unconfirmed_since.is_some() => None,
         None => Some(summarize(registry, findings, report)),
     }
 }

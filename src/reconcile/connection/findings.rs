@@ -1,10 +1,13 @@
 //! The result of the last comparison of a connection's known ids, as the sets that checks and messages need.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use tokio::time::Instant;
 
 use crate::ids::account::{AccountedId, HighestIssuedIds, IdState};
 use crate::ids::danger::{ReissueRisk, danger, danger_of};
-use crate::ids::known::RecordSource;
+use crate::ids::known::{LastSeen, RecordSource};
 use crate::ids::set::{Id, IdSet};
 use crate::ids::snapshot::Snapshot;
 use crate::ids::timeline::{Declarations, Timeline};
@@ -40,6 +43,8 @@ pub struct Findings {
     pub exempt_in_use: IdSet,
     /// Whether the registry is still in IMPORT mode after a loss.
     pub is_restoring: bool,
+    /// Since when ids have been gone, while that may still be due to a lagging node.
+    pub unconfirmed_since: Option<Instant>,
 }
 
 impl Findings {
@@ -85,6 +90,7 @@ impl Findings {
             subjects,
             exempt_in_use: IdSet::default(),
             is_restoring: false,
+            unconfirmed_since: None,
         }
     }
 
@@ -126,6 +132,25 @@ impl Findings {
     }
 }
 
+/// Returns the next [`Findings::unconfirmed_since`]. An id that is newly gone starts the `confirmation` time again.
+pub fn unconfirmed_since(
+    entries: &[AccountedId<'_>],
+    previous: Option<&Findings>,
+    now: Instant,
+    confirmation: Duration,
+) -> Option<Instant> {
+    let gone = ids_where(entries, |entry| entry.state.is_gone() && entry.known.last_seen != LastSeen::Gone);
+    if gone.is_empty() {
+        return None;
+    }
+    let Some(previous) = previous else { return Some(now) };
+    let gone_before = previous.gone().union(&previous.missing).union(&previous.reissued);
+    if gone.iter().any(|id| !gone_before.contains(id)) {
+        return Some(now);
+    }
+    previous.unconfirmed_since.filter(|since| now < *since + confirmation)
+}
+
 /// Returns the ids that the deleted-ids annotation names, although the registry still has them.
 pub fn exempt_in_use(entries: &[AccountedId<'_>], deleted_ids: &IdSet) -> IdSet {
     ids_where(entries, |entry| entry.state == IdState::Present && deleted_ids.contains(entry.known.id))
@@ -133,4 +158,38 @@ pub fn exempt_in_use(entries: &[AccountedId<'_>], deleted_ids: &IdSet) -> IdSet 
 
 fn ids_where(entries: &[AccountedId<'_>], select: impl Fn(&AccountedId<'_>) -> bool) -> IdSet {
     entries.iter().filter(|entry| select(entry)).map(|entry| entry.known.id).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use rstest::rstest;
+
+    use super::*;
+    use crate::ids::account::account;
+    use crate::ids::test_data::{issued, observations};
+
+    /// The ids of two comparisons, the seconds between them, and the second at which the doubt began.
+    #[rstest]
+    #[case::node_has_caught_up("nothing same same", "same same same", 1, None)]
+    #[case::newly_gone("same same same", "nothing same same", 99, Some(99))]
+    #[case::node_may_still_lag("nothing same same", "nothing same same", 9, Some(0))]
+    #[case::confirmed("nothing same same", "nothing same same", 10, None)]
+    #[case::another_id_goes("nothing same same", "nothing nothing same", 10, Some(10))]
+    #[case::recorded_as_gone("same same same", "nothing,gone same same", 1, None)]
+    fn a_missing_id_is_confirmed_by_time(
+        #[case] first: &str,
+        #[case] second: &str,
+        #[case] seconds: u64,
+        #[case] expected: Option<u64>,
+    ) {
+        let (start, confirmation, issued) = (Instant::now(), Duration::from_secs(10), issued(3));
+        let at = |seconds| start + Duration::from_secs(seconds);
+        let entries = account(&observations(first), &issued);
+        let mut previous = Findings::of(&entries, &issued);
+        previous.unconfirmed_since = unconfirmed_since(&entries, None, start, confirmation);
+
+        let entries = account(&observations(second), &issued);
+
+        assert_eq!(unconfirmed_since(&entries, Some(&previous), at(seconds), confirmation), expected.map(at));
+    }
 }

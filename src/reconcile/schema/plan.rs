@@ -72,6 +72,7 @@ const PRECONDITIONS: &[Rule] = named_rules![
     registry_unavailable,
     awaiting_readback,
     went_backwards,
+    id_just_went,
 ];
 
 /// Every rule that accepts a version which is not the latest comes after `version_missing`, apart from a replica's.
@@ -211,6 +212,11 @@ fn awaiting_readback(observed: &Observed) -> Option<Plan> {
 fn went_backwards(observed: &Observed) -> Option<Plan> {
     let is_recent = observed.provenance.regressed_for? < observed.timings.readback_timeout;
     is_recent.then_some(Plan::Wait(Wait::Confirmation))
+}
+
+/// A recorded id is gone. Wait before status lists it as missing, because a lagging node gives the same result.
+fn id_just_went(observed: &Observed) -> Option<Plan> {
+    observed.provenance.has_unconfirmed_gone_id().then_some(Plan::Wait(Wait::Confirmation))
 }
 
 /// `normalize` was turned on after the latest version was registered.

@@ -91,6 +91,8 @@ pub struct SchemaState {
     pub shown: Option<Change>,
     /// Since when the last applied version has been missing.
     missing_since: Option<Instant>,
+    /// Since when an id has been gone that status does not list as missing.
+    pub(crate) id_gone_since: Option<Instant>,
     /// A registered version that is not in status yet.
     pub unreported: Option<Applied>,
     /// The id that the registry returned for a candidate.
@@ -282,6 +284,7 @@ impl SchemaState {
     pub fn nothing_was_read(&mut self) {
         self.regressed_since = None;
         self.missing_since = None;
+        self.id_gone_since = None;
         if let Some(write) = &mut self.unread_write {
             write.absent_since = None;
         }

@@ -124,6 +124,11 @@ async fn compare_and_store(
     let entries = account(&observations, &counters.issued);
     let mut findings = summarize(&entries, &counters.issued, loss, &annotations.deleted_ids);
     findings.respelled = respelled;
+    if loss.is_none() {
+        let confirmation = connection.timings.data_loss_confirmation;
+        findings.unconfirmed_since =
+            findings::unconfirmed_since(&entries, previous_findings.as_deref(), Instant::now(), confirmation);
+    }
     if active_suspension.is_some() && findings.blocking.is_empty() {
         findings.is_restoring = is_restore_unfinished(connection).await?;
     }
@@ -143,6 +148,7 @@ async fn compare_and_store(
         state.wants_backup = true;
     }
 
+    state.wants_comparison |= findings.unconfirmed_since.is_some();
     let findings = Arc::new(findings);
     state.witnesses = counters.witnesses;
     state.findings = Some(findings.clone());

@@ -143,7 +143,7 @@ async fn read_registry(
             observed.update(Box::pin(subject::read(observed, target, was_read_only, state)).await?);
         }
     }
-    observed.update(recorded_ids::observe(schema, before, observed, target).await?);
+    observed.update(recorded_ids::observe(schema, before, observed, target, state).await?);
 
     let (planned, assumed) = planned::observe(schema, observed, target).await?;
     target.planned = planned;

@@ -3,6 +3,8 @@
 //! For example, status records id 42, and the registry is then restored from an older backup. Kafka records still carry
 //! that id, so it is kept in `status.missingVersions`.
 
+use tokio::time::Instant;
+
 use crate::api::{MissingVersion, Schema, SchemaStatus};
 use crate::ids::account::IdAnswer;
 use crate::ids::known::{IdRecord, LastSeen, in_status};
@@ -10,13 +12,19 @@ use crate::reconcile::Result;
 use crate::reconcile::connection::id_check::respelled::SpecTexts;
 use crate::reconcile::connection::id_check::{compare, evidence, guard, read};
 use crate::reconcile::schema::observed::RecordedIds;
-use crate::reconcile::schema::{Observed, Target, Update};
+use crate::reconcile::schema::{Observed, SchemaState, Target, Update};
 
 /// The CRD's limit for `status.missingVersions`.
 const MAX_MISSING: usize = 32;
 
 /// Checks that the registry still serves each recorded id. Fails if the registry turns out to have lost data.
-pub async fn observe(schema: &Schema, before: &SchemaStatus, observed: &Observed, target: &Target) -> Result<Update> {
+pub async fn observe(
+    schema: &Schema,
+    before: &SchemaStatus,
+    observed: &Observed,
+    target: &Target,
+    state: &mut SchemaState,
+) -> Result<Update> {
     let connection = &target.session.connection;
     let env = &target.session.env;
     let mut found = RecordedIds::default();
@@ -27,6 +35,7 @@ pub async fn observe(schema: &Schema, before: &SchemaStatus, observed: &Observed
         return Ok(Update::RecordedIds(found));
     }
 
+    let mut is_newly_gone = false;
     let annotations = evidence::annotations(connection, env);
     let findings = connection.ledger.findings();
     let records: Vec<_> = in_status(schema, before, connection.reader().has_contexts()).collect();
@@ -69,6 +78,7 @@ pub async fn observe(schema: &Schema, before: &SchemaStatus, observed: &Observed
         }
         if is_gone {
             found.missing_versions.extend(known.status_record());
+            is_newly_gone |= known.has_schema() && known.last_seen != LastSeen::Gone;
         }
 
         // Request a comparison of all ids if the last one disagrees with this read.
@@ -76,6 +86,13 @@ pub async fn observe(schema: &Schema, before: &SchemaStatus, observed: &Observed
         connection.ledger.state().wants_comparison |= is_gone != was_found_gone;
     }
     keep_highest(&mut found.missing_versions);
+
+    if is_newly_gone {
+        let lasted = state.id_gone_since.get_or_insert_with(Instant::now).elapsed();
+        found.is_unconfirmed = env.run.waited(lasted) < observed.timings.readback_timeout;
+    } else {
+        state.id_gone_since = None;
+    }
     Ok(Update::RecordedIds(found))
 }
 

@@ -55,6 +55,12 @@ pub struct Provenance {
     pub(crate) other_version: Option<OtherVersion>,
 }
 
+impl Provenance {
+    pub(crate) fn has_unconfirmed_gone_id(&self) -> bool {
+        self.recorded_ids.as_ref().is_some_and(|ids| ids.is_unconfirmed)
+    }
+}
+
 /// Whether a subject that keeps returning to its earlier texts may do so once more.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Alternation {
@@ -95,6 +101,8 @@ pub struct RecordedIds {
     pub is_applied_id_gone: bool,
     /// The same for the id of the accepted earlier version.
     pub is_earlier_id_gone: bool,
+    /// Whether an id has been gone so briefly that a lagging node may explain it.
+    pub is_unconfirmed: bool,
 }
 
 /// Other fingerprints by which `spec.override` may name the spec and the latest version, such as those of the hash

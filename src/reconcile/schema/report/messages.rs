@@ -184,6 +184,9 @@ fn waiting(observed: &Observed, names: &MessageNames, wait: &Wait) -> String {
         Wait::Replication => {
             format!("waiting for this schema to be replicated to subject {subject} in registry {registry}")
         }
+        Wait::Confirmation if observed.provenance.regressed_for.is_none() => format!(
+            "the registry no longer returns a recorded version of subject {subject}; confirming that before any change"
+        ),
         Wait::Confirmation => format!(
             "the registry no longer returns the latest version of subject {subject}; confirming that before any change"
         ),

@@ -21,12 +21,19 @@ const MAX_PLAN: usize = 1024;
 /// The status to write, or None to keep the current one.
 pub fn status(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> Option<SchemaStatus> {
     let unanswered_writes = observed.provenance.unanswered_writes.clone();
+    let has_new_write = unanswered_writes.iter().any(|write| !before.unanswered_writes.contains(write));
     let next = match status_of_plan(observed, plan, before) {
         // The entry of an answered write can go with the next result.
-        None if unanswered_writes.iter().any(|write| !before.unanswered_writes.contains(write)) => before.clone(),
+        None if has_new_write => before.clone(),
+        Some(next) if !has_new_write && awaits_gone_id(observed, plan) => return Some(next),
         next => next?,
     };
     Some(SchemaStatus { unanswered_writes, ..next })
+}
+
+/// Whether status keeps all its records, because an id that is gone may return.
+fn awaits_gone_id(observed: &Observed, plan: &Plan) -> bool {
+    matches!(plan, Plan::Wait(Wait::Confirmation | Wait::Readback)) && observed.provenance.has_unconfirmed_gone_id()
 }
 
 fn status_of_plan(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> Option<SchemaStatus> {
@@ -53,6 +60,9 @@ fn status_of_plan(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> Op
             None
         }
         (Plan::Wait(Wait::NewText | Wait::FollowedEdit { .. }), _) => Some(progressing(observed, plan, before)),
+        _ if awaits_gone_id(observed, plan) => {
+            observed.provenance.stalled_for.is_none().then(|| progressing(observed, plan, before))
+        }
         (Plan::Paused, _) => Some(paused(observed, before)),
         _ => Some(consumers::within_limit(new_status(observed, plan, before))),
     }
