@@ -4,7 +4,8 @@
 //! one is seen or unlikely to arrive, and whatever still arrives within an hour is the resource's own.
 //!
 //! A killed process cannot note that an answer is missing. So status also gets an edit's write before it is sent. That
-//! entry is never in memory, so the next status drops it, unless its answer is missing too.
+//! entry is never in memory, so the next status drops it, unless its answer is missing too. An accepted version keeps
+//! an entry until it is read back.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -113,6 +114,11 @@ impl UnansweredWrites {
         self.writes.retain(|earlier| earlier.content() != write.content());
         self.writes.push(write);
         self.writes.drain(..self.writes.len().saturating_sub(MAX_WRITES));
+    }
+
+    /// Removes an entry, unless a later request with its content has replaced it.
+    pub fn remove(&mut self, entry: &UnansweredWrite) {
+        self.writes.retain(|write| (write.content(), &write.failed_at) != (entry.content(), &entry.failed_at));
     }
 
     /// The record that status needs before the first of the `planned` writes is sent. None if the `stored` one has it.

@@ -7,7 +7,7 @@ use tokio::time::Instant;
 
 use crate::ids::account::{AccountedId, HighestIssuedIds, IdState};
 use crate::ids::danger::{ReissueRisk, danger, danger_of};
-use crate::ids::known::{LastSeen, RecordSource};
+use crate::ids::known::{IdRecord, LastSeen, RecordSource};
 use crate::ids::set::{Id, IdSet};
 use crate::ids::snapshot::Snapshot;
 use crate::ids::timeline::{Declarations, Timeline};
@@ -139,7 +139,9 @@ pub fn unconfirmed_since(
     now: Instant,
     confirmation: Duration,
 ) -> Option<Instant> {
-    let gone = ids_where(entries, |entry| entry.state.is_gone() && entry.known.last_seen != LastSeen::Gone);
+    // A Schema lists an id as missing only after that time. A backup may have been read from the lagging node.
+    let is_confirmed = |known: &IdRecord<'_>| known.last_seen == LastSeen::Gone && !known.is_from_backup();
+    let gone = ids_where(entries, |entry| entry.state.is_gone() && !is_confirmed(&entry.known));
     if gone.is_empty() {
         return None;
     }
@@ -175,7 +177,7 @@ mod tests {
     #[case::node_may_still_lag("nothing same same", "nothing same same", 9, Some(0))]
     #[case::confirmed("nothing same same", "nothing same same", 10, None)]
     #[case::another_id_goes("nothing same same", "nothing nothing same", 10, Some(10))]
-    #[case::recorded_as_gone("same same same", "nothing,gone same same", 1, None)]
+    #[case::only_a_backup_lacks_it("same same same", "nothing,gone same same", 1, Some(1))]
     fn a_missing_id_is_confirmed_by_time(
         #[case] first: &str,
         #[case] second: &str,

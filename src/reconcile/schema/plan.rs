@@ -198,7 +198,10 @@ fn awaiting_readback(observed: &Observed) -> Option<Plan> {
         return Some(Plan::Wait(Wait::Readback));
     }
     let unread = observed.unread_write.as_ref()?;
-    if observed.latest().is_some_and(Latest::is_spec) || unread.lasted >= observed.timings.readback_timeout {
+    // An accepted write will replace the latest version, even if the spec has been reverted to that one since.
+    let is_overtaken = unread.said.is_none() && observed.has_applied_latest();
+    let is_in_sync = observed.latest().is_some_and(Latest::is_spec) && !is_overtaken;
+    if is_in_sync || unread.lasted >= observed.timings.readback_timeout {
         return None;
     }
     // A retry keeps reporting the earlier failure until it is read back.

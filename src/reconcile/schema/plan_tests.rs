@@ -19,7 +19,9 @@ use crate::reconcile::consumer::fault::Gap;
 use crate::reconcile::consumer::impact::{AffectedConsumer, Consumer, Harm, Loss, OutdatedPart};
 use crate::reconcile::schema::ConfigView;
 use crate::reconcile::schema::Evaluation;
-use crate::reconcile::schema::observed::{Applied, EarlierMatch, EngineAnswer, OverrideDenial, Spec, Takeover, Unread};
+use crate::reconcile::schema::observed::{
+    Applied, EarlierMatch, EngineAnswer, OverrideDenial, RecordedIds, Spec, Takeover, Unread,
+};
 use crate::reconcile::schema::report::status::status;
 use crate::reconcile::{FailedWrite, ObjectKey, RegistryFailure, Timings};
 use crate::registry::{LevelInForce, LevelSource, Rejection};
@@ -780,6 +782,11 @@ const GRACE: Plan = Plan::Wait(Wait::Grace { left: Duration::from_secs(3) });
     given().history([A]).spec(B).applied(A, 1).with(unread(10)), register(Change::Next)
 )]
 #[case::write_is_read_back(given().history([A, B]).spec(B).applied(A, 1).with(unread(1)), Plan::InSync(InSync::Latest))]
+#[case::recorded_id_has_only_just_gone(
+    in_sync().with(|o| o.provenance.recorded_ids = Some(RecordedIds { is_unconfirmed: true, ..RecordedIds::default() })),
+    Plan::Wait(Wait::Confirmation)
+)]
+#[case::reverted_before_the_read_back(given().history([A]).spec(A).applied(A, 1).with(unread(1)), Plan::Wait(Wait::Readback))]
 #[case::observe_reads_a_first_version(given().observe_only(), Plan::Act(Step::Check(Change::First)))]
 #[case::observe_with_a_first_version(
     given().observe_only().answer(Answer::WouldTake), Plan::Planned(Step::Register(Change::First))

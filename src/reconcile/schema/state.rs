@@ -14,7 +14,7 @@ use super::level_denial::LevelDenial;
 use super::observed::{ConsumerVerdicts, Sameness, SubjectSnapshot, Unread};
 use super::override_pause::OverridePause;
 use super::{Applied, Change, Evaluation, Observed};
-use crate::api::{Level, ReferenceStatus, SchemaStatus};
+use crate::api::{Level, ReferenceStatus, SchemaStatus, UnansweredWrite};
 use crate::compat::model::profile::Policy;
 use crate::reconcile::consumer::impact::Consumer;
 use crate::reconcile::history::Texts;
@@ -85,6 +85,8 @@ pub struct SchemaState {
     pub(crate) absent_since: Option<Instant>,
     /// A write that has not been read back.
     pub unread_write: Option<UnreadWrite>,
+    /// The entry in `status.unansweredWrites` that stands for an accepted write until it is read back.
+    pub(crate) unread_entry: Option<UnansweredWrite>,
     /// The requests behind `status.unansweredWrites`, because the registry may store a text in another spelling.
     pub(crate) unanswered_requests: Vec<SentSchema>,
     /// A write of the current spec that has just been read back.
@@ -257,8 +259,16 @@ impl SchemaState {
         let write = self.unread_write.take_if(|write| {
             write.id == Some(latest.id) || form.is_some_and(|form| form.fingerprint() == write.fingerprint)
         })?;
+        self.forget_unread_entry(&write.fingerprint);
         self.unreported = Some(Applied::of(write.fingerprint, latest, form));
         self.unreported.clone()
+    }
+
+    fn forget_unread_entry(&mut self, read_back: &Fingerprint) {
+        let is_its_entry = |entry: &mut UnansweredWrite| entry.fingerprint.as_deref() == Some(read_back.as_str());
+        if let Some(entry) = self.unread_entry.take_if(is_its_entry) {
+            self.settings.unanswered.remove(&entry);
+        }
     }
 
     /// Returns the pending write. If this snapshot confirms it, moves it to `shown` instead.
@@ -274,7 +284,11 @@ impl SchemaState {
         let is_settled = if is_of_earlier_spec { absent >= observed.timings.readback_timeout } else { is_confirmed };
         if is_settled {
             self.shown = if is_of_earlier_spec { None } else { Some(write.change) };
-            self.unread_write = None;
+            if let Some(write) = self.unread_write.take()
+                && !is_of_earlier_spec
+            {
+                self.forget_unread_entry(&write.fingerprint);
+            }
             return None;
         }
         Some(Unread { lasted: absent, said: write.said.clone() })

@@ -18,7 +18,8 @@ pub async fn recognise(
 ) -> Result<Option<Applied>> {
     let unanswered = &state.settings.unanswered;
     state.unanswered_requests.retain(|sent| unanswered.has_version(sent.fingerprint.as_str()));
-    if baseline.applied.as_ref().is_some_and(|applied| latest.version <= applied.version) {
+    let is_read_back = state.unread_write.as_ref().is_some_and(|write| write.id == Some(latest.id));
+    if is_read_back || baseline.applied.as_ref().is_some_and(|applied| latest.version <= applied.version) {
         return Ok(None);
     }
     let stored = form.fingerprint();
