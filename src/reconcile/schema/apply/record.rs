@@ -11,8 +11,11 @@ use crate::registry::contract::Contract;
 /// The entry for a registration of the spec.
 pub async fn version_entry(observed: &Observed, target: &Target) -> Result<Option<UnansweredWrite>> {
     let Ok(fingerprint) = &observed.spec.fingerprint else { return Ok(None) };
-    // Confluent's normalization writes imported type names in full, and a later process no longer has the text.
-    let form = target.spelling.get().unwrap_or(&target.form).clone().with_contract(Contract::new());
+    // Confluent drops Avro attributes and writes imported type names in full, and a later process no longer has the text.
+    let mut form = target.spelling.get().unwrap_or(&target.form).clone().with_contract(Contract::new());
+    if target.session.quirks().normalizes_like_confluent {
+        form = form.without_dropped_attributes();
+    }
     let text = linked(target, form, &target.as_stored()).await?.fingerprint();
     Ok(Some(UnansweredWrite::of_version(fingerprint.as_str(), text.as_str(), &target.session.env.now())))
 }

@@ -43,10 +43,9 @@ impl Application<'_, '_> {
         }
 
         let contract = target.contract_to_send(observed).await?;
-        // A first version is recorded only if its answer is missing, so that a large first apply stays cheap.
-        let mut entry = None;
+        // A first version is recorded only if it is not read back, so that a large first apply stays cheap.
+        let entry = record::version_entry(observed, target).await?;
         if change != Change::First {
-            entry = record::version_entry(observed, target).await?;
             self.record(entry.as_slice()).await?;
         }
         if let Ok(fingerprint) = &observed.spec.fingerprint {
@@ -60,6 +59,7 @@ impl Application<'_, '_> {
             }
             Ok(Register::Accepted { id }) => {
                 self.record_write(change, Ok(id), updates);
+                self.record_until_read_back(entry, contract);
                 return Ok(ReadBack::Needed);
             }
             Err(RegistryError::OutcomeUnknown { why, .. }) => {
@@ -86,6 +86,15 @@ impl Application<'_, '_> {
         self.state.rejection = CachedRejection::of(&answer, observed, target).await.map(Box::new);
         updates.push(self.answered(answer));
         Ok(ReadBack::NotNeeded)
+    }
+
+    /// While reads lag, this entry is all that tells a later process that the version is its own.
+    fn record_until_read_back(&mut self, entry: Option<UnansweredWrite>, contract: Contract) {
+        let Ok(fingerprint) = &self.observed.spec.fingerprint else { return };
+        if !self.state.settings.unanswered.has_version(fingerprint.as_str()) {
+            self.record_unanswered(entry, contract);
+            self.state.unread_entry = self.state.settings.unanswered.all().last().cloned();
+        }
     }
 
     /// `recorded` is the entry that status got before the request, if any.
