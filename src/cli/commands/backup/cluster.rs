@@ -1,6 +1,6 @@
 //! `restore --cluster`: what can be restored from the Schemas' statuses.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 
 use serde::de::DeserializeOwned;
@@ -31,6 +31,8 @@ pub struct RecordedVersions {
     pub skipped: Vec<SkippedVersion>,
     /// The registry resources whose record of a loss cannot be read, so that the highest lost id is unknown.
     pub damaged_records: Vec<String>,
+    /// The Schemas whose statuses count.
+    pub schemas: Vec<Schema>,
 }
 
 /// A version that cannot be rebuilt from its Schema.
@@ -60,10 +62,15 @@ pub async fn read_recorded_versions(
     let mut versions = Vec::new();
     let mut all = Vec::new();
     let mut not_rebuilt = Vec::new();
-    let schemas: Vec<Schema> = list_resources(&server, ("Schema", "schemas")).await?;
+    let annotations_of = |schema: &Schema| annotations.get(&key_of(schema).registry(&schema.spec.registry_ref));
+    let mut schemas: Vec<Schema> = list_resources(&server, ("Schema", "schemas")).await?;
+    schemas.retain(|schema| {
+        annotations_of(schema)
+            .zip(schema.status.as_ref())
+            .is_some_and(|(annotations, status)| annotations.counts(status))
+    });
     for schema in &schemas {
-        let Some(annotations) = annotations.get(&key_of(schema).registry(&schema.spec.registry_ref)) else { continue };
-        let Some(status) = schema.status.as_ref().filter(|status| annotations.counts(status)) else { continue };
+        let (Some(annotations), Some(status)) = (annotations_of(schema), &schema.status) else { continue };
         let records: Vec<_> = in_status(schema, status, has_contexts).collect();
         raise_to_ids_of(&mut issued, schema, &records, has_contexts);
         for known in records.iter().filter(|known| !annotations.deleted_ids.contains(known.id)) {
@@ -102,7 +109,44 @@ pub async fn read_recorded_versions(
         contents: Contents { summary, versions, ..Contents::default() },
         skipped,
         damaged_records,
+        schemas,
     })
+}
+
+/// Gives each rebuilt version the text of the `listed` one with its id, if that is only the registry's spelling of it.
+/// The two would otherwise look like a conflict.
+pub async fn take_spellings(
+    rebuilt: &mut Contents,
+    listed: &[Arc<ArchivedVersion>],
+    schemas: &[Schema],
+    connection: &Connection,
+) -> Result<(), CommandError> {
+    let has_contexts = connection.reader().has_contexts();
+    let listed: HashMap<_, _> = listed.iter().map(|found| ((found.subject.as_str(), found.id), found)).collect();
+    let mut owners = HashMap::new();
+    for schema in schemas {
+        let records = schema.status.iter().flat_map(|status| in_status(schema, status, has_contexts));
+        owners.extend(records.map(|known| ((known.subject, known.id.number), schema)));
+    }
+
+    let form = |version: &ArchivedVersion| CanonicalForm::read(version.schema_type, &version.schema).ok();
+    for version in &mut rebuilt.versions {
+        let key = (version.subject.as_str(), version.id);
+        let (Some(found), Some(owner)) = (listed.get(&key), owners.get(&key)) else { continue };
+        if form(version) == form(found) {
+            continue;
+        }
+        // The text may be from a ConfigMap.
+        let mut owner = Schema::clone(owner);
+        (owner.spec.schema, owner.spec.schema_from) = (version.schema.clone(), None);
+        let mut records = owner.status.iter().flat_map(|status| in_status(&owner, status, has_contexts));
+        let Some(known) = records.find(|known| known.id.number == version.id) else { continue };
+        if read::served(connection, &known, SpecTexts::Inline).await? == IdAnswer::Same {
+            let text = found.schema.clone();
+            *version = Arc::new(ArchivedVersion { schema: text, normalize: false, ..ArchivedVersion::clone(version) });
+        }
+    }
+    Ok(())
 }
 
 /// Keeps the versions that the registry does not have. A backup may have brought the others back.

@@ -122,8 +122,8 @@ async fn restore(arguments: &RestoreArguments) -> Result<u8, CommandError> {
     }
     let (recorded, undecided) = match backup {
         Some(LoadedBackup { contents, location, undecided, .. }) => {
-            let recorded =
-                RecordedVersions { contents, origin: location, skipped: Vec::new(), damaged_records: Vec::new() };
+            let (skipped, damaged_records, schemas) = Default::default();
+            let recorded = RecordedVersions { contents, origin: location, skipped, damaged_records, schemas };
             (recorded, undecided.unaccounted_in(connection).await?)
         }
         None => {
@@ -132,7 +132,7 @@ async fn restore(arguments: &RestoreArguments) -> Result<u8, CommandError> {
             (recorded, UndecidedIds::default())
         }
     };
-    let RecordedVersions { contents: wanted, origin: location, skipped, damaged_records } =
+    let RecordedVersions { contents: mut wanted, origin: location, skipped, damaged_records, schemas } =
         select_versions(recorded, &undecided, arguments)?;
 
     let counter = ProgressCounter::new();
@@ -153,6 +153,7 @@ async fn restore(arguments: &RestoreArguments) -> Result<u8, CommandError> {
     };
     let unreadable = |error| read_error(connection, error);
     let mut target = read_listed(connection, scan, method).await.map_err(unreadable)?;
+    cluster::take_spellings(&mut wanted, &target.versions, &schemas, connection).await?;
     let doubt = target
         .dialect
         .import
