@@ -3,6 +3,8 @@
 //! Each fixture has the registry's writes, then the resources. It was recorded with the binary of the commit in its
 //! name, on the real server that its name has, if any.
 
+mod respelled;
+
 use kube::api::{Patch, PatchParams};
 use serde_json::{Value, json};
 use test_support::fake::{Fake, Flavour};
@@ -156,6 +158,13 @@ async fn interrupted_override_of_an_earlier_release_ends_at_its_level() {
 
 /// Starts the operator on a fixture's registry and resources, and returns those resources.
 async fn upgrade<'w>(world: &'w World, fake: &Fake, name: &str, fixture: &str) -> (Stage<'w>, Vec<Value>) {
+    let loaded = load(world, fake, name, fixture).await;
+    world.start_operator_again().await;
+    loaded
+}
+
+/// Like [`upgrade`], but leaves the operator down.
+async fn load<'w>(world: &'w World, fake: &Fake, name: &str, fixture: &str) -> (Stage<'w>, Vec<Value>) {
     world.kill_operator().await;
     let recorded: Value = serde_json::from_str(&fixture.replace("http://registry", &fake.url())).expect("JSON");
     for write in recorded["writes"].as_array().expect("writes") {
@@ -170,7 +179,6 @@ async fn upgrade<'w>(world: &'w World, fake: &Fake, name: &str, fixture: &str) -
     for old in &resources {
         restore(&stage, old).await;
     }
-    world.start_operator_again().await;
     (stage, resources)
 }
 
