@@ -1,5 +1,7 @@
-//! A proxy that attributes each change of the registry to the operator or to a command, and interrupts commands.
+//! A proxy that attributes each change of the registry to the operator or to a command, interrupts commands, and lets
+//! the operator's reads lag.
 
+use std::collections::HashMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering::SeqCst};
 use std::time::{Duration, Instant};
@@ -15,6 +17,7 @@ use test_support::harness;
 use tokio::sync::{RwLock, oneshot, watch};
 
 use super::contents::Contents;
+use crate::fixture::follower::Follower;
 use crate::fixture::plain::{Answer, Plain};
 
 /// Marks the requests of the user's commands.
@@ -36,6 +39,9 @@ pub struct Gateway {
 
 struct Shared {
     registry: Plain,
+    follower: Follower,
+    /// The number of the operator's register requests for each subject.
+    registrations: std::sync::Mutex<HashMap<String, usize>>,
     /// Writes and outages hold it exclusively.
     log: RwLock<Log>,
     is_down: AtomicBool,
@@ -78,6 +84,8 @@ impl Gateway {
         let shared = Arc::new(Shared {
             log: RwLock::new(Log { contents: Contents::of_registry(&registry).await, changes: Vec::new() }),
             registry,
+            follower: Follower::start().await,
+            registrations: Default::default(),
             is_down: AtomicBool::new(false),
             interruption: watch::Sender::new(None),
             polls: std::sync::Mutex::new((0, Instant::now())),
@@ -95,6 +103,15 @@ impl Gateway {
     /// The changes since the last call.
     pub async fn take_changes(&self) -> Vec<Change> {
         std::mem::take(&mut self.shared.log.write().await.changes)
+    }
+
+    pub fn follower(&self) -> &Follower {
+        &self.shared.follower
+    }
+
+    pub fn registrations(&self, subject: &str) -> usize {
+        let all = self.shared.registrations.lock().expect("no panic while it was locked");
+        all.get(subject).copied().unwrap_or_default()
     }
 
     pub fn polls(&self) -> usize {
@@ -148,6 +165,9 @@ impl Shared {
         let _no_change = self.log.read().await;
         if author == Author::Operator {
             self.count_poll();
+            if let Some(stale) = self.follower.answer(request, path) {
+                return stale;
+            }
         }
         self.registry.send(method, path, request.json()).await
     }
@@ -158,6 +178,10 @@ impl Shared {
         }
         let mut log = self.log.write().await;
         let answer = self.registry.send(method, path, request.json()).await;
+        if let (Author::Operator, "POST", Some(subject)) = (author, request.method.as_str(), request.subject()) {
+            let mut all = self.registrations.lock().expect("no panic while it was locked");
+            *all.entry(subject.to_owned()).or_default() += 1;
+        }
         let mode = request.json().and_then(|body| Some(format!(" {}", body.get("mode")?))).unwrap_or_default();
         log.record(author, format!("{} {path}{mode} -> {}", request.method, answer.status), &self.registry).await;
         answer

@@ -18,15 +18,21 @@ pub enum Invariant {
     CleanUpStopsNothing,
     /// Following the messages ends with a registry resource that is Ready, and with Schemas that can register.
     MessagesLeadToReady,
+    /// While the registry is intact, no stale read makes a status report a loss, blame another client or stall.
+    LagRaisesNoAlarm,
+    /// No process sends an accepted version again because of stale reads.
+    LagRepeatsNoWrite,
 }
 
 impl Invariant {
-    const ALL: [Invariant; 5] = [
+    const ALL: [Invariant; 7] = [
         Invariant::KnownIdIsNotReissued,
         Invariant::KnownIdIsRestorable,
         Invariant::SuccessAccountsForEveryId,
         Invariant::CleanUpStopsNothing,
         Invariant::MessagesLeadToReady,
+        Invariant::LagRaisesNoAlarm,
+        Invariant::LagRepeatsNoWrite,
     ];
 }
 

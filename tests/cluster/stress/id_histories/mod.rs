@@ -2,10 +2,11 @@
 //!
 //! [`steps`] draws independent episodes from the seed, and [`episode`] plays one. The operator and the commands reach the
 //! registry through a [`gateway`], and losses happen in its [`storage`]. The [`oracle`] knows which ids must survive,
-//! without using the product's code. [`journal::Invariant`] lists what is checked.
+//! without using the product's code. [`journal::Invariant`] lists what is checked. Some episodes begin with a node that
+//! lags, and then lose the respelled texts that were edited meanwhile.
 //!
 //! `HISTORY_SEED`, `HISTORY_SECONDS` and `HISTORY_EPISODE` override the defaults. `HISTORY_STORAGE` names a command
-//! that controls a real Confluent, to use instead of the fake.
+//! that controls a real Confluent, to use instead of the fake. No node lags then.
 //!
 //! A run lasts at least `HISTORY_SECONDS`, and until every action and invariant has been exercised. A failure prints
 //! the episode's steps, and the variables that play only that episode.

@@ -24,6 +24,13 @@ pub enum Action {
     RegisterAsProducer,
     SoftDelete,
 
+    /// A Schema that the registry respells is edited, while a node that lags answers the reads of latest versions.
+    LagLatest,
+    /// The same for every read.
+    LagAll,
+    /// The same for a random half of the reads.
+    LagRandom,
+
     /// Deletes a Schema with `deletionPolicy: HardDelete`.
     HardDelete,
     /// Another client deletes a subject permanently.
@@ -81,6 +88,8 @@ const WORK: &[Action] = &[
     ManualBackup,
 ];
 
+const LAGS: &[Action] = &[LagLatest, LagAll, LagRandom];
+
 const REMOVALS: &[Action] = &[
     Wipe,
     Wipe,
@@ -122,7 +131,7 @@ const AFTERMATH: &[Action] = &[
 
 impl Action {
     pub fn all() -> impl Iterator<Item = Action> {
-        [WORK, REMOVALS, AFTERMATH, &[Recover]].concat().into_iter()
+        [WORK, LAGS, REMOVALS, AFTERMATH, &[Recover]].concat().into_iter()
     }
 }
 
@@ -146,14 +155,16 @@ pub struct Generator {
     rng: Rng,
     episodes: u64,
     work: Deck,
+    lags: Deck,
     removals: Deck,
     aftermath: Deck,
 }
 
 impl Generator {
     pub fn new(seed: u64) -> Generator {
-        let [work, removals, aftermath] = [WORK, REMOVALS, AFTERMATH].map(|all| Deck { all, left: Vec::new() });
-        Generator { rng: Rng::with_seed(seed), episodes: 0, work, removals, aftermath }
+        let [work, lags, removals, aftermath] =
+            [WORK, LAGS, REMOVALS, AFTERMATH].map(|all| Deck { all, left: Vec::new() });
+        Generator { rng: Rng::with_seed(seed), episodes: 0, work, lags, removals, aftermath }
     }
 
     fn round(&mut self) -> Vec<Action> {
@@ -170,6 +181,10 @@ impl Iterator for Generator {
     fn next(&mut self) -> Option<Script> {
         self.episodes += 1;
         let mut actions = vec![Create];
+        // Of two episodes in a row, one has the optional keys.
+        if self.episodes % 4 == 1 || self.episodes % 4 == 2 {
+            actions.extend(self.lags.deal(1, &mut self.rng));
+        }
         actions.extend(self.round());
         // Sometimes the second removal hits a registry that has not recovered from the first.
         if self.rng.u8(..3) > 0 {

@@ -58,6 +58,14 @@ impl Storage {
         }
     }
 
+    /// A copy of what the fake stores.
+    pub fn copy(&self) -> Option<Store> {
+        match self {
+            Storage::Fake { fake, .. } => Some(fake.backup()),
+            Storage::Hook { .. } => None,
+        }
+    }
+
     /// Returns once the registry serves the result.
     pub async fn apply(&mut self, operation: Operation) {
         match self {

@@ -1,6 +1,7 @@
 //! Plays one episode, in its own namespace and prefix, on a registry that starts empty.
 
 mod commands;
+mod lag;
 mod observe;
 mod recover;
 mod registry;
@@ -21,6 +22,7 @@ use super::storage::{Operation, Storage};
 use crate::fixture::stage::Stage;
 use crate::fixture::world::World;
 use commands::Interruption;
+use lag::StaleReads;
 use resources::Manifest;
 
 pub struct Episode<'a> {
@@ -115,6 +117,9 @@ impl<'a> Episode<'a> {
             Action::RegisterForeign => self.register_foreign().await,
             Action::RegisterAsProducer => self.register_as_producer().await,
             Action::SoftDelete => self.soft_delete().await,
+            Action::LagLatest => self.lag(StaleReads::Latest).await,
+            Action::LagAll => self.lag(StaleReads::All).await,
+            Action::LagRandom => self.lag(StaleReads::Random).await,
             Action::HardDelete => self.hard_delete().await,
             Action::Purge => self.purge_any().await,
             Action::PurgeNewest => self.purge_newest().await,

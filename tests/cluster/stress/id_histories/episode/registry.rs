@@ -6,7 +6,7 @@ use reqwest::Method;
 
 use super::super::contents::{Binding, Id};
 use super::super::storage::Operation;
-use super::super::texts;
+use super::super::texts::Spelling;
 use super::{Episode, Outcome};
 
 /// A rollback returns to one of this many newest snapshots.
@@ -16,12 +16,12 @@ impl Episode<'_> {
     pub(super) async fn register_foreign(&mut self) -> Outcome {
         self.take_snapshot().await;
         let (subject, text) = (format!("foreign{}", self.rng.u8(..3)), self.next_serial());
-        self.register(&subject, text).await
+        self.register(&subject, Spelling::Avro, text).await
     }
 
     pub(super) async fn register_as_producer(&mut self) -> Outcome {
         let Some(name) = self.choose_without_reference() else { return Outcome::Skipped };
-        self.register(&name, self.manifests[&name].text).await
+        self.register(&name, self.manifests[&name].spelling, self.manifests[&name].text).await
     }
 
     pub(super) async fn soft_delete(&mut self) -> Outcome {
@@ -95,9 +95,9 @@ impl Episode<'_> {
     }
 
     /// The registry may reject it, for example in IMPORT mode.
-    async fn register(&mut self, subject: &str, number: u32) -> Outcome {
-        let text = texts::text(subject, number, None);
-        let register = async { drop(self.stage.registry.register(subject, "AVRO", &text).await) };
+    async fn register(&mut self, subject: &str, spelling: Spelling, number: u32) -> Outcome {
+        let text = spelling.text(subject, number, None);
+        let register = async { drop(self.stage.registry.register(subject, spelling.schema_type(), &text).await) };
         self.gateway.atomically(format!("register text{number} in {subject}"), register).await;
         Outcome::Done
     }

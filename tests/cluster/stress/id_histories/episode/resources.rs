@@ -4,7 +4,7 @@ use serde_json::json;
 use test_support::harness::TIMEOUT;
 
 use super::super::storage::Operation;
-use super::super::texts;
+use super::super::texts::Spelling;
 use super::{Episode, Outcome};
 use crate::fixture::stage::with_spec;
 use crate::fixture::timings::SHORTEST_DRIFT_CHECK;
@@ -13,6 +13,7 @@ use crate::fixture::timings::SHORTEST_DRIFT_CHECK;
 #[derive(Clone, Debug)]
 pub struct Manifest {
     pub text: u32,
+    pub spelling: Spelling,
     pub reverts: bool,
     pub referenced: Option<String>,
 }
@@ -36,12 +37,22 @@ impl Episode<'_> {
         Outcome::Done
     }
 
-    /// Returns the new Schema's name.
+    /// Returns the new Schema's name. A referrer is spelled like the Schema that it references.
     pub(super) async fn add_schema(&mut self, reverts: bool, referenced: Option<String>) -> String {
+        let spelling = referenced.as_ref().map_or(Spelling::Avro, |name| self.manifests[name].spelling);
+        self.add_schema_in(spelling, reverts, referenced).await
+    }
+
+    pub(super) async fn add_schema_in(
+        &mut self,
+        spelling: Spelling,
+        reverts: bool,
+        referenced: Option<String>,
+    ) -> String {
         self.take_snapshot().await;
         let text = self.next_serial();
         let name = format!("s{text}");
-        self.manifests.insert(name.clone(), Manifest { text, reverts, referenced });
+        self.manifests.insert(name.clone(), Manifest { text, spelling, reverts, referenced });
         self.apply_schema(&name).await;
         name
     }
@@ -128,16 +139,20 @@ impl Episode<'_> {
         self.rng.choice(names).cloned()
     }
 
-    async fn apply_schema(&mut self, name: &str) {
+    pub(super) async fn apply_schema(&mut self, name: &str) {
         let manifest = &self.manifests[name];
         self.journal.note(format_args!("  apply {name}: {manifest:?}"));
-        let text = texts::text(name, manifest.text, manifest.referenced.as_deref());
-        let mut fields = json!({"subject": name});
+        let text = manifest.spelling.text(name, manifest.text, manifest.referenced.as_deref());
+        let mut fields = json!({"subject": name, "schemaType": manifest.spelling.schema_type()});
+        if manifest.spelling == Spelling::Protobuf {
+            fields["normalize"] = json!(true);
+        }
         if manifest.reverts {
             fields["driftPolicy"] = json!("Revert");
         }
         if let Some(referenced) = &manifest.referenced {
-            fields["references"] = json!([{"name": referenced, "schemaRef": {"name": referenced}}]);
+            fields["references"] =
+                json!([{"name": manifest.spelling.reference_name(referenced), "schemaRef": {"name": referenced}}]);
         }
         self.stage.apply(&with_spec(self.stage.schema(name, &text), fields)).await;
     }
@@ -153,7 +168,7 @@ impl Episode<'_> {
         self.observe().await;
     }
 
-    async fn start_operator(&self) {
+    pub(super) async fn start_operator(&self) {
         self.stage.world.start_operator_again().await;
         self.stage.world.operator().await.ready(TIMEOUT).await;
     }
