@@ -1072,7 +1072,9 @@ spec:
                     format: int64
                     type: integer
                   stored:
-                    description: The fingerprint of the text that the registry stored, if that differs.
+                    description: >-
+                      The fingerprint of the text that the registry returned for this version. The
+                      status of an earlier release may lack it.
                     maxLength: 128
                     type: string
                   version:
@@ -1140,7 +1142,9 @@ spec:
                       maxItems: 100
                       type: array
                     stored:
-                      description: The fingerprint of the text that the registry stored, if that differs.
+                      description: >-
+                        The fingerprint of the text that the registry returned for this version. The
+                        status of an earlier release may lack it.
                       maxLength: 128
                       type: string
                     version:
