@@ -111,9 +111,17 @@ fn is_rewritten_avro(form: &CanonicalForm) -> bool {
     form.clone().without_dropped_attributes() != *form || depends_on_normalization(form.schema_type(), form.text())
 }
 
+/// How many of a registry's known ids the caller has.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum KnownIds {
+    All,
+    /// A dry run has only the statuses of its input. That it has no other id is no reason for an alarm.
+    OfDryRun,
+}
+
 /// Replaces each [`IdAnswer::MayBeRespelled`] with what the other ids show. Returns the ids that pass.
-pub fn settle(observations: &mut [Observation<'_>]) -> IdSet {
-    let answer = answer_of_others(observations);
+pub fn settle(observations: &mut [Observation<'_>], known: KnownIds) -> IdSet {
+    let answer = answer_of_others(observations, known);
     let mut passed = Vec::new();
     for observation in observations.iter_mut().filter(|observation| observation.served == IdAnswer::MayBeRespelled) {
         observation.served = answer;
@@ -126,7 +134,7 @@ pub fn settle(observations: &mut [Observation<'_>]) -> IdSet {
 
 /// The registry is proved if some id still has its schema, none has another, and none above those is gone. A rollback
 /// takes the highest ids, so an id that is gone below an intact one was only deleted.
-fn answer_of_others(observations: &[Observation<'_>]) -> IdAnswer {
+fn answer_of_others(observations: &[Observation<'_>], known: KnownIds) -> IdAnswer {
     let others = || observations.iter().filter(|other| !other.is_given_up && !other.known.only_warns());
     let mut intact = HighestIssuedIds::default();
     for witness in others().filter(|other| other.served == IdAnswer::Same && other.known.has_schema()) {
@@ -146,7 +154,7 @@ fn answer_of_others(observations: &[Observation<'_>]) -> IdAnswer {
         IdAnswer::OtherSchema
     } else if others().any(|other| other.served == IdAnswer::Unreadable && !intact.covers(other.known.id)) {
         IdAnswer::Unreadable
-    } else if intact.0.is_empty() {
+    } else if intact.0.is_empty() && known == KnownIds::All {
         IdAnswer::OtherSchema
     } else {
         IdAnswer::Same
@@ -258,6 +266,15 @@ mod tests {
         assert_eq!(mismatch.explain(), expected);
     }
 
+    #[rstest]
+    #[case::no_other_id("respelled", IdAnswer::Same)]
+    #[case::another_id_is_reissued("respelled other", IdAnswer::OtherSchema)]
+    fn a_dry_run_needs_no_other_id(#[case] ids: &str, #[case] expected: IdAnswer) {
+        let mut observations = observations(ids);
+        settle(&mut observations, KnownIds::OfDryRun);
+        assert_eq!(observations[0].served, expected);
+    }
+
     /// See [`observations`] for the notation.
     #[rstest]
     #[case::another_id_is_intact("same respelled", IdAnswer::Same)]
@@ -275,7 +292,7 @@ mod tests {
         let mut observations = observations(ids);
         let position = observations.iter().position(|found| found.served == IdAnswer::MayBeRespelled).unwrap();
 
-        let passed = settle(&mut observations);
+        let passed = settle(&mut observations, KnownIds::All);
 
         assert_eq!(observations[position].served, expected);
         assert_eq!(passed.contains(observations[position].known.id), expected == IdAnswer::Same);

@@ -17,7 +17,7 @@ use crate::api::{Management, Mode, Reason};
 use crate::ids::account::{AccountedId, HighestIssuedIds, IdAnswer, Observation, account};
 use crate::ids::known::{IdRecord, RecordSource};
 use crate::ids::loss::Loss;
-use crate::ids::respelled;
+use crate::ids::respelled::{self, KnownIds};
 use crate::ids::set::{Id, IdSet};
 use crate::ids::snapshot::{Snapshot, SnapshotBuilder};
 use crate::reconcile::connection::findings::{self, Findings};
@@ -115,7 +115,8 @@ async fn compare_and_store(
     rule_out_purges(&mut records, previous_findings.as_deref(), is_after_loss);
 
     let mut observations = observe(connection, records, snapshot, SpecTexts::Cached(env)).await?;
-    let respelled = respelled::settle(&mut observations);
+    let known_ids = if env.run.carries_out_plans { KnownIds::All } else { KnownIds::OfDryRun };
+    let respelled = respelled::settle(&mut observations, known_ids);
     // The counters are read last, so that a wipe during the other reads is not mistaken for a few missing ids.
     let lost_before = loss.map(|loss| loss.highest_ids.clone()).unwrap_or_default();
     let counters = read_counters(connection, &observations, &lost_before, snapshot).await?;
@@ -234,7 +235,7 @@ pub async fn observe_known<'a>(
         .map(|known| IdToCheck { known, via: connection, is_given_up: false, is_transient: false })
         .collect();
     let mut observations = observe(connection, records, listing.or(own_listing.as_ref()), SpecTexts::Inline).await?;
-    respelled::settle(&mut observations);
+    respelled::settle(&mut observations, KnownIds::All);
     Ok(observations)
 }
 
