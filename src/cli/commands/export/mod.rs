@@ -19,7 +19,7 @@ use crate::reconcile::connection::session::Session;
 use crate::reconcile::failure::RegistryFailure;
 use crate::reconcile::producer::java_strings::{NEEDS_JAVA_STRINGS, has_java_strings};
 use crate::reconcile::settings::found;
-use crate::registry::admin::{Section, SettingsScope};
+use crate::registry::admin::{Section, SettingsScope, mode_of};
 use crate::registry::settings::Settings;
 use crate::registry::{Stored, StoredReference};
 use crate::repository::error::CommandError;
@@ -146,7 +146,12 @@ async fn read_subject(session: &Session, name: &str) -> Result<Option<ExportedSu
     let found = found::read(session, scope, None).await?;
     let mut settings = found.own.unwrap_or_default();
     if found.has_modes {
-        settings.extend(connection.read_settings(Section::Mode, scope, false).await?);
+        let (mode, server) = (connection.read_settings(Section::Mode, scope, false).await?, connection.server().await?);
+        let may_be_inherited =
+            server.dialect().listing.subjects_report_global_mode && mode_of(&mode) == Some(server.global.mode);
+        if !may_be_inherited {
+            settings.extend(mode);
+        }
     }
     // Drops the settings that a SubjectConfig has no field for.
     let known =
