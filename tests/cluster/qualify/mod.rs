@@ -12,7 +12,7 @@ use std::io::Write;
 use std::path::Path;
 
 use serde_json::json;
-use test_support::fake::{Fake, Flavour};
+use test_support::fake::{Deployment, Fake, Flavour};
 
 use crate::fixture::control_planes::ControlPlane;
 use crate::fixture::judge::engine;
@@ -40,16 +40,17 @@ async fn any_registry() {
 }
 
 #[rstest::rstest]
-#[case::confluent(Flavour::Confluent, "Confluent 8.3.1")]
-#[case::karapace(Flavour::Karapace, "Karapace 6.2.0")]
-#[case::redpanda(Flavour::Redpanda, "Redpanda 26.2, emulated")]
+#[case::confluent(Flavour::Confluent84, None, "Confluent 8.4.2")]
+#[case::karapace(Flavour::Karapace, Some([6, 2, 4]), "Karapace 6.2.4")]
+#[case::redpanda(Flavour::Redpanda, None, "Redpanda 26.2, emulated")]
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "make test-fakes"]
-async fn the_fake(#[case] flavour: Flavour, #[case] registry: &str) {
+async fn the_fake(#[case] flavour: Flavour, #[case] release: Option<[u32; 3]>, #[case] registry: &str) {
     let fake = Fake::start(flavour).await;
+    fake.deploy(Deployment { release, ..Deployment::default() });
     fake.judge(engine(flavour));
     let all = runner::behaviour_tests().await;
-    let (repeats, tests): (Vec<_>, Vec<_>) = all.into_iter().partition(|test| repeats::is_repeat(test, flavour));
+    let (repeats, tests): (Vec<_>, Vec<_>) = all.into_iter().partition(|test| repeats::is_repeat(test));
 
     let results = run(&fake.url(), tests, None).await.unwrap();
 

@@ -2,8 +2,6 @@
 //!
 //! Each entry is the start of a name. A test that is not listed runs on every fake, and so do all with `ALL=1`.
 
-use test_support::fake::Flavour;
-
 /// The operator decides these from its resources alone. Other tests make the same kinds of request on every fake.
 const INDEPENDENT_OF_DIALECT: &[&str] = &[
     "consumer_references::consumer_that_follows_",
@@ -33,24 +31,11 @@ const INDEPENDENT_OF_DIALECT: &[&str] = &[
     "whole_registry::examples::the_examples_become_ready::case_7_consumers",
 ];
 
-/// These need a feature that Apicurio lacks, so their first run is on the fake Confluent.
-const FIRST_RUN_ON_CONFLUENT: &[&str] = &[
-    "findable::",
-    "modes::",
-    "pinned_levels::",
-    "predictions::",
-    "read_only_settings::",
-    "whole_registry::examples::the_platform_examples_",
-    "whole_registry::global::inherited_",
-    "whole_registry::inheritance::",
-];
-
-pub fn is_repeat(test: &str, flavour: Flavour) -> bool {
+pub fn is_repeat(test: &str) -> bool {
     if std::env::var("ALL").is_ok_and(|value| value == "1") {
         return false;
     }
-    let is_in = |entries: &[&str]| entries.iter().any(|entry| matches(test, entry));
-    is_in(INDEPENDENT_OF_DIALECT) || (flavour == Flavour::Confluent && is_in(FIRST_RUN_ON_CONFLUENT))
+    INDEPENDENT_OF_DIALECT.iter().any(|entry| matches(test, entry))
 }
 
 fn matches(test: &str, entry: &str) -> bool {
@@ -60,7 +45,7 @@ fn matches(test: &str, entry: &str) -> bool {
 #[tokio::test]
 async fn every_entry_names_a_test() {
     let tests = super::runner::behaviour_tests().await;
-    for entry in [INDEPENDENT_OF_DIALECT, FIRST_RUN_ON_CONFLUENT].concat() {
+    for entry in INDEPENDENT_OF_DIALECT {
         assert!(tests.iter().any(|test| matches(test, entry)), "no behaviour test starts with {entry:?}");
     }
 }
