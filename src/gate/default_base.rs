@@ -48,7 +48,7 @@ pub fn check(options: &Options, connect: &dyn Connect) -> Result<Report, Command
 
 /// The path as git names it. One that a change deletes has no links to follow.
 fn real_path(path: &Path) -> PathBuf {
-    path.canonicalize().unwrap_or_else(|_| paths::absolute(path))
+    dunce::canonicalize(path).unwrap_or_else(|_| paths::absolute(path))
 }
 
 fn is_in_git(path: &Path) -> bool {

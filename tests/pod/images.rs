@@ -11,7 +11,7 @@ use test_support::harness::{Release, cache, java, programs, s3};
 /// The images that servers.yaml names.
 pub fn servers() -> [PathBuf; 2] {
     let apicurio = java::apicurio(Release::V3_3_3);
-    let java = apicurio.java.canonicalize().expect("Java exists");
+    let java = dunce::canonicalize(&apicurio.java).expect("Java exists");
     let jar = path_in_image(&apicurio.jar);
     let java_home = java.ancestors().nth(2).expect("Java is in HOME/bin");
     let application = apicurio.jar.parent().expect("the jar is in a directory");

@@ -41,7 +41,7 @@ pub fn helm() -> PathBuf {
 
 fn resolve(name: &str, package: &str, version: &str, build: impl FnOnce() -> PathBuf) -> PathBuf {
     if let Some(assets) = env::var_os("KUBEBUILDER_ASSETS").filter(|assets| !assets.is_empty()) {
-        let directory = Path::new(&assets).canonicalize();
+        let directory = std::path::absolute(&assets);
         let program = directory.unwrap_or_else(|error| panic!("KUBEBUILDER_ASSETS={assets:?}: {error}")).join(name);
         if program.is_file() {
             return program;

@@ -158,7 +158,7 @@ fn replace_backup_file(name: &str, bytes: &[u8], followed: &SeriesSoFar) -> Resu
         CommandError::for_file(name, format!("{why}, so it is not replaced; name another file, or a directory"))
     };
     // A link is followed, so that its target is replaced.
-    let path = &Path::new(name).canonicalize().unwrap_or_else(|_| name.into());
+    let path = &dunce::canonicalize(name).unwrap_or_else(|_| name.into());
     if path.exists() && !path.is_file() {
         return Err(refuse("is not a regular file".to_owned()));
     }

@@ -113,7 +113,8 @@ fn from_git(arguments: &HistoryArguments) -> Result<SubjectHistory, CommandError
     let (disk, mut reader) = (Disk::default(), FileClassifier::default());
     let scope = InputScope::new(&[&arguments.include[..], &[file.to_owned()]].concat(), None)?.with_written_forms();
     let now = Revision::new(Inventory::load(&disk, &mut reader, &scope)?.require_complete()?, None);
-    let in_file = now.schemas.iter().filter(|placed| placed.path().canonicalize().ok() == file.canonicalize().ok());
+    let in_file =
+        now.schemas.iter().filter(|placed| dunce::canonicalize(placed.path()).ok() == dunce::canonicalize(file).ok());
     let subjects: Vec<_> = in_file.clone().map(|placed| format!("{:?}", placed.subject)).collect();
     let found: Vec<_> =
         in_file.filter(|placed| arguments.subject.as_ref().is_none_or(|subject| *subject == placed.subject)).collect();
