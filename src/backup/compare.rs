@@ -291,11 +291,22 @@ impl Contents {
     }
 }
 
+/// Describes the loss, if Apicurio has a version of the backup under another global id.
+pub fn lost_global_id(wanted: &ArchivedVersion, found: &ArchivedVersion) -> Option<String> {
+    let (old, new) = wanted.global_id.zip(found.global_id)?;
+    if old == new || is_placeholder(wanted) {
+        return None;
+    }
+    Some(format!("{} has another global id, {new}, so messages that carry {old} cannot be read", wanted.key()))
+}
+
 /// How a registry differs from a backup.
 #[derive(Default)]
 pub struct BackupComparison {
     pub missing: Vec<Arc<ArchivedVersion>>,
     pub conflicts: Vec<Conflict>,
+    /// The versions that Apicurio has under another global id, so that their own stands for nothing.
+    pub lost_global_ids: Vec<String>,
     /// The versions that mean the same, and differ in something else.
     pub differences: Vec<String>,
 }
@@ -313,12 +324,13 @@ impl BackupComparison {
                 VersionState::Missing => comparison.missing.push(version.clone()),
                 VersionState::Conflict(conflict) => comparison.conflicts.push(conflict),
                 VersionState::Present(found) => {
+                    comparison.lost_global_ids.extend(lost_global_id(version, &found));
                     let number = format!("number (version {} in the registry)", found.version);
                     let parts = [
                         (found.version != version.version, number.as_str()),
                         (found.schema != version.schema, "spelling"),
                         (version.guid.is_some() && found.guid != version.guid, "GUID"),
-                        (version.global_id.is_some() && found.global_id != version.global_id, "global id"),
+                        (version.global_id.is_some() && found.global_id.is_none(), "global id"),
                         (found.metadata != version.metadata, "metadata"),
                         (found.rule_set != version.rule_set, "rules"),
                         (found.deleted != version.deleted, "deletion"),

@@ -10,9 +10,8 @@ use super::reserve::with_current_text;
 use super::spares::{RenumberedVersion, SpareNumbers};
 use super::target::{Method, Target};
 use crate::api::SchemaType;
-use crate::backup::compare::{Conflict, ConflictKind, Index, VersionState, in_dependency_order};
+use crate::backup::compare::{Conflict, ConflictKind, Index, VersionState, in_dependency_order, lost_global_id};
 use crate::backup::contents::Contents;
-use crate::backup::placeholder::is_placeholder;
 use crate::registry::archive::model::{ArchivedReference, ArchivedVersion, GLOBAL, VersionKey, context_scope};
 use crate::registry::import::write::Write;
 use crate::registry::products::{BlockingReferrers, IdWithoutVersion};
@@ -127,12 +126,7 @@ pub fn triage(
 impl ImportPlan {
     fn add_present(&mut self, rules: &Rules<'_>, version: &ArchivedVersion, found: Arc<ArchivedVersion>) {
         let key = version.key();
-        if let (Some(old), Some(new)) = (version.global_id, found.global_id)
-            && old != new
-            && !is_placeholder(version)
-        {
-            self.kept.push(format!("{key} has another global id, {new}, so messages that carry {old} cannot be read"));
-        }
+        self.kept.extend(lost_global_id(version, &found));
         if found.version != version.version {
             let spare = |placed: &Arc<ArchivedVersion>| RenumberedVersion {
                 original: key,

@@ -117,6 +117,25 @@ const ORDER: &str = r#"{"type": "record", "name": "Order", "namespace": "shop", 
   {"name": "at", "type": {"type": "long", "logicalType": "timestamp-millis"}, "default": 0}]}"#;
 const OFFER: &str =
     r#"{"type": "object", "properties": {"z": {"$ref": "net.json"}, "a": {"maximum": 1.50, "minimum": 0}}}"#;
+#[tokio::test]
+async fn verify_fails_for_a_text_that_was_registered_again_under_another_global_id() {
+    let server = Registry::start_with("lost-global-id", &[]).await;
+    let apicurio = Plain::new(&server.url());
+    let id = add(&apicurio, "orders", "Order", "id:int").await;
+    let workspace = back_up(apicurio.url()).await;
+    let verify = format!("verify {FILE} {}", flags(apicurio.url()));
+    workspace.expect(&verify, 0, "Every id and version means the same schema").await;
+
+    for path in ["/subjects/orders", "/subjects/orders?permanent=true"] {
+        apicurio.send(Method::DELETE, path, None).await.ok();
+    }
+    assert_eq!(add(&apicurio, "orders", "Order", "id:int").await, id, "the content id returns");
+
+    let report = workspace.expect(&verify, 1, "so messages that carry 1 cannot be read").await;
+    assert!(report.contains("take a new backup") && !report.contains("Every id"), "{report}");
+    back_up(apicurio.url()).await.expect(&verify, 0, "Every id and version means the same schema").await;
+}
+
 const UNIT_PROTO: &str = "syntax = \"proto3\";\npackage shop;\n\nmessage Unit {\n  string name = 1;\n}\n";
 /// As Confluent stores it.
 const ITEM_PROTO: &str = r#"syntax = "proto3";

@@ -69,10 +69,12 @@ pub async fn run(arguments: &VerifyArguments) -> Result<u8, CommandError> {
     let target = read.await;
     counter.clear();
     let target = target.map_err(|error| read_error(&connection, error))?;
-    let BackupComparison { missing, conflicts, differences } = BackupComparison::of(&contents, &target.index());
+    let BackupComparison { missing, conflicts, lost_global_ids, differences } =
+        BackupComparison::of(&contents, &target.index());
 
     report::list_versions(&mut text, "Missing", &missing);
     report::list_conflicts(&mut text, &conflicts);
+    text.add_items("Lost global ids", &lost_global_ids);
     text.add_items("Same schema, with differences", &differences);
     let lost = lost_settings(&contents, &target);
     text.add_items("Lost rules, metadata and settings", &lost);
@@ -91,12 +93,15 @@ pub async fn run(arguments: &VerifyArguments) -> Result<u8, CommandError> {
         warn_if_subjects_may_be_hidden(&connection);
     }
     match wrong {
-        0 if !undecided.is_empty() || !reissuable.is_empty() => {}
+        0 if !undecided.is_empty() || !reissuable.is_empty() || !lost_global_ids.is_empty() => {}
         0 => text.add_line("Every id and version means the same schema in the registry."),
         _ => text.add_line(format_args!(
             "The registry does not have {} as the backup has it.",
             count_with_noun(wrong, "version")
         )),
+    }
+    if !lost_global_ids.is_empty() {
+        text.add_line("If messages carry global ids, restore this backup into an empty Apicurio. If they carry only content ids, take a new backup.");
     }
     if !lost.is_empty() {
         text.add_line("The registry lacks rules, metadata or settings of the backup. A restore sets only the configs of scopes that have none; set the others yourself, unless they were changed on purpose.");
@@ -105,7 +110,7 @@ pub async fn run(arguments: &VerifyArguments) -> Result<u8, CommandError> {
         text.add_line("Producers do not find every version in the registry, so do not switch them to it yet.");
     }
     undecided.describe(&mut text);
-    let lost = [lost, hidden].concat();
+    let lost = [lost_global_ids, lost, hidden].concat();
     let is_verified =
         wrong == 0 && lost.is_empty() && undecided.is_empty() && reissuable.is_empty() && !is_newest_damaged;
     json["undecided"] = json!(undecided);
