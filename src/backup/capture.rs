@@ -144,7 +144,10 @@ async fn read_inherited(
     let contexts: BTreeSet<_> = inventory.subjects.keys().map(|subject| id_space(subject, has_contexts)).collect();
     let parents = contexts.iter().copied().chain(has_contexts.then_some(ALL_CONTEXTS)).map(str::to_owned);
     match read_scopes(scan, parents.collect()).await {
-        Ok(scopes) => Ok(Some(inherited_configs(contexts.into_iter(), &scopes, has_contexts))),
+        Ok(scopes) => {
+            let merging = scan.reader.dialect().quirks.merging;
+            Ok(Some(inherited_configs(contexts.into_iter(), &scopes, has_contexts, merging)))
+        }
         Err(RegistryError::Forbidden { .. }) => Ok(None),
         Err(error) => Err(error),
     }

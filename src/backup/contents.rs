@@ -11,6 +11,7 @@ use crate::registry::admin::LEVEL;
 use crate::registry::archive::model::{
     ALL_CONTEXTS, ArchivedVersion, GLOBAL, IMPORT, OwnSettings, VersionKey, context_scope, id_space, matches_any,
 };
+use crate::registry::products::{Dialect, Merging};
 use crate::registry::settings::Settings;
 
 /// The warning for a backup that [lacks the inherited level](Summary::lacks_inherited_level).
@@ -81,24 +82,48 @@ impl Summary {
         !self.product.is_empty() && (has_subjects || self.product != product)
     }
 
+    /// Whether the source merged its scopes.
+    pub(crate) fn merging(&self) -> Merging {
+        Dialect::of(self.product.parse().unwrap_or_default(), self.release.as_deref()).quirks.merging
+    }
+
     /// Whether it is a part that does not say which level its subjects inherited.
     pub fn lacks_inherited_level(&self) -> bool {
         self.only.is_some() && self.inherited.is_none()
     }
 }
 
+/// The config in force in the first scope of `lineage`, which continues with the scopes that it inherits from.
+pub(crate) fn config_in_force(lineage: &[&str], scopes: &Scopes, merging: Merging) -> Settings {
+    let mut in_force = Settings::new();
+    let configs = lineage.iter().filter_map(|scope| scopes.get(*scope)).filter(|own| !own.config.is_empty());
+    for OwnSettings { config, .. } in configs {
+        in_force = config.clone().into_iter().chain(in_force).collect();
+        // A config without a level shows that a hidden release merges.
+        if merging != Merging::Always && config.contains_key(LEVEL) {
+            break;
+        }
+    }
+    in_force
+}
+
 /// The config that a subject without one has in each of these contexts. `scopes` must have their parents too.
-pub fn inherited_configs<'a>(
+pub(crate) fn inherited_configs<'a>(
     contexts: impl Iterator<Item = &'a str>,
     scopes: &Scopes,
     has_contexts: bool,
+    merging: Merging,
 ) -> BTreeMap<String, Settings> {
-    let own = |scope: &str| scopes.get(scope).map(|own| own.config.clone()).filter(|config| !config.is_empty());
-    // A backup leaves out the scope above all contexts while that has only its default.
-    let default = || has_contexts.then(|| Settings::from([(LEVEL.to_owned(), "BACKWARD".into())]));
     let top = if has_contexts { ALL_CONTEXTS } else { GLOBAL };
-    let config_of = |context| own(context).or_else(|| own(top)).or_else(default);
-    contexts.filter_map(|context| Some((context.to_owned(), config_of(context)?))).collect()
+    let config_of = |context: &str| {
+        let mut config = config_in_force(&[context, top], scopes, merging);
+        // A backup leaves out the scope above all contexts while that has only its default.
+        if has_contexts {
+            config.entry(LEVEL.to_owned()).or_insert_with(|| "BACKWARD".into());
+        }
+        (context.to_owned(), config)
+    };
+    contexts.map(config_of).filter(|(_, config)| !config.is_empty()).collect()
 }
 
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -216,6 +241,7 @@ impl Contents {
         let versions =
             self.with_references(|version| ids.contains(&version.id) || whole_subjects.contains(&version.subject));
         let subjects: BTreeSet<_> = versions.iter().map(|version| &version.subject).collect();
+        let merging = self.summary.merging();
         let mut ambiguous_ids = self.summary.ambiguous_ids;
         ambiguous_ids.retain(|ambiguous| versions.iter().any(|version| version.id == ambiguous.id));
         // The statuses of a cluster have no settings.
@@ -225,7 +251,7 @@ impl Contents {
             Some(_) => self.summary.inherited,
             None => {
                 let contexts = subjects.iter().map(|subject| id_space(subject, self.summary.has_contexts));
-                Some(inherited_configs(contexts, &self.scopes, self.summary.has_contexts))
+                Some(inherited_configs(contexts, &self.scopes, self.summary.has_contexts, merging))
             }
         };
         let mut scopes = self.scopes;

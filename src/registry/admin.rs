@@ -76,7 +76,7 @@ pub fn mode_of(settings: &Settings) -> Option<crate::api::Mode> {
 }
 
 impl Client {
-    async fn settings_request(
+    pub(super) async fn settings_request(
         &self,
         method: &'static str,
         section: Section,

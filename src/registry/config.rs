@@ -24,8 +24,16 @@ pub struct LevelInForce {
     pub level: Level,
     /// Its source.
     pub source: LevelSource,
-    /// The subject's own level. A registry that answers NONE for both "unset" and "NONE" (Apicurio) counts as set.
+    /// The subject's own level. One that the registry does not tell from an inherited one counts as set, and has the source
+    /// `Global`: NONE on Apicurio, and BACKWARD where Confluent merges scopes.
     pub own: Option<Level>,
+}
+
+impl LevelInForce {
+    /// Whether the subject follows its parent scope. An own level that cannot be seen is only assumed if it is NONE.
+    pub(crate) fn is_inherited(self) -> bool {
+        self.own.is_none() || (self.source == LevelSource::Global && self.level != Level::None)
+    }
 }
 
 impl Quirks {

@@ -26,6 +26,7 @@ mod limits;
 mod listing;
 pub(crate) mod network;
 pub(crate) mod oauth;
+pub(crate) mod own_config;
 mod probe;
 pub(crate) mod products;
 pub(crate) mod profile;

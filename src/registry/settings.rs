@@ -2,11 +2,14 @@
 
 use serde_json::Value;
 
+use super::admin::SettingsScope;
 use super::base_url::segment;
 use super::calls::Route;
 use super::client::Client;
 use super::config::{Comparison, EFFECTIVE, LevelInForce, LevelSource, level_in};
 use super::error::RegistryError;
+use super::own_config::{OwnConfig, OwnLevel};
+use super::products::Merging;
 use super::reply::Reply;
 use super::server_info::GlobalSettings;
 use super::subjects::{another, successful};
@@ -17,7 +20,7 @@ use crate::schema::Subject;
 /// Apicurio keeps separate subjects for each value of this header.
 pub const GROUP_HEADER: &str = "X-Registry-GroupId";
 
-/// Confluent takes all of these from the narrowest scope that has any config; it does not merge scopes.
+/// The settings, besides the level, that a scope without a config inherits.
 pub const INHERITABLE: [&str; 10] = [
     "compatibilityGroup",
     "compatibilityPolicy",
@@ -32,27 +35,46 @@ pub const INHERITABLE: [&str; 10] = [
 ];
 
 impl Client {
-    /// The level that applies to a subject. `global` is a recent result of [`Client::global`].
+    /// The level that applies to a subject, and its own config. `global` is a recent result of [`Client::global`].
+    ///
+    /// `expected` is the level that the caller takes to be the subject's own. If the level in force proves that, the
+    /// config is not read, and None.
     ///
     /// Fails with [`RegistryError::AnotherSubject`] for an alias, whose own level protects nothing.
-    /// Like [`level`](Self::level). Also returns the subject's own config, which is empty if it has none.
     pub async fn level_and_config(
         &self,
         subject: &Subject,
         global: &GlobalSettings,
-    ) -> Result<(LevelInForce, Settings), RegistryError> {
+        expected: Option<Level>,
+    ) -> Result<(LevelInForce, Option<OwnConfig>), RegistryError> {
+        let wider = if subject.context().is_none() { global.level } else { None };
+        if let Some(expected) = expected
+            && self.dialect().quirks.merging == Merging::Always
+            && wider.is_some_and(|wider| wider != expected)
+            && let Some(reply) = self.config_of(subject, EFFECTIVE).await?
+            && level_in(&reply)? == expected
+        {
+            config_unless_alias(&reply, subject)?;
+            return Ok((own_level(expected), None));
+        }
+
+        let scope = SettingsScope::Subject(subject);
         let Some(reply) = self.config_of(subject, "").await? else {
-            return Ok((self.inherited(subject, global).await?, Settings::new()));
+            let config = self.own_config(scope, Settings::new(), wider).await?;
+            return Ok((self.inherited(subject, global).await?, Some(config)));
         };
-        let own = level_in(&reply)?;
-        let config = section_in(&reply)?;
-        if let Some(target) = config.get("alias").and_then(Value::as_str).filter(|alias| !alias.is_empty()) {
-            return Err(another(&reply, subject, target));
-        }
-        if self.dialect().has_native_api() || (own == Level::None && self.dialect().quirks.unset_level_reads_none) {
-            return Ok((self.own_or_default(subject, own, global).await?, config));
-        }
-        Ok((own_level(own), config))
+        let reported = level_in(&reply)?;
+        let config = self.own_config(scope, config_unless_alias(&reply, subject)?, wider).await?;
+        let may_be_unset = reported == Level::None && self.dialect().quirks.unset_level_reads_none;
+        let level = match config.level {
+            OwnLevel::Inherited => global_level(config.level_in_force().unwrap_or(reported)),
+            _ if self.dialect().has_native_api() || may_be_unset => {
+                self.own_or_default(subject, reported, global).await?
+            }
+            OwnLevel::Set(level) => own_level(level),
+            OwnLevel::Unknown => LevelInForce { own: Some(reported), ..global_level(reported) },
+        };
+        Ok((level, Some(config)))
     }
 
     /// The level for a subject without a config. In a context, that is the context's level, which `global` does not
@@ -113,7 +135,6 @@ impl Client {
         Ok(Some(reply).filter(|reply| !reply.is_not_found()))
     }
 
-    /// How the versions of a subject are compared, apart from the level.
     /// The settings that apply to a subject. Empty if the account may not read them.
     pub async fn effective_settings(&self, subject: &Subject) -> Result<Settings, RegistryError> {
         let reply = if self.has_settings() { self.config_of(subject, EFFECTIVE).await? } else { None };
@@ -140,6 +161,14 @@ impl Comparison {
 pub fn next_property(settings: &Settings, property: &str, latest: Option<String>) -> Option<String> {
     let of = |metadata| Some(settings.get(metadata)?["properties"][property].as_str()?.to_owned());
     of("overrideMetadata").or(latest).or_else(|| of("defaultMetadata"))
+}
+
+fn config_unless_alias(reply: &Reply, subject: &Subject) -> Result<Settings, RegistryError> {
+    let config = section_in(reply)?;
+    match config.get("alias").and_then(Value::as_str) {
+        Some(target) if !target.is_empty() => Err(another(reply, subject, target)),
+        _ => Ok(config),
+    }
 }
 
 fn settings_in(reply: &Reply) -> Result<Settings, RegistryError> {

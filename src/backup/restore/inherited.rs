@@ -7,10 +7,11 @@ use serde_json::{Value, json};
 use super::loss::{Loss, Losses};
 use super::settings::storable;
 use super::target::Target;
-use crate::backup::contents::{Contents, Scopes};
+use crate::backup::contents::{Contents, Scopes, config_in_force};
 use crate::backup::placeholder::is_placeholder;
 use crate::registry::admin::{LEVEL, level_of};
 use crate::registry::archive::model::{describe_scope, id_space, matches_any};
+use crate::registry::products::Merging;
 use crate::registry::settings::Settings;
 
 /// A subject for which the target does not have in force what it inherited in the source.
@@ -19,11 +20,15 @@ pub struct LostInheritance<'a> {
     /// The inherited settings that are not in force.
     lacking: Settings,
     in_force: Settings,
+    merging: Merging,
 }
 
 impl LostInheritance<'_> {
-    /// A subject with a config inherits nothing, so that also has a copy of what is in force now.
+    /// Unless scopes are merged, a subject with a config inherits nothing. That then has a copy of what is in force now.
     pub fn config(&self) -> Settings {
+        if self.merging == Merging::Always {
+            return self.lacking.clone();
+        }
         self.in_force.clone().into_iter().chain(self.lacking.clone()).collect()
     }
 
@@ -66,7 +71,7 @@ pub fn lost<'a>(wanted: &'a Contents, target: &Target, losses: &mut Losses) -> V
         let includes_level = level_of(&in_force).zip(level_of(inherited)).is_some_and(|(now, had)| now.implies(had));
         lacking.retain(|key, had| in_force.get(key) != Some(had) && !(key == LEVEL && includes_level));
         if !lacking.is_empty() {
-            all.push(LostInheritance { subject, lacking, in_force });
+            all.push(LostInheritance { subject, lacking, in_force, merging: target.dialect.quirks.merging });
         }
     }
     all
@@ -84,8 +89,7 @@ pub fn may_configure(subject: &str, config: &Settings, wanted: &Contents, target
 }
 
 fn in_force(subject: &str, target: &Target) -> Settings {
-    let nearest = target.lineage(subject).into_iter().find_map(|scope| own_config(&target.scopes, scope));
-    let mut config = nearest.cloned().unwrap_or_default();
+    let mut config = config_in_force(&target.lineage(subject), &target.scopes, target.dialect.quirks.merging);
     config.entry(LEVEL.to_owned()).or_insert_with(|| json!(target.dialect.import.default_level));
     config
 }

@@ -7,8 +7,9 @@ use serde_json::{Value, json};
 
 use super::loss::Losses;
 use super::notices::Notice;
+use super::plan::has_scope;
 use super::target::Target;
-use super::{inherited, settings};
+use super::{inherited, merged, settings};
 use crate::backup::compare::VersionState;
 use crate::backup::contents::Contents;
 use crate::registry::archive::model::{ArchivedVersion, describe_scope};
@@ -18,7 +19,12 @@ pub fn configured_scopes(wanted: &Contents, target: &Target) -> BTreeSet<String>
     let fitted = settings::fit(wanted, target, &mut Losses::new());
     let configured = fitted.into_iter().filter(|(_, settings)| !settings.config.is_empty()).map(|(scope, _)| scope);
     let inheriting = inherited::inheriting_subjects(wanted, target).into_keys();
-    configured.chain(inheriting.flat_map(|subject| target.lineage(subject)).map(str::to_owned)).collect()
+    let merging = wanted
+        .scopes
+        .keys()
+        .map(String::as_str)
+        .filter(|scope| has_scope(wanted, target, scope) && merged::inherited_in_source(scope, wanted).is_some());
+    configured.chain(inheriting.chain(merging).flat_map(|subject| target.lineage(subject)).map(str::to_owned)).collect()
 }
 
 /// One line for each loss. Modes are not compared, because a migration changes them on purpose.

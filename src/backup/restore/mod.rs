@@ -6,6 +6,7 @@ mod bundles;
 mod inherited;
 pub mod loss;
 pub mod lost;
+mod merged;
 mod modes;
 pub mod notices;
 pub mod plan;

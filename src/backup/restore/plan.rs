@@ -273,7 +273,7 @@ fn lacks_versions(wanted: &Contents, target: &Target) -> bool {
     held.any(|version| !matches!(index.state(version, &source), VersionState::Present(_)))
 }
 
-fn has_scope(wanted: &Contents, target: &Target, scope: &str) -> bool {
+pub(super) fn has_scope(wanted: &Contents, target: &Target, scope: &str) -> bool {
     target.has_contexts || !wanted.summary.has_contexts || context_scope(scope) == GLOBAL
 }
 

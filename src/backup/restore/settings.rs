@@ -3,6 +3,7 @@
 use serde_json::json;
 
 use super::loss::{Loss, Losses};
+use super::merged;
 use super::target::{Method, Target};
 use crate::backup::contents::{Contents, Scopes};
 use crate::registry::admin::LEVEL;
@@ -15,7 +16,11 @@ use crate::registry::settings::Settings;
 /// The backup's settings, as far as the target can hold them.
 pub fn fit(wanted: &Contents, target: &Target, losses: &mut Losses) -> Scopes {
     let mut fitted = Scopes::new();
-    for (scope, settings) in &wanted.scopes {
+    let mut wider = merged::wider_scopes_after(&fitted, target);
+    // A scope comes after those that it inherits from.
+    let mut scopes: Vec<_> = wanted.scopes.iter().collect();
+    scopes.sort_by_key(|(scope, _)| (is_subject(scope), *scope != ALL_CONTEXTS));
+    for (scope, settings) in scopes {
         let lose = |losses: &mut Losses, loss| losses.entry(loss).or_default().push(describe_scope(scope));
         if wanted.summary.has_contexts && !target.has_contexts && context_scope(scope) != GLOBAL {
             lose(losses, Loss::Context);
@@ -26,6 +31,10 @@ pub fn fit(wanted: &Contents, target: &Target, losses: &mut Losses) -> Scopes {
             continue;
         }
         let mut config = storable(settings.config.clone(), target);
+        let is_whole = config == settings.config;
+        if let Some(inherited) = merged::inherited_in_source(scope, wanted) {
+            config = merged::with_inherited(scope, config, inherited, &wider, target);
+        }
         let mut mode = settings.mode.clone();
         let is_live = || wanted.versions.iter().any(|version| version.subject == *scope && !version.deleted);
         if target.dialect.import.level_needs_live_version && is_subject(scope) && !config.is_empty() && !is_live() {
@@ -33,13 +42,16 @@ pub fn fit(wanted: &Contents, target: &Target, losses: &mut Losses) -> Scopes {
             let why =
                 format!("{}, because only a subject with a live version has a level there", describe_scope(scope));
             losses.entry(Loss::Settings).or_default().push(why);
-        } else if config != settings.config {
+        } else if !is_whole {
             lose(losses, Loss::Settings);
         }
         if mode.take_if(|mode| !has_mode(target, mode)).is_some_and(|mode| mode != READWRITE) {
             lose(losses, Loss::Mode);
         }
         fitted.insert(scope.clone(), OwnSettings { config, mode });
+        if !is_subject(scope) {
+            wider = merged::wider_scopes_after(&fitted, target);
+        }
     }
     fitted
 }
@@ -55,17 +67,22 @@ fn has_mode(target: &Target, mode: &str) -> bool {
     target.method == Method::ImportMode && target.dialect.import.modes.is_none_or(|modes| modes.contains(&mode))
 }
 
-/// The configs to write, and the differences that stay. Only a scope without a config of its own gets one.
-pub fn configs(wanted: &Scopes, target: &Target) -> (Vec<Write>, Vec<String>) {
-    // The global scope always reads as having a config, so its default counts as none.
+/// Only a scope without a config of its own gets one. The global scope always reads as having a config, so its default
+/// counts as none.
+pub fn accepts_config(scope: &str, target: &Target) -> bool {
     let default = Settings::from([(LEVEL.to_owned(), json!(target.dialect.import.default_level))]);
+    target.scopes.get(scope).is_none_or(|found| found.config.is_empty() || (scope == GLOBAL && found.config == default))
+}
+
+/// The configs to write, and the differences that stay.
+pub fn configs(wanted: &Scopes, target: &Target) -> (Vec<Write>, Vec<String>) {
     let (mut writes, mut kept) = (Vec::new(), Vec::new());
     for (scope, OwnSettings { config, .. }) in wanted.iter().filter(|(_, settings)| !settings.config.is_empty()) {
-        let found = target.scopes.get(scope).map(|settings| &settings.config).filter(|found| !found.is_empty());
+        let found = target.scopes.get(scope).map(|settings| &settings.config);
         let write = Write::Config { scope: scope.clone(), config: config.clone() };
         match found {
-            Some(found) if found == config => {}
-            Some(found) if scope != GLOBAL || *found != default => kept.push(format!(
+            Some(found) if reads_as(scope, config, found, target) => {}
+            Some(found) if !accepts_config(scope, target) => kept.push(format!(
                 "{} had the config {}, and keeps {}",
                 describe_scope(scope),
                 json!(config),
@@ -76,4 +93,14 @@ pub fn configs(wanted: &Scopes, target: &Target) -> (Vec<Write>, Vec<String>) {
         }
     }
     (writes, kept)
+}
+
+/// Whether a scope that has `config` is read as `found`. A registry may report an inherited level as the scope's own.
+fn reads_as(scope: &str, config: &Settings, found: &Settings, target: &Target) -> bool {
+    if config.contains_key(LEVEL) || !found.contains_key(LEVEL) {
+        return found == config;
+    }
+    let mut filled = config.clone();
+    filled.extend(merged::inherited_in_target(scope, &target.scopes, target).remove_entry(LEVEL));
+    *found == filled
 }

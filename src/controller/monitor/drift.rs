@@ -276,10 +276,11 @@ impl Sweep {
         let Some(name) = config.status.as_ref().and_then(|status| status.subject.as_ref()) else { return };
         let Ok(subject) = Subject::parse(name) else { return };
 
-        let has_changed = match self.connection.level(&subject, &server.global).await {
-            Ok(level) => config_level(config) != level.map(level_status).as_ref(),
-            Err(failure) => self.connection.classify(failure).await.is_of_subject,
-        };
+        let has_changed =
+            match self.connection.level_and_config(&subject, &server.global, config.spec.compatibility).await {
+                Ok((level, _)) => config_level(config) != level.map(level_status).as_ref(),
+                Err(failure) => self.connection.classify(failure).await.is_of_subject,
+            };
         if has_changed {
             self.context.queues.configs.enqueue(key);
         }

@@ -17,6 +17,7 @@ use crate::registry::archive::model::{ArchivedVersion, VersionKey};
 use crate::registry::archive::reader::Reader;
 use crate::registry::contract::Contract;
 use crate::registry::gate::WriteGate;
+use crate::registry::own_config::OwnConfig;
 use crate::registry::products::{Contexts, Contracts, Quirks};
 use crate::registry::referrers::Referrers;
 use crate::registry::settings::Settings;
@@ -48,6 +49,7 @@ impl Connection {
         mode(subject: &Subject) -> Mode;
         effective_settings(subject: &Subject) -> Settings;
         read_settings(section: Section, scope: SettingsScope<'_>, inherit: bool) -> Settings;
+        own_config(scope: SettingsScope<'_>, reported: Settings, wider: Option<Level>) -> OwnConfig;
         is_known_to_store_rules(rule_type: &str) -> bool;
         subjects() -> Option<BTreeSet<String>>;
         all_versions() -> Vec<Stored>;
@@ -249,16 +251,17 @@ impl Connection {
 
     /// A subject's effective level; None if it inherits one that the account may not read.
     pub async fn level(&self, subject: &Subject, global: &GlobalSettings) -> Result<Option<LevelInForce>> {
-        Ok(self.level_and_config(subject, global).await?.0)
+        Ok(self.level_and_config(subject, global, None).await?.0)
     }
 
-    /// Like [`level`](Self::level), with the subject's own config.
+    /// Like [`level`](Self::level), with the subject's own config. That is None if it has the `expected` level.
     pub(crate) async fn level_and_config(
         &self,
         subject: &Subject,
         global: &GlobalSettings,
-    ) -> Result<(Option<LevelInForce>, Settings)> {
-        let (level, config) = self.track(self.client.level_and_config(subject, global).await)?;
+        expected: Option<Level>,
+    ) -> Result<(Option<LevelInForce>, Option<OwnConfig>)> {
+        let (level, config) = self.track(self.client.level_and_config(subject, global, expected).await)?;
         // `RegistryDefault` is only an assumption, made when no level could be read.
         let is_known = level.source != LevelSource::RegistryDefault;
         Ok((is_known.then_some(level), config))

@@ -33,6 +33,10 @@ impl CopiedSettings {
         self
     }
 
+    pub fn may_be_outdated(&self) -> bool {
+        !self.earlier.is_empty()
+    }
+
     /// The copies in a subject's config, if they have to be updated.
     pub fn outdated(&self, own: &Settings) -> Option<CopyRecord> {
         let is_outdated = self.current.is_some() && !own.is_empty() && self.earlier.contains(&digest(own));

@@ -41,7 +41,7 @@ pub struct Sweep {
     pub declared: HashMap<String, Declaration>,
     /// The levels that were written, and have not been reported.
     written: Mutex<Vec<(String, LevelChange)>>,
-    /// A subject's own config hides its parent's settings, so they are copied into it and kept current.
+    /// Where a subject's own config hides its parent's settings, they are copied into it and kept current.
     copies: CopiedSettings,
     /// The global level that a dry run would write first.
     planned_global: Option<Level>,
@@ -134,7 +134,9 @@ impl Sweep {
         }
         let permit = self.connection.permits.acquire(Priority::Drift).await;
         let server = self.connection.server().await?;
-        let (read, config) = self.connection.level_and_config(subject, &server.global).await?;
+        let expected = if self.copies.may_be_outdated() { None } else { Some(entry.level) };
+        let (read, config) = self.connection.level_and_config(subject, &server.global, expected).await?;
+        let config = config.map(|config| config.settings).unwrap_or_default();
         drop(permit);
 
         let own = read.and_then(|read| read.own);

@@ -39,7 +39,13 @@ pub async fn hold(
     state.own.settings.begin(&session.connection, state.is_requested);
     let state = &mut state.own;
     version_in_use::watch(before, observed, &session.connection, subject, state).await;
-    let target = LevelTarget { session: &session, subject, own_config: &Mutex::default(), planned: &Settings::new() };
+    let target = LevelTarget {
+        session: &session,
+        subject,
+        own_config: &Mutex::default(),
+        declared_level: None,
+        planned: &Settings::new(),
+    };
 
     let read = async {
         let in_force = levels::in_force(target).await?;

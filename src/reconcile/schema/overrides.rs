@@ -10,6 +10,7 @@
 use std::sync::Arc;
 
 use super::SchemaState;
+use super::observe::levels::declared_for;
 use super::observed::OverrideDenial;
 use super::state::Journal;
 use crate::api::{AppliedSettings, Level, OverrideStatus, Reason, Schema, SchemaStatus};
@@ -50,10 +51,8 @@ pub fn denial(schema: &Schema, session: &Session) -> Option<OverrideDenial> {
     let env = &session.env;
     let key = key_of(schema);
     let denied = |why: &str| RegistryFailure::permanent(Reason::AccessDenied, why.to_owned());
-    let config = env.config_of(&key);
-    let level_of_config = || env.with_config(config.as_ref()?, |config| config.spec.compatibility)?;
     // On the command line, status is lost in a crash, so only a declared level could be restored.
-    if env.has_volatile_statuses && schema.spec.compatibility.or_else(level_of_config).is_none() {
+    if env.has_volatile_statuses && declared_for(schema, env).is_none() {
         return Some(OverrideDenial::UndeclaredLevel(denied(UNDECLARED_LEVEL)));
     }
     has_foreign_level(&key, session).then(|| OverrideDenial::Always(denied(FOREIGN_LEVEL)))

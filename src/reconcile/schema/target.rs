@@ -5,6 +5,7 @@ use std::sync::Arc;
 use super::Observed;
 use super::contract::{accepted, completed};
 use super::timeouts::TimedOut;
+use crate::api::Level;
 use crate::api::{ReferenceStatus, SchemaType};
 use crate::reconcile::connection::subject_lock::SubjectGuard;
 use crate::reconcile::connection::version_cache::PLANNED_ID;
@@ -12,6 +13,7 @@ use crate::reconcile::history::references::{self, NamedReference, Unresolved};
 use crate::reconcile::history::{self, History, Texts};
 use crate::reconcile::{Result, Session};
 use crate::registry::contract::Contract;
+use crate::registry::own_config::OwnConfig;
 use crate::registry::settings::{Settings, next_property};
 use crate::registry::{Candidate, Lookup, RegistryError, Stored, StoredReference, Submission};
 use crate::schema::{CanonicalForm, Subject, Version};
@@ -38,7 +40,9 @@ pub struct Target {
     /// The settings that a dry run would write first.
     pub planned: Settings,
     /// The subject's own config, as it was read with its level. None once this reconcile may have changed it.
-    pub own_config: std::sync::Mutex<Option<Settings>>,
+    pub own_config: std::sync::Mutex<Option<OwnConfig>>,
+    /// The level that a resource declares for the subject.
+    pub declared_level: Option<Level>,
     /// The result of [`Target::effective_settings`].
     pub known_settings: std::sync::Mutex<Option<Settings>>,
     /// The live versions, if a command has listed them since it last read the latest one.
@@ -63,14 +67,15 @@ pub struct Target {
 pub struct LevelTarget<'a> {
     pub session: &'a Session,
     pub subject: &'a Subject,
-    pub own_config: &'a std::sync::Mutex<Option<Settings>>,
+    pub own_config: &'a std::sync::Mutex<Option<OwnConfig>>,
+    pub declared_level: Option<Level>,
     pub planned: &'a Settings,
 }
 
 impl Target {
     pub fn for_level(&self) -> LevelTarget<'_> {
         let Target { session, subject, own_config, planned, .. } = self;
-        LevelTarget { session, subject, own_config, planned }
+        LevelTarget { session, subject, own_config, declared_level: self.declared_level, planned }
     }
 
     /// The live versions of the subject.
@@ -119,7 +124,8 @@ impl Target {
     /// The settings in force for the subject. One without a config needs no request of its own.
     async fn own_or_parent_settings(&self) -> Result<Settings> {
         let connection = &self.session.connection;
-        let inherits = connection.has_settings() && lock(&self.own_config).as_ref().is_some_and(Settings::is_empty);
+        let inherits =
+            connection.has_settings() && lock(&self.own_config).as_ref().is_some_and(|own| own.settings.is_empty());
         if inherits && let Some(parent) = self.session.parent_config(&self.subject).await? {
             return Ok(parent);
         }

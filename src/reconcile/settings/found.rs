@@ -1,7 +1,8 @@
 //! A scope's own and inherited settings, and how they are read.
 //!
-//! Confluent takes a whole config from the narrowest scope that has one: the subject, then its context or else the
-//! global scope, then `:.__GLOBAL:`. A config without a level has the server's default level, not its parent's.
+//! A subject inherits from its context or else the global scope, and those from `:.__GLOBAL:`. Newer releases of Confluent
+//! merge these field by field. Older ones take the whole config of the narrowest scope that has one, and give a config
+//! without a level the server's default.
 
 use serde_json::Value;
 
@@ -9,6 +10,8 @@ use crate::api::{Level, Mode, Reason};
 use crate::reconcile::{Connection, Result, Session};
 use crate::registry::admin::{LEVEL, MODE, Section, SettingsScope, level_of, mode_of};
 use crate::registry::contract::normalized;
+use crate::registry::own_config::{OwnConfig, OwnLevel};
+use crate::registry::products::Merging;
 use crate::registry::settings::{INHERITABLE, Settings};
 use crate::registry::{GlobalSettings, LevelInForce, LevelSource};
 use crate::schema::Subject;
@@ -18,6 +21,10 @@ use crate::schema::Subject;
 pub struct FoundSettings {
     /// Its own config, including the level. None if it has none.
     pub own: Option<Settings>,
+    /// Whether the registry does not show if the level is the scope's own. See [`OwnLevel::Unknown`].
+    pub is_own_level_unknown: bool,
+    /// Whether the scope inherits each setting that its config lacks.
+    pub merges: bool,
     /// The config that it would inherit. None if that cannot be read.
     pub parent: Option<Settings>,
     /// The settings that a dry run would write to the parent first.
@@ -35,9 +42,43 @@ pub struct FoundSettings {
 }
 
 impl FoundSettings {
-    /// The config in force.
+    /// The config in force, after the planned writes to the parent.
     pub fn effective(&self) -> Settings {
-        self.own.clone().unwrap_or_else(|| self.next_parent())
+        self.over(self.next_parent())
+    }
+
+    /// The config in force if the parent has this one.
+    pub fn over(&self, parent: Settings) -> Settings {
+        match self.own.clone() {
+            Some(own) if self.merges => parent.into_iter().chain(own).collect(),
+            Some(own) => own,
+            None => parent,
+        }
+    }
+
+    /// Takes a level that may be the scope's own for an inherited one.
+    pub fn assume_inherited_level(&mut self) {
+        let Some(own) = self.own.as_mut().filter(|_| self.is_own_level_unknown) else { return };
+        if let Some(level) = own.remove(LEVEL) {
+            self.parent.get_or_insert_default().entry(LEVEL.to_owned()).or_insert(level);
+        }
+        self.own.take_if(|own| own.is_empty());
+    }
+
+    fn with_config(mut self, config: OwnConfig) -> FoundSettings {
+        // The answer with the inherited settings is newer than a shared read of the parent, and needs no right to it.
+        let mut inherited = inheritable(config.in_force.unwrap_or_default());
+        inherited.retain(|name, _| !config.settings.contains_key(name));
+        if !inherited.is_empty() && (self.merges || config.level == OwnLevel::Inherited) {
+            self.parent.get_or_insert_default().extend(inherited);
+        }
+        self.is_own_level_unknown = config.level == OwnLevel::Unknown;
+        if !config.settings.is_empty() {
+            // That also shows it of a hidden release.
+            self.merges |= config.level == OwnLevel::Inherited;
+            self.own = Some(config.settings);
+        }
+        self
     }
 
     /// The parent's config after the planned writes.
@@ -71,47 +112,54 @@ impl FoundSettings {
 }
 
 /// Reads a scope's config. `known` is a subject's own config, if the caller has just read it.
-pub async fn read(session: &Session, scope: SettingsScope<'_>, known: Option<Settings>) -> Result<FoundSettings> {
+pub async fn read(session: &Session, scope: SettingsScope<'_>, known: Option<OwnConfig>) -> Result<FoundSettings> {
     let connection = &session.connection;
     let found = FoundSettings {
         has_settings: connection.has_settings(),
         has_modes: connection.capabilities().enforces_mode,
         hides_unset: connection.quirks().unset_level_reads_none,
+        merges: connection.quirks().merging == Merging::Always,
         ..FoundSettings::default()
     };
     if let SettingsScope::Subject(subject) = scope {
         return with_subject_config(session, subject, known, found).await;
     }
-    let (own, parent) = own_or_inherited(connection, Section::Config, scope).await?;
-    Ok(FoundSettings { own, parent, ..found })
+    let reported = connection.read_settings(Section::Config, scope, /* inherit */ false).await?;
+    if reported.is_empty() {
+        let parent = connection.inherited(Section::Config, scope).await?.map(inheritable);
+        return Ok(FoundSettings { parent, ..found });
+    }
+    Ok(found.with_config(connection.own_config(scope, reported, None).await?))
 }
 
 /// Adds a subject's own config, and the one that it would inherit.
 async fn with_subject_config(
     session: &Session,
     subject: &Subject,
-    known: Option<Settings>,
+    known: Option<OwnConfig>,
     mut found: FoundSettings,
 ) -> Result<FoundSettings> {
     let connection = &session.connection;
-    if found.has_settings {
-        let own = match known {
-            Some(own) => own,
-            None => {
-                connection.read_settings(Section::Config, SettingsScope::Subject(subject), /* inherit */ false).await?
-            }
-        };
-        if !own.is_empty() {
-            found.own = Some(own);
-        }
-    }
+    let scope = SettingsScope::Subject(subject);
+    let reported = match &known {
+        _ if !found.has_settings => Settings::new(),
+        Some(known) => known.settings.clone(),
+        None => connection.read_settings(Section::Config, scope, /* inherit */ false).await?,
+    };
 
     let mut parent = session.parent_config(subject).await?;
-    if parent.is_none() && found.has_settings && found.own.is_none() {
+    if parent.is_none() && found.has_settings && reported.is_empty() {
         // An account that may read only its subjects still sees what they inherit.
-        parent = connection.inherited(Section::Config, SettingsScope::Subject(subject)).await?;
+        parent = connection.inherited(Section::Config, scope).await?;
     }
     found.parent = parent.map(inheritable);
+    if found.has_settings {
+        let wider = found.parent.as_ref().and_then(level_of);
+        found = found.with_config(match known {
+            Some(known) if known.holds_under(wider) => known,
+            _ => connection.own_config(scope, reported, wider).await?,
+        });
+    }
 
     // Read the level by itself if the registry has no other settings, or if NONE may mean "unset".
     let is_only_none = found.own.as_ref().is_some_and(|own| own.len() == 1 && level_of(own) == Some(Level::None));
@@ -135,7 +183,7 @@ pub async fn with_modes(
     found: FoundSettings,
     manages_mode: bool,
 ) -> Result<FoundSettings> {
-    let (own, inherited) = match own_or_inherited(connection, Section::Mode, scope).await {
+    let (own, inherited) = match own_or_inherited_mode(connection, scope).await {
         // The write itself then reports a read-only scope.
         Err(failure) if failure.reason == Reason::RegistryUnauthorized && !manages_mode => (None, None),
         result => result?,
@@ -145,13 +193,13 @@ pub async fn with_modes(
     Ok(FoundSettings { own_mode, mode: own_mode.or(mode_of(&found.planned)).or(inherited_mode), ..found })
 }
 
-/// Returns `(own, inherited)`, of which at most one is set. A global scope without a config answers with the server's
-/// default, as if that were its own. So if the answer differs from the effective config, the scope has none.
-async fn own_or_inherited(
+/// Returns `(own, inherited)`, of which at most one is set. A global scope without a mode answers with the server's
+/// default, as if that were its own. So if the answer differs from the effective mode, the scope has none.
+async fn own_or_inherited_mode(
     connection: &Connection,
-    section: Section,
     scope: SettingsScope<'_>,
 ) -> Result<(Option<Settings>, Option<Settings>)> {
+    let section = Section::Mode;
     let own = connection.read_settings(section, scope, /* inherit */ false).await?;
     let may_inherit = own.is_empty() || (matches!(scope, SettingsScope::Global) && connection.has_contexts());
     let effective = if may_inherit { connection.inherited(section, scope).await? } else { None };

@@ -2,6 +2,8 @@
 //!
 //! They depend only on what was read, so an interrupted sequence continues from wherever it stopped.
 
+use serde_json::Value;
+
 use super::inheritance::is_unchanged_copy;
 use super::{CopyRecord, FoundSettings, Inheritance, differing, only_level};
 use crate::api::Level;
@@ -65,6 +67,24 @@ impl SettingsGoal {
         matches!(self, SettingsGoal::Declared(settings, _) | SettingsGoal::Reset(settings, _) if settings.contains_key(MODE))
     }
 
+    /// Whether it declares, or is to remove, this level of the scope.
+    pub fn names_level(&self, level: Level) -> bool {
+        match self {
+            SettingsGoal::Declared(settings, _) | SettingsGoal::Reset(settings, _) => level_of(settings) == Some(level),
+            SettingsGoal::Lowered => false,
+            SettingsGoal::Restored { level: saved, was_inherited } => *saved == level && !was_inherited,
+        }
+    }
+
+    /// The entries of `status.inheritedSettings` that it knows.
+    pub fn copies(&self) -> &[String] {
+        match self {
+            SettingsGoal::Declared(_, Some(CopyRecord { recorded: Some(copies), .. }))
+            | SettingsGoal::Reset(_, copies) => copies,
+            _ => &[],
+        }
+    }
+
     pub fn changes(&self, found: &FoundSettings) -> Changes {
         match self {
             SettingsGoal::Declared(settings, copying) => declare(settings, copying.as_ref(), found),
@@ -105,8 +125,8 @@ fn declare(settings: &Settings, copying: Option<&CopyRecord>, found: &FoundSetti
         config.extend(inheritance.changes.clone());
     }
 
-    // A scope's first config hides all inherited settings, so copy them into the same request.
-    if found.own.is_none() && found.has_settings && !config.is_empty() {
+    // Unless scopes are merged, a first config hides all inherited settings, so copy them into the same request.
+    if found.own.is_none() && found.has_settings && !found.merges && !config.is_empty() {
         config.extend(found.effective().into_iter().filter(|(name, _)| !declared.contains_key(name)));
     }
     Changes {
@@ -134,12 +154,17 @@ fn reset(declared: &Settings, copies: &[String], found: &FoundSettings) -> Chang
         None
     } else if has_foreign_settings {
         // Removing the config would also remove another client's settings.
-        set(Section::Config, differing(&ours, &own))
+        set(Section::Config, if found.merges { removal_of(ours.keys()) } else { differing(&ours, &own) })
     } else {
         // BACKWARD is the usual default, in case the parent's level cannot be read.
         Some(remove_config(found, Level::Backward))
     };
     Changes { config, mode, requested, ..Changes::default() }
+}
+
+/// The request that makes a scope inherit these settings, where scopes are merged.
+pub(super) fn removal_of(names: impl IntoIterator<Item = impl ToString>) -> Settings {
+    names.into_iter().map(|name| (name.to_string(), Value::Null)).collect()
 }
 
 /// Returns the declared settings that no other client has changed, each with the parent's value or null.
@@ -163,11 +188,16 @@ fn restore(saved: Level, was_inherited: bool, found: &FoundSettings) -> Changes 
     let own = found.own.clone().unwrap_or_default();
     let parent = found.parent.as_ref();
     let level = if was_inherited { parent.and_then(level_of).unwrap_or(saved) } else { saved };
-    let has_foreign_settings = parent.is_some_and(|parent| differing(&own, parent).keys().any(|name| name != LEVEL));
+    let has_foreign_settings = if found.merges {
+        own.keys().any(|name| name != LEVEL)
+    } else {
+        parent.is_some_and(|parent| differing(&own, parent).keys().any(|name| name != LEVEL))
+    };
     let config = match level_of(&own) {
         Some(now) if was_inherited && !has_foreign_settings && [Level::None, saved, level].contains(&now) => {
             Some(remove_config(found, level))
         }
+        Some(Level::None) if was_inherited && found.merges => set(Section::Config, removal_of([LEVEL])),
         Some(Level::None) if level != Level::None => set(Section::Config, only_level(level)),
         _ => None,
     };

@@ -1,8 +1,8 @@
 //! Decides which inherited settings to copy into a subject's config, so that a level changes nothing else. Pure.
 //!
-//! In Confluent, a subject with its own config inherits nothing. Setting its level would turn off a global `normalize:
-//! true`, for example. So the operator writes a copy of each inherited setting, records the copies in status, and
-//! updates them when the parent scope changes.
+//! In an older Confluent, a subject with its own config inherits nothing. Setting its level would turn off a global
+//! `normalize: true`, for example. So the operator writes a copy of each inherited setting, records the copies in status,
+//! and updates them when the parent scope changes. Where scopes are merged, it only maintains the copies that exist.
 
 use std::collections::BTreeSet;
 
@@ -66,12 +66,16 @@ impl Inheritance {
             Configs { own: found.own.clone().unwrap_or_default(), parent, next_parent: found.next_parent() };
         configs.remove_all(declared);
         configs.remove_all(&copying.reserved);
+        if found.merges {
+            configs.ignore_inherited();
+        }
 
         let is_first = found.own.is_none();
         // A resource that was deleted and created again has lost its list of copies, so values that equal the parent's
         // count as copies. This applies only if it declares the level: an undeclared one may have been set by hand.
+        // Where scopes are merged, such a value was more likely set on purpose.
         let may_be_recreated = copying.is_new && copying.recorded.is_none() && declared.contains_key(LEVEL);
-        let starts_copying = is_first || (may_be_recreated && configs.looks_copied());
+        let starts_copying = !found.merges && (is_first || (may_be_recreated && configs.looks_copied()));
         if !starts_copying && copying.recorded.is_none() {
             // The config has no known copies. Producers may depend on it as it is, so only report the difference.
             let lost = configs.missing().map(str::to_owned).collect();
@@ -142,6 +146,13 @@ impl Configs {
     fn remove_all(&mut self, settings: &Settings) {
         for config in [&mut self.own, &mut self.parent, &mut self.next_parent] {
             config.retain(|name, _| !settings.contains_key(name));
+        }
+    }
+
+    /// Leaves out the parent's settings that reach the subject without a copy.
+    fn ignore_inherited(&mut self) {
+        for config in [&mut self.parent, &mut self.next_parent] {
+            config.retain(|name, _| self.own.contains_key(name));
         }
     }
 

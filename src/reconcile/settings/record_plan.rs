@@ -1,6 +1,6 @@
 //! Plans the next record of a resource, and what happens to a setting that it no longer declares. Pure.
 
-use super::goal::{Changes, SettingsGoal, Step};
+use super::goal::{Changes, SettingsGoal, Step, removal_of};
 use super::inheritance::{entry, is_unchanged_copy};
 use super::record::{Record, Removal, Resets, SettingLeftBehind, is_read_only};
 use super::{FoundSettings, only_level};
@@ -93,7 +93,10 @@ impl Record {
             && declared.is_empty()
             && !self.others.sets_level
             && self.others.minimum.is_none();
-        let reset = || SettingsGoal::Reset(only_level(level), self.removable_settings(declared, found)).changes(found);
+        // Where scopes are merged, only a reset that is asked for removes an earlier copy.
+        let as_copy = FoundSettings { merges: found.merges && self.resets == Resets::All, ..found.clone() };
+        let reset =
+            || SettingsGoal::Reset(only_level(level), self.removable_settings(declared, found)).changes(&as_copy);
         (inherits && reset().config.is_none()).then_some(level)
     }
 
@@ -229,8 +232,10 @@ impl Record {
         let mut resets = SettingsGoal::Reset(removed, self.removable_settings(declared, found)).changes(found);
         // The subject's own earlier level returns in the same request.
         if let (Some(Step::Set(_, level)), false) = (&plan.resets.config, plan.inherits) {
+            let mut request = if found.merges { removal_of([POLICY]) } else { resets.requested.clone() };
+            request.extend(level.clone());
             resets.requested.extend(level.clone());
-            resets.config = Some(Step::Set(Section::Config, resets.requested.clone()));
+            resets.config = Some(Step::Set(Section::Config, request));
         }
         plan.resets = resets;
     }

@@ -2,6 +2,7 @@
 
 use super::global::check_owner;
 use super::goal::Changes;
+use super::inheritance::is_unchanged_copy;
 use super::level::{LevelPlan, ReasonToWait, plan_level};
 use super::plan::plan;
 use super::record::SettingLeftBehind;
@@ -17,6 +18,7 @@ use crate::reconcile::connection::writer::Guard;
 use crate::reconcile::unanswered::{Content, MAY_ARRIVE, is_awaited};
 use crate::reconcile::{FAILURE_TRIES, FailedWrite, RegistryFailure, Result, Session, Writer, context_of, one_line};
 use crate::registry::admin::{LEVEL, Section, SettingsScope, WriteResult, level_of};
+use crate::registry::own_config::{FILLED_LEVEL, OwnConfig};
 use crate::registry::settings::Settings;
 use crate::registry::{Comparison, LevelInForce};
 use crate::schema::Subject;
@@ -30,7 +32,7 @@ pub struct Task<'a> {
     pub scope: SettingsScope<'a>,
     pub goal: SettingsGoal,
     /// The subject's own config, if the caller has just read it. Such a task cannot read a write back.
-    pub known_config: Option<Settings>,
+    pub known_config: Option<OwnConfig>,
     /// The effective mode, if the caller has just read it or has planned it.
     pub known_mode: Option<Mode>,
     /// What the resource has applied before. Without it, removed declarations are not noticed.
@@ -79,7 +81,7 @@ impl<'a> Task<'a> {
     /// Reads the scope and plans. This is also the read-back of earlier writes.
     pub async fn assess(&self, tracker: &mut Tracker) -> Result<Assessment> {
         let connection = &self.session.connection;
-        let found = self.read(unanswered::has_sent_a_mode(&tracker.unanswered)).await?;
+        let found = self.read(tracker).await?;
         unanswered::mark_seen(&mut tracker.unanswered, &found);
         let own_level = found.own.as_ref().and_then(level_of);
         let is_own_level = tracker.unanswered.mark_seen(Content::Level(own_level));
@@ -99,7 +101,7 @@ impl<'a> Task<'a> {
         }
 
         if let Some(inheritance) = changes.inheritance.as_mut().filter(|inheritance| !inheritance.lost.is_empty()) {
-            // Confluent after 8.3.1 merges a subject's config with its parent's.
+            // Some releases merge only these settings, and a hidden release may merge all.
             let effective = connection.inherited(Section::Config, self.scope).await?.unwrap_or_default();
             let is_merged =
                 |name: &str| effective.contains_key(name) && found.own.iter().all(|own| !own.contains_key(name));
@@ -180,12 +182,30 @@ impl<'a> Task<'a> {
             && is_awaited(tracker.unanswered.all(), Some(step.as_entry(&now).content()), &connection.timings, &now)
     }
 
-    async fn read(&self, has_sent_a_mode: bool) -> Result<FoundSettings> {
+    /// Whether to take a level for the scope's own, if the registry does not show that.
+    fn assumes_own_level(&self, found: &FoundSettings, tracker: &Tracker) -> bool {
+        if let Some(has_set_level) = tracker.has_set_level() {
+            return has_set_level;
+        }
+        let is_recorded = self.record.as_ref().is_some_and(|record| record.applied.level == Some(FILLED_LEVEL));
+        if is_recorded || is_unchanged_copy(self.goal.copies(), LEVEL, &FILLED_LEVEL.to_string().into()) {
+            return true;
+        }
+        // A declared level is written once. Without a status, it would be written in each run, so that waits for a reason.
+        let is_remembered = self.record.is_some() && self.session.env.run.stores_statuses;
+        let is_parent_changing = level_of(&found.planned).is_some_and(|planned| planned != FILLED_LEVEL);
+        self.goal.names_level(FILLED_LEVEL) && !is_remembered && !is_parent_changing
+    }
+
+    async fn read(&self, tracker: &Tracker) -> Result<FoundSettings> {
         let mut found = found::read(self.session, self.scope, self.known_config.clone()).await?;
         found.planned =
             planned_parent(self.session, self.scope).into_iter().filter(|(name, _)| found.supports(name)).collect();
+        if found.is_own_level_unknown && !self.assumes_own_level(&found, tracker) {
+            found.assume_inherited_level();
+        }
         let manages_mode = self.goal.has_mode()
-            || has_sent_a_mode
+            || unanswered::has_sent_a_mode(&tracker.unanswered)
             || self.record.as_ref().is_some_and(|record| record.applied.mode.is_some());
         // A read-only mode would forbid a write of the config.
         let needs_mode = self.known_mode.is_none() && self.changes(&found, self.record.as_ref()).0.config.is_some();
@@ -207,9 +227,9 @@ impl<'a> Task<'a> {
         if let Some(inheritance) = &mut changes.inheritance
             && (resets.config.is_some() || !of_record.retained.is_empty())
         {
-            // A config that has other settings needs a level, so it gets a copy of the parent's.
+            // Unless scopes are merged, a config that has other settings gets a copy of the parent's level.
             let keeps_config = matches!(resets.config, Some(Step::Set(..)));
-            inheritance.release_level(if of_record.inherits && keeps_config {
+            inheritance.release_level(if of_record.inherits && keeps_config && !found.merges {
                 resets.requested.get(LEVEL)
             } else {
                 None

@@ -15,7 +15,7 @@ use super::{LevelChange, Step};
 use crate::api::{AppliedSettings, Level, UnansweredWrite};
 use crate::reconcile::unanswered::UnansweredWrites;
 use crate::reconcile::{Connection, Failures};
-use crate::registry::admin::LEVEL;
+use crate::registry::admin::{LEVEL, Section, level_of};
 
 #[derive(Debug, Default)]
 pub struct Tracker {
@@ -32,6 +32,8 @@ pub struct Tracker {
     /// The pending level of an earlier process, which may have been sent, and when this one took over.
     interrupted: Option<(Level, Instant)>,
     has_resumed: bool,
+    /// Whether the last accepted write of the level has set it, or removed it. Not every read shows that.
+    has_set_level: Option<bool>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -159,8 +161,19 @@ impl Tracker {
         }
     }
 
+    pub(super) fn has_set_level(&self) -> Option<bool> {
+        self.has_set_level
+    }
+
     pub fn accept(&mut self, step: &Step) {
         self.failures.forget();
+        match step {
+            Step::Set(_, settings) if settings.contains_key(LEVEL) => {
+                self.has_set_level = Some(level_of(settings).is_some())
+            }
+            Step::Remove(Section::Config) => self.has_set_level = Some(false),
+            Step::Set(..) | Step::Remove(Section::Mode) => {}
+        }
         let now = Instant::now();
         match self.accepted.iter_mut().find(|write| covers(&write.step, step)) {
             Some(write) => write.last_sent = now,

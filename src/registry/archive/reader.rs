@@ -14,8 +14,10 @@ use crate::registry::base_url::segment;
 use crate::registry::calls::Route;
 use crate::registry::client::Client;
 use crate::registry::error::RegistryError;
+use crate::registry::own_config::OwnLevel;
 use crate::registry::products::Dialect;
 use crate::registry::reply::Reply;
+use crate::registry::settings::Settings;
 use crate::registry::subjects::{another, successful};
 use crate::registry::transport::versions_path;
 use crate::schema::Subject;
@@ -165,29 +167,36 @@ impl Reader {
         Ok((!is_unknown).then_some(reply))
     }
 
-    /// A scope's own config and mode, from the Confluent API.
+    /// A scope's own config and mode, from the Confluent API. A config has no level if it is known to inherit one.
     pub async fn settings(&self, name: &str) -> Result<OwnSettings, RegistryError> {
         let Some(addressed) = Addressed::parse(name) else { return Ok(OwnSettings::default()) };
-        let own = async |section| {
-            let read = async |inherits| match self.0.read_settings(section, addressed.scope(), inherits).await {
-                // A backup names a route that a gateway hides among its gaps.
-                Err(error) if error.is_missing_route() && self.0.lacks_route(section, addressed.scope()).await? => {
-                    Ok(Default::default())
-                }
-                result => result,
-            };
-            let own = read(false).await?;
-            if name != GLOBAL || own == read(true).await? {
-                return Ok::<_, RegistryError>(own);
-            }
-            // Without a value of its own, the global scope reads as the server's default even if it inherits another.
-            // The two reads also differ if somebody wrote between them, which a third one shows.
-            let again = read(false).await?;
-            Ok(if again == own { Default::default() } else { again })
+        let scope = addressed.scope();
+        let read = async |section, inherits| match self.0.read_settings(section, scope, inherits).await {
+            // A backup names a route that a gateway hides among its gaps.
+            Err(error) if error.is_missing_route() && self.0.lacks_route(section, scope).await? => Ok(Settings::new()),
+            result => result,
         };
-        let config = own(Section::Config).await?;
+        // Two reads of a scope also differ if somebody wrote between them, which a third one shows.
+        let confirmed = async |section, reported: Settings, own: Settings| {
+            let again = if own == reported { reported.clone() } else { read(section, false).await? };
+            Ok::<_, RegistryError>(if again == reported { own } else { again })
+        };
+        let own_mode = async || {
+            let reported = read(Section::Mode, false).await?;
+            // Without a mode of its own, the global scope reads as the server's default even if it inherits another.
+            let is_own = name != GLOBAL || reported == read(Section::Mode, true).await?;
+            confirmed(Section::Mode, reported.clone(), if is_own { reported } else { Settings::new() }).await
+        };
+
+        let reported = read(Section::Config, false).await?;
+        let mut config = Settings::new();
+        if !reported.is_empty() {
+            let own = self.0.own_config(scope, reported.clone(), None).await?;
+            let may_be_absent = own.level == OwnLevel::Unknown && own.settings.len() == 1;
+            config = confirmed(Section::Config, reported, if may_be_absent { config } else { own.settings }).await?;
+        }
         let listing = self.dialect().listing;
-        let mode = if listing.has_modes { own(Section::Mode).await?.remove(MODE) } else { None };
+        let mode = if listing.has_modes { own_mode().await?.remove(MODE) } else { None };
         // Google's registry reports NONE for a scope without a mode.
         let mode = mode.as_ref().and_then(Value::as_str).filter(|mode| *mode != "NONE").map(str::to_owned);
         if listing.subjects_report_global_mode && is_subject(name) && mode.is_some() {

@@ -1,7 +1,7 @@
 //! Confluent Schema Registry: Platform, and Cloud, which hides its release and is current.
 
 use super::dialect::{
-    Capabilities, Contexts, Contracts, Dialect, IdWithoutVersion, Import, ImportMethod, ListingRules, Quirks,
+    Capabilities, Contexts, Contracts, Dialect, IdWithoutVersion, Import, ImportMethod, ListingRules, Merging, Quirks,
 };
 use crate::registry::release::Release;
 
@@ -27,6 +27,11 @@ pub(super) fn dialect(release: Option<Release>) -> Dialect {
         quirks: Quirks {
             may_be_cloud: release.is_none(),
             has_settings: true,
+            merging: match release {
+                None => Merging::Unknown,
+                Some(release) if merges_scopes(release) => Merging::Always,
+                Some(_) => Merging::Never,
+            },
             ignores_null_settings: release.is_some_and(ignores_null_settings),
             reports_read_only_mode: true,
             lookup_miss_may_be_invalid: release.is_some_and(has_older_lookup),
@@ -79,17 +84,27 @@ fn has_older_lookup(release: Release) -> bool {
     release < Release(7, 6, 5) || matches!(release, Release(7, 7, ..3) | Release(7, 8, ..2))
 }
 
+/// Whether a config inherits each field that it lacks. The patch before these, and the newest ones of 7.6 to 7.9, merge
+/// only with the global scope, and never the level, so they still need copies.
+/// <https://github.com/confluentinc/schema-registry/blob/v8.4.2/core/src/main/java/io/confluent/kafka/schemaregistry/storage/AbstractSchemaRegistry.java#L1765>
+fn merges_scopes(release: Release) -> bool {
+    release >= Release(8, 3, 3) || matches!(release, Release(8, 0, 9..) | Release(8, 1, 7..) | Release(8, 2, 5..))
+}
+
 fn ignores_null_settings(release: Release) -> bool {
     release < Release(7, 7, 4) || matches!(release, Release(7, 8, ..3) | Release(7, 9, ..2))
 }
 
 fn unknown_settings(release: Release) -> &'static [&'static str] {
-    match release {
-        _ if release < Release(7, 5, 3) => &["validateFields", "validateRules", "compatibilityPolicy"],
-        Release(7, 5, 3) | Release(7, 6, 0) => &["validateRules", "compatibilityPolicy"],
-        Release(7, ..) | Release(8, 0, ..3) | Release(8, 1, 0) => &["compatibilityPolicy"],
-        _ => &[],
-    }
+    const NEWEST_LAST: [&str; 4] = ["validateFields", "validateRules", "compatibilityPolicy", "provenanceAlgorithm"];
+    let known = match release {
+        _ if release < Release(7, 5, 3) => 0,
+        Release(7, 5, 3) | Release(7, 6, 0) => 1,
+        Release(7, ..) | Release(8, 0, ..3) | Release(8, 1, 0) => 2,
+        Release(8, 0, _) | Release(8, 1, ..8) | Release(8, 2, ..6) | Release(8, 3, ..4) | Release(8, 4, ..2) => 3,
+        _ => 4,
+    };
+    &NEWEST_LAST[known..]
 }
 
 fn has_scope_above_contexts(release: Release) -> bool {

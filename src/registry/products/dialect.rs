@@ -97,6 +97,7 @@ pub(crate) struct Quirks {
 
     /// A config holds more than a level.
     pub has_settings: bool,
+    pub merging: Merging,
     /// It ignores null in a config. Only a setting that is text can be removed, with an empty text.
     pub ignores_null_settings: bool,
     /// Its level is NONE until someone sets one.
@@ -167,6 +168,16 @@ impl Quirks {
     pub(crate) fn is_unset_global(&self, level: Level) -> bool {
         self.checks_nothing_by_default && level == Level::None
     }
+}
+
+/// Whether a scope with a config still inherits the level and each other setting that this config lacks.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Merging {
+    #[default]
+    Never,
+    /// The release is hidden. Reads allow for merging, and writes do not rely on it.
+    Unknown,
+    Always,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -15,7 +15,7 @@ use std::str::FromStr;
 
 pub(super) use confluent::is_cloud;
 pub(crate) use dialect::{
-    BlockingReferrers, Dialect, FeatureProbe, IdWithoutVersion, ImportMethod, ListMethod, Quirks,
+    BlockingReferrers, Dialect, FeatureProbe, IdWithoutVersion, ImportMethod, ListMethod, Merging, Quirks,
 };
 pub use dialect::{Capabilities, Contexts, Contracts};
 

@@ -1,6 +1,6 @@
 //! Another server with Confluent's API, or one that a gateway hides. The client corrects its capabilities from responses.
 
-use super::dialect::{Capabilities, Contexts, Contracts, Dialect, ListingRules, Quirks};
+use super::dialect::{Capabilities, Contexts, Contracts, Dialect, ListingRules, Merging, Quirks};
 use crate::registry::release::Release;
 
 pub(super) fn dialect(release: Option<Release>) -> Dialect {
@@ -11,6 +11,7 @@ pub(super) fn dialect(release: Option<Release>) -> Dialect {
             unset_level_reads_none: true,
             may_be_cloud: release.is_none(),
             has_settings: true,
+            merging: Merging::Unknown,
             ..assumed.quirks
         },
         // It may be an Apicurio whose URL does not show that.

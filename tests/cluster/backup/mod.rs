@@ -13,6 +13,7 @@ mod files;
 mod gaps;
 mod guided;
 mod lost_settings;
+mod merged_settings;
 mod notices;
 pub mod operator;
 mod parts;

@@ -29,7 +29,9 @@ async fn assert_pinned_at_none(stage: &Stage<'_>, subject: &str) {
 
 #[tokio::test]
 async fn a_recreated_config_reports_a_level_that_differs_from_its_context() {
-    let Some(stage) = with_settings("pinned-context").await else { return };
+    let Some(stage) = Stage::in_context("pinned-context", &[Feature::Settings, Feature::UnmergedScopes]).await else {
+        return;
+    };
     stage.registry.set_level(&stage.context(), "NONE").await;
     leave_a_copy(&stage).await;
     stage.registry.set_level(&stage.context(), "FULL_TRANSITIVE").await;
@@ -87,7 +89,9 @@ mod whole_registry {
 
     #[tokio::test]
     async fn a_recreated_config_reports_its_level_once_the_global_one_changes() {
-        let Some(stage) = Stage::alone("pinned-global", &[Feature::Settings]).await else { return };
+        let Some(stage) = Stage::alone("pinned-global", &[Feature::Settings, Feature::UnmergedScopes]).await else {
+            return;
+        };
         stage.registry.put("/config", json!({"compatibility": "NONE"})).await;
         stage.watch_for_drift().await;
         leave_a_copy(&stage).await;

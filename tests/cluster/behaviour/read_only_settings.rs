@@ -113,7 +113,8 @@ async fn copy_of_an_inherited_setting_waits_until_the_read_only_mode_is_lifted(
     #[case] kind: &'static str,
     #[case] mut spec: Value,
 ) {
-    let Some((stage, subject)) = with_settings(namespace).await else { return };
+    let stage = Stage::in_context(namespace, &[Feature::Settings, Feature::UnmergedScopes]).await;
+    let Some((stage, subject)) = stage.map(with_subject) else { return };
     stage.registry.set_config(&stage.context(), json!({"validateFields": false})).await;
     spec["subject"] = json!(stage.subject("orders"));
     stage.apply(&stage.resource(kind, "orders", spec)).await;

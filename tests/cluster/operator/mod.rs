@@ -25,6 +25,7 @@ mod level_entries;
 mod level_records;
 pub mod levels;
 mod loosened_levels;
+mod merged_settings;
 mod observe_and_pause;
 mod older_confluent;
 mod owners;

@@ -68,7 +68,7 @@ impl PlainCalls for Client {
     }
 
     async fn level(&self, subject: &Subject, global: &GlobalSettings) -> Result<LevelInForce, RegistryError> {
-        Ok(self.level_and_config(subject, global).await?.0)
+        Ok(self.level_and_config(subject, global, None).await?.0)
     }
 
     async fn set_level(&self, subject: &Subject, level: Level) -> Result<SetLevel, RegistryError> {

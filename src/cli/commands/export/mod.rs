@@ -143,7 +143,9 @@ async fn read_subject(session: &Session, name: &str) -> Result<Option<ExportedSu
         Subject::parse(name).map_err(|error| RegistryFailure::permanent(Reason::InvalidSubject, error.to_string()))?;
     let (connection, scope) = (&session.connection, SettingsScope::Subject(&subject));
     let Some(latest) = connection.latest(&subject).await? else { return Ok(None) };
-    let found = found::read(session, scope, None).await?;
+    let mut found = found::read(session, scope, None).await?;
+    // Declaring it would keep the subject from following a stricter global level.
+    found.assume_inherited_level();
     let mut settings = found.own.unwrap_or_default();
     if found.has_modes {
         let (mode, server) = (connection.read_settings(Section::Mode, scope, false).await?, connection.server().await?);

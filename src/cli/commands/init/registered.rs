@@ -176,8 +176,8 @@ async fn read_subject(
         Some(in_force) => {
             let global = session.server.global.level;
             let is_global = global.is_some() && (name.context().is_none() || Some(in_force.level) == global);
-            subject.inherits_level = in_force.own.is_none() && !is_global;
-            subject.level = in_force.own.or(subject.inherits_level.then_some(in_force.level));
+            subject.inherits_level = in_force.is_inherited() && !is_global;
+            subject.level = (!in_force.is_inherited() || subject.inherits_level).then_some(in_force.level);
         }
         None => subject.has_hidden_level = true,
     }

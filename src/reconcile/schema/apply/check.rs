@@ -88,7 +88,7 @@ impl Application<'_, '_> {
             (Answer::Incompatible { .. }, Some(EngineAnswer::Compatible))
                 | (Answer::WouldTake, Some(EngineAnswer::Incompatible))
         );
-        if disagrees && self.observed.reading().is_some_and(|reading| reading.level.own.is_none()) {
+        if disagrees && self.observed.reading().is_some_and(|reading| reading.level.is_inherited()) {
             self.target.session.connection.global_stale.notify_one();
         }
         Update::Answer(answer)

@@ -20,20 +20,36 @@ use crate::reconcile::subject_config::readiness::{
     declared_level, is_converged, is_denied, is_unsettled, sets_its_level,
 };
 use crate::reconcile::unanswered::is_awaited;
-use crate::reconcile::{ObjectKey, RegistryFailure, Result, key_of};
+use crate::reconcile::{Env, ObjectKey, RegistryFailure, Result, Session, key_of};
 use crate::registry::Comparison;
 use crate::registry::admin::{SettingsScope, mode_of};
+use crate::registry::own_config::{OwnConfig, OwnLevel};
+use crate::registry::products::Merging;
 use crate::registry::{LevelInForce, LevelSource};
 use crate::sync::lock;
 
+/// The level that a Schema, or else its SubjectConfig, declares.
+pub fn declared_for(schema: &Schema, env: &Env) -> Option<Level> {
+    let of_config = || env.with_config(&env.config_of(&key_of(schema))?, |config| config.spec.compatibility)?;
+    schema.spec.compatibility.or_else(of_config)
+}
+
 /// The effective level; None if the account may not read it.
 pub async fn in_force(target: LevelTarget<'_>) -> Result<Option<LevelInForce>> {
-    match target.session.connection.level_and_config(target.subject, &target.session.server.global).await {
+    let Session { connection, server, .. } = target.session;
+    match connection.level_and_config(target.subject, &server.global, target.declared_level).await {
         Err(failure) if failure.reason == Reason::RegistryUnauthorized && failure.is_of_subject => Ok(None),
         Err(failure) => Err(failure),
         Ok((level, config)) => {
-            *lock(target.own_config) = Some(config);
-            Ok(level)
+            let is_unknown = config.as_ref().is_some_and(|config| config.level == OwnLevel::Unknown);
+            *lock(target.own_config) = config;
+            Ok(level.map(|level| match level {
+                // Its resource has written it.
+                _ if is_unknown && level.own == target.declared_level => {
+                    LevelInForce { source: LevelSource::Subject, ..level }
+                }
+                _ => level,
+            }))
         }
     }
 }
@@ -110,7 +126,7 @@ pub async fn observe(
     };
     let mut is_assessed = false;
     if let Some(own_task) = own_task {
-        let known_config = lock(target.own_config).clone();
+        let known_config = lock(target.own_config).clone().or_else(|| settled_config(&own_task, level, state));
         let own_task = Task { known_config, known_mode: known_mode(observed, target), ..own_task };
         match own_task.assess(&mut state.settings).await {
             Ok(assessment) => {
@@ -168,6 +184,16 @@ pub async fn observe(
     let age = level.and_then(|in_force| state.level_age(in_force.level, Instant::now()));
     let grace_left = age.and_then(|age| observed.timings.grace.checked_sub(env.run.waited(age)));
     Ok(Update::Levels(Box::new(levels), view, level, grace_left))
+}
+
+/// Stands in for the subject's config, if the task has nothing to write whatever else that holds.
+fn settled_config(task: &Task<'_>, in_force: Option<LevelInForce>, state: &SchemaState) -> Option<OwnConfig> {
+    let own = in_force.filter(|in_force| in_force.source == LevelSource::Subject)?.level;
+    let is_settled = task.session.quirks().merging == Merging::Always
+        && task.goal.names_level(own)
+        && task.goal.copies().is_empty()
+        && !state.settings.has_unread();
+    is_settled.then(|| OwnConfig::with_level(own))
 }
 
 /// The subject's mode, if a dry run has planned it or this reconcile has it. It is usually not read for a Schema that

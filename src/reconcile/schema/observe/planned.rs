@@ -16,6 +16,7 @@ use crate::reconcile::subject_config::observe::record_of;
 use crate::reconcile::subject_config::readiness::is_active;
 use crate::reconcile::{Result, Session};
 use crate::registry::admin::{LEVEL, MODE, SettingsScope, level_of, mode_of};
+use crate::registry::own_config::FILLED_LEVEL;
 use crate::registry::settings::Settings;
 use crate::schema::Subject;
 
@@ -90,7 +91,7 @@ async fn predict(session: &Session, subject: &Subject) -> Result<Prediction> {
         return Ok(Prediction::default());
     }
 
-    let level_may_be_copy = is_new && !declared.contains_key(LEVEL);
+    let declares_level = declared.contains_key(LEVEL);
     let record = config.as_ref().map(|config| record_of(config, config.status.as_ref(), subject, session));
     let recorded = config.and_then(|config| config.status?.inherited_settings);
     let copying = CopyRecord { recorded, is_new, ..CopyRecord::default() };
@@ -111,26 +112,31 @@ async fn predict(session: &Session, subject: &Subject) -> Result<Prediction> {
         next.extend(changes.requested);
         for step in changes.config.into_iter().chain(changes.mode) {
             if let Step::Set(_, settings) = step {
-                next.extend(settings);
+                // Where scopes are merged, `requested` has the value that follows from a removal.
+                next.extend(settings.into_iter().filter(|(_, value)| !(found.merges && value.is_null())));
             }
         }
     }
 
-    // Without a status, it is unknown whether a level equal to its parent's is a copy that follows the parent. Use the
-    // parent's next level only if it is stricter, so that a guess never lets a change pass.
+    // It may be unknown whether a level equal to its parent's follows the parent: without a status it may be a copy, and
+    // not every registry shows it. Use the parent's next level only if it is stricter, so that a guess lets no change pass.
     let mut is_level_guessed = false;
-    if level_may_be_copy
-        && let Some(own) = level_shared_with_parent(&found)
+    let doubtful_level = if found.is_own_level_unknown && !declares_level {
+        Some(FILLED_LEVEL)
+    } else if is_new && !declares_level && !found.merges {
+        level_shared_with_parent(&found)
+    } else {
+        None
+    };
+    if let Some(own) = doubtful_level
         && let Some(parents_next) = level_of(&found.planned)
         && parents_next != own
     {
         is_level_guessed = true;
-        if !own.implies(parents_next) {
-            next.extend(only_level(parents_next));
-        }
+        next.extend(only_level(if own.implies(parents_next) { own } else { parents_next }));
     }
 
-    let current = found.own.or(found.parent).unwrap_or_default();
+    let current = found.over(found.parent.clone().unwrap_or_default());
     Ok(Prediction { changed: differing(&next, &current), is_level_guessed })
 }
 

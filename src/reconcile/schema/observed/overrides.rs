@@ -23,7 +23,7 @@ impl Observed {
             request: self.settings.requested_override.clone()?,
             version: None,
             restore_level: Some(self.known_level()?),
-            inherited: Some(self.reading()?.level.own.is_none()),
+            inherited: Some(self.reading()?.level.is_inherited()),
             ..OverrideStatus::default()
         })
     }

@@ -119,7 +119,7 @@ pub struct Levels {
     pub(crate) denied: Option<Level>,
     /// Why `due` cannot be written.
     pub error: Option<RegistryFailure>,
-    /// The inherited settings that are copied to the subject, because one with its own level inherits nothing.
+    /// The inherited settings that are copied to the subject, because one with its own level may inherit nothing.
     pub inheritance: Option<Inheritance>,
 }
 

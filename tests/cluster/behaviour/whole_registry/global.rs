@@ -40,13 +40,15 @@ async fn subject_config_without_a_level_keeps_the_declared_global_level() {
     configure(&stage, "a", json!({"validateFields": true})).await;
     stage.until_config_is("a", "True", "InSync").await;
     let expected = json!({"compatibilityLevel": "FULL", "normalize": true, "validateFields": true});
-    assert_eq!(stage.registry.get("/config/a").await, expected);
+    assert_eq!(stage.registry.effective_config("a").await, expected);
     stage.end_without_vetting().await;
 }
 
 #[tokio::test]
 async fn inherited_settings_are_copied_and_follow_their_source() {
-    let Some(stage) = Stage::alone("inherit", &[Feature::CompatibilityPolicy]).await else { return };
+    let Some(stage) = Stage::alone("inherit", &[Feature::CompatibilityPolicy, Feature::UnmergedScopes]).await else {
+        return;
+    };
     stage.watch_for_drift().await;
     let config = async |name: &str| stage.registry.get(&format!("/config/inherit.{name}")).await;
     stage.registry.put("/config", json!({"normalize": true, "compatibilityPolicy": "LENIENT"})).await;

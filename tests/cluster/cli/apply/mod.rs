@@ -10,6 +10,7 @@ mod input;
 mod level_entries;
 mod levels;
 mod losses;
+mod merged_settings;
 mod new_registry;
 mod other_versions;
 mod output;

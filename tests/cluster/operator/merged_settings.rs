@@ -1,0 +1,122 @@
+//! On a Confluent that merges its scopes, the level in force is read rightly, and no inherited setting is copied.
+
+use rstest::rstest;
+use serde_json::{Value, json};
+use test_support::fake::{Deployment, Fake, Flavour};
+
+use crate::fixture::judge::engine;
+use crate::fixture::orders::{V1, WITH_COUPON};
+use crate::fixture::stage::Stage;
+use crate::fixture::world::shared;
+
+pub async fn on_release(namespace: &str, release: [u32; 3]) -> (Stage<'static>, Fake) {
+    let fake = Fake::start(Flavour::Confluent84).await;
+    fake.judge(engine(Flavour::Confluent84));
+    fake.deploy(Deployment::of_release(release));
+    let stage = Stage::bare(shared().await, namespace, &fake.url()).await;
+    stage.connect_and_wait(json!({})).await;
+    (stage, fake)
+}
+
+/// A registry with this global level, in which the config of `orders` has nothing but `normalize`.
+pub async fn normalizing_under(namespace: &str, global: &str) -> (Stage<'static>, Fake) {
+    let (stage, fake) = on_release(namespace, [8, 4, 2]).await;
+    normalize_under(&stage, &fake, global).await;
+    (stage, fake)
+}
+
+async fn normalize_under(stage: &Stage<'_>, fake: &Fake, global: &str) {
+    fake.behind("PUT", &format!("/config/{}", stage.subject("orders")), json!({"normalize": true}));
+    stage.connect_and_wait(json!({"global": {"compatibility": global}})).await;
+}
+
+/// The config of `orders` as it is stored, which no request shows.
+pub fn stored_config(stage: &Stage<'_>, fake: &Fake) -> Value {
+    json!(fake.backup().configs.get(&stage.subject("orders")))
+}
+
+#[rstest]
+#[case::under_none("merged-none", "NONE")]
+#[case::under_the_same_level("merged-same", "BACKWARD")]
+#[tokio::test]
+async fn declared_backward_is_written_once(#[case] namespace: &str, #[case] global: &str) {
+    let (stage, fake) = normalizing_under(namespace, global).await;
+
+    stage.apply_schema("orders", V1, json!({"compatibility": "BACKWARD"})).await;
+    stage.until_version("orders", 1).await;
+    let orders = stage.recheck("orders").await;
+
+    assert_eq!(stored_config(&stage, &fake), json!({"compatibility": "BACKWARD", "normalize": true}));
+    assert_eq!(orders.text("/status/compatibility/levelSource"), "Subject");
+    assert_eq!(fake.count("PUT /config/{}"), 1);
+    stage.end().await;
+}
+
+#[rstest]
+#[case::known_release("merged-known", [8, 4, 2])]
+#[case::later_release("merged-later", [9, 1, 0])]
+#[tokio::test]
+async fn inherited_level_is_in_force(#[case] namespace: &str, #[case] release: [u32; 3]) {
+    let (stage, fake) = on_release(namespace, release).await;
+    normalize_under(&stage, &fake, "FULL_TRANSITIVE").await;
+
+    let orders = stage.register("orders", V1, 1).await;
+
+    assert_eq!(orders.text("/status/compatibility/level"), "FULL_TRANSITIVE");
+    assert_eq!(orders.text("/status/compatibility/levelSource"), "Global");
+    stage.end().await;
+}
+
+#[tokio::test]
+async fn first_config_has_no_copies_and_a_reset_leaves_none() {
+    let (stage, fake) = Stage::with_fake("merged-copies", Flavour::Confluent84).await;
+    fake.behind("PUT", "/config", json!({"compatibility": "FULL", "validateRules": true}));
+
+    stage.apply_config("orders", json!({"normalize": true, "deletionPolicy": "Reset"})).await;
+    let config = stage.until_config_is("orders", "True", "InSync").await;
+    assert_eq!(stored_config(&stage, &fake), json!({"normalize": true}));
+    assert_eq!(config.text("/status/compatibility/level"), "FULL");
+    assert!(config.object["status"]["advice"].is_null(), "{config}");
+
+    fake.behind("PUT", &format!("/config/{}", stage.subject("orders")), json!({"validateFields": true}));
+    stage.delete("SubjectConfig", "orders").await;
+    assert_eq!(stored_config(&stage, &fake), json!({"validateFields": true}));
+    stage.end().await;
+}
+
+#[rstest]
+#[case::stricter_than_the_default("merged-revert-full", "FULL")]
+#[case::the_default("merged-revert-default", "BACKWARD")]
+#[tokio::test]
+async fn reverted_level_is_inherited_again(#[case] namespace: &str, #[case] global: &str) {
+    let (stage, fake) = normalizing_under(namespace, global).await;
+    stage.register("orders", V1, 1).await;
+    stage.apply_schema("orders", WITH_COUPON, json!({"compatibility": "NONE"})).await;
+    stage.until_version("orders", 2).await;
+
+    stage.apply(&stage.schema("orders", WITH_COUPON)).await;
+
+    let orders = stage.until_schema_is("orders", "True", "InSync").await;
+    assert_eq!(orders.text("/status/compatibility/level"), global);
+    assert_eq!(stored_config(&stage, &fake), json!({"normalize": true}));
+    stage.end().await;
+}
+
+#[tokio::test]
+async fn copies_from_before_an_upgrade_of_the_registry_still_follow_their_source() {
+    let (stage, fake) = Stage::with_fake("merged-upgrade", Flavour::Confluent).await;
+    stage.apply_config("orders", json!({"normalize": true})).await;
+    stage.until_config_is("orders", "True", "InSync").await;
+    assert_eq!(stored_config(&stage, &fake)["compatibility"], "BACKWARD");
+
+    fake.deploy(Deployment::of_release([8, 4, 2]));
+    stage.connect_and_wait(json!({"limits": {"timeoutSeconds": 20}})).await;
+    stage.watch_for_drift().await;
+    stage.pass_drift_checks().await;
+    fake.behind("PUT", "/config", json!({"compatibility": "FULL", "validateRules": true}));
+    stage.pass_drift_checks().await;
+    stage.until_config_is_at_rest("orders").await;
+
+    assert_eq!(stored_config(&stage, &fake), json!({"compatibility": "FULL", "normalize": true}));
+    stage.end().await;
+}
