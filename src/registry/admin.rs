@@ -15,6 +15,8 @@ use crate::schema::Subject;
 
 /// The key of the level in [`Settings`].
 pub const LEVEL: &str = "compatibility";
+/// The key of the compatibility policy in [`Settings`].
+pub const POLICY: &str = "compatibilityPolicy";
 /// The key of the mode in [`Settings`].
 pub const MODE: &str = "mode";
 

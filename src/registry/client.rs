@@ -75,6 +75,15 @@ pub enum Placement {
     MakeLatest,
 }
 
+/// Whether a register request has to pass the registry's checks.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Checks {
+    /// It has to.
+    Enforced,
+    /// It asks to skip them, with `force=true`.
+    Skipped,
+}
+
 /// The REST client of one registry. Clones share connections, limits, counters and capabilities.
 #[derive(Clone, Debug)]
 pub struct Client {

@@ -50,7 +50,7 @@ pub(crate) use base_url::segment;
 pub(crate) use breaker::Breaker;
 pub use calls::{CallCount, Outcome, Route};
 pub use check::Check;
-pub use client::{Candidate, Client, ClientConfig, DEFAULT_MAX_REPLY_BYTES, Placement, Submission};
+pub use client::{Candidate, Checks, Client, ClientConfig, DEFAULT_MAX_REPLY_BYTES, Placement, Submission};
 pub use config::{Comparison, LevelInForce, LevelSource, SetLevel};
 pub use error::{Cause, Problem, RegistryError, Unknown};
 pub(crate) use limits::{Permit, Permits, Priority};

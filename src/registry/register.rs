@@ -1,7 +1,7 @@
 //! Registering a schema: the one call that makes a version. Never retried here; see [`RegistryError::OutcomeUnknown`].
 
 use super::calls::Route;
-use super::client::{Client, Placement, Submission};
+use super::client::{Checks, Client, Placement, Submission};
 use super::error::RegistryError;
 use super::rejection::Rejection;
 use super::reply::Reply;
@@ -44,14 +44,17 @@ pub enum Register {
 impl Client {
     /// Registers a schema. After [`RegistryError::OutcomeUnknown`] or the error code 50003, read back before
     /// retrying. Any other error means that nothing was stored.
-    /// [`Client::register`] with references.
     pub async fn register_submission(
         &self,
         subject: &Subject,
         submission: Submission<'_>,
         placement: Placement,
+        checks: Checks,
     ) -> Result<Register, RegistryError> {
-        let (path, query) = (versions_path(subject, None), normalize_query(submission.candidate.normalize));
+        let path = versions_path(subject, None);
+        let force = if checks == Checks::Skipped { "force=true" } else { "" };
+        let query = [normalize_query(submission.candidate.normalize), force].join("&");
+        let query = query.trim_matches('&');
         let reply =
             self.send_candidate(Route::REGISTER, subject, &path, query, submission, placement).await?.about(subject)?;
         self.decision(&reply)

@@ -28,6 +28,8 @@ pub struct Assessment {
     pub is_blocked_by_policy: bool,
     /// The level that the change breaks, whether or not an override permits that.
     pub broken_level: Option<Level>,
+    /// Whether the registry is known to take an override without a write of the level.
+    pub is_override_forced: bool,
     /// Whether it was compared at BACKWARD only because nothing names a level.
     pub is_level_assumed: bool,
     /// Whether its schema is an Avro union.

@@ -59,11 +59,14 @@ fn project_file_name(project: &Project) -> String {
 
 /// The line that `apply` needs beside an override for this change. None if it breaks no level, or that is declared.
 ///
-/// An override lowers the level for a moment. After a crash, `apply` can restore only a level that is declared.
+/// Without `force=true`, an override lowers the level for a moment. After a crash, `apply` can restore only a level that is declared.
 pub fn missing_level(case: &Case<'_>) -> Option<Edit> {
     let level = case.assessed.broken_level.filter(|level| *level != Level::None)?;
     let is_declared = case.unit.head.schemas_of_subject(case.subject()?).any(|placed| declared_level(placed).is_some());
-    (!is_declared).then(|| level_to_declare(case.resource(), case.unit.is_live.then_some(level)))
+    if is_declared || case.assessed.is_override_forced {
+        return None;
+    }
+    Some(level_to_declare(case.resource(), case.unit.is_live.then_some(level)))
 }
 
 /// The line that declares a subject's level. Without a registry it is unknown, and a guess could loosen it. So the line
@@ -71,7 +74,9 @@ pub fn missing_level(case: &Case<'_>) -> Option<Edit> {
 fn level_to_declare(resource: &Resource, level: Option<Level>) -> Edit {
     let what = match level {
         Some(_) => "also declare the level that the subject has in the registry",
-        None => "also declare the level that the subject has in the registry, which check --registry prints here",
+        None => {
+            "also declare the level that the subject has in the registry, which check --registry prints here unless the registry needs none"
+        }
     };
     let level = level.map_or("LEVEL_IN_THE_REGISTRY".to_owned(), |level| level.to_string());
     match (&resource.source.project, &resource.source.plain) {

@@ -19,7 +19,7 @@ use crate::registry::admin::{Section, SettingsScope, WriteResult};
 use crate::registry::archive::model::{GLOBAL, id_space};
 use crate::registry::import::write::{Answer, Write};
 use crate::registry::settings::Settings;
-use crate::registry::{Client, Placement, Register, RegistryError, Submission, Unknown};
+use crate::registry::{Checks, Client, Placement, Register, RegistryError, Submission, Unknown};
 use crate::schema::{SchemaId, Subject, Version};
 use crate::sync::lock;
 
@@ -114,10 +114,11 @@ impl Writer {
         subject: &Subject,
         submission: Submission<'_>,
         placement: Placement,
+        checks: Checks,
     ) -> Result<Result<Register, RegistryError>> {
         self.check_write(Guard::Required, Some(subject)).await?;
         let client = self.client_for(Action::Register { id: None, version: None });
-        let result = client.register_submission(subject, submission, placement).await;
+        let result = client.register_submission(subject, submission, placement, checks).await;
         self.log.end(if let Ok(Register::Accepted { id }) = &result { Some(*id) } else { None });
         self.env.import_lookups.forget(Some(subject));
         self.connection.record(&result);

@@ -60,6 +60,8 @@ pub struct Prediction {
     pub is_unverified: bool,
     /// Whether `spec.override` names this change, and not an earlier one.
     pub(crate) is_overridden: bool,
+    /// Whether an override would write no level, and so needs none to be declared.
+    pub(crate) is_override_forced: bool,
     /// Whether an older version would become the latest again.
     pub is_rollback: bool,
     /// Whether the spec is the latest version, and only the subject's settings would be written.
@@ -123,6 +125,7 @@ impl Prediction {
             denied_check: None,
             is_unverified: false,
             is_overridden: false,
+            is_override_forced: false,
             is_rollback: false,
             only_sets_level: false,
             earlier_version: None,
@@ -155,6 +158,7 @@ impl Prediction {
         let mut prediction = Prediction {
             obstacles: observed.settings.findability.as_ref().map(|found| found.obstacles.clone()),
             is_overridden: observed.is_overridden(),
+            is_override_forced: observed.is_override_forced(),
             is_rollback: matches!(plan, Plan::Planned(Step::Register(Change::Rollback(_)))),
             only_sets_level: matches!(plan, Plan::PlannedLevel(_)) && observed.latest().is_some_and(|it| it.is_spec()),
             adoption_problem: external::adoption_problem(observed, plan),

@@ -27,7 +27,7 @@ pub enum Plan {
     PlannedLevel(Level),
     /// Register the latest version again, normalized.
     Normalize,
-    /// Record the level in `status.override`, which must precede [`Plan::Override`].
+    /// Write `status.override`, which must precede [`Plan::Override`].
     RecordOverride,
     /// Record in status that `spec.override` passes a loss or blocking consumers. This must precede the write.
     RecordConsumers,

@@ -10,7 +10,7 @@ use super::report::consumers::names_consumers;
 use super::report::{status, verdicts};
 use super::state::Journal;
 use super::{
-    Blocked, Change, InSync, Observed, Plan, Refused, SchemaState, Step, Target, Update, consumers, dependents,
+    Blocked, Change, InSync, Observed, Plan, Refused, SchemaState, Step, Target, Update, bypass, consumers, dependents,
     evaluate, level_alone, overrides, timeouts,
 };
 use crate::api::{Schema, SchemaStatus};
@@ -230,6 +230,9 @@ async fn observe_for_status(
         let lowers_level = !plan.is_held() && *plan != Plan::Refused(Refused::LosesData);
         let why = overrides::why_unavailable(schema, &target.subject, lowers_level, &target.session);
         updates.extend(why.map(Update::OverrideUnavailable));
+        if lowers_level && schema.spec.breaking_change.is_none() {
+            updates.extend(bypass::observe(target).await.map(Update::Bypass));
+        }
     }
 
     let is_or_may_become_latest = matches!(

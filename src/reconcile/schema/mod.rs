@@ -4,6 +4,7 @@ mod adoption;
 pub mod apply;
 pub mod blocking_consumers;
 pub mod bulk;
+mod bypass;
 pub mod canonical;
 pub mod consumers;
 pub mod contract;

@@ -1,4 +1,4 @@
-//! Lowers a subject's level to NONE for one register request, and restores it.
+//! Lowers a subject's level to NONE for one register request, and restores it, where `force=true` cannot be used.
 //!
 //! One reconcile records the level in `status.override`. Only a later one that finds it there lowers the level. The
 //! record stays until reads confirm the level and no request can still arrive, so neither a crash nor a timeout leaves

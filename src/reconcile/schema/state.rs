@@ -43,6 +43,8 @@ pub struct SchemaState {
     pub(crate) has_pending_edit: bool,
     /// The generation whose override the registry did not accept.
     pub(crate) override_failed: Option<i64>,
+    /// The generation whose override the registry rejected although it had `force=true`.
+    pub(crate) force_ignored: Option<i64>,
     /// Set while `spec.override` is not retried after a permanent error.
     pub(super) override_pause: Option<Box<OverridePause>>,
     /// The current input error, and when it first occurred.

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use super::bypass::Bypass;
 use super::contract::{ContractEntry, Difference};
 use super::observed::{
     Alternation, ConsumerVerdicts, Findability, LevelRead, Levels, OverrideDenial, RecordedIds, SubjectSnapshot,
@@ -82,6 +83,7 @@ pub enum Update {
     Policies(PolicyReview),
     Takeover(Takeover),
     Alternation(Alternation),
+    Bypass(Bypass),
     /// Why a rejected change is not offered an override.
     OverrideUnavailable(String),
     BreaksDeletedVersion(AdviceStatus),
@@ -238,6 +240,7 @@ impl Observed {
             Update::Alternation(alternation) => self.provenance.alternation = Some(alternation),
             Update::OtherVersion(other) => self.provenance.other_version = Some(other),
             Update::BreaksDeletedVersion(advice) => self.inputs.deleted_version_advice = Some(advice),
+            Update::Bypass(bypass) => self.settings.bypass = bypass,
             Update::OverrideUnavailable(why) => self.settings.override_unavailable = Some(why),
             Update::DeletedInUse(version) => self.provenance.deleted_in_use = version,
             Update::UseUnknown => self.provenance.is_use_unknown = true,

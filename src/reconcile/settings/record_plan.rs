@@ -7,10 +7,8 @@ use super::{FoundSettings, only_level};
 use crate::api::{AppliedSettings, Level, Mode};
 use crate::reconcile::bindings::request::LENIENT;
 use crate::registry::Comparison;
-use crate::registry::admin::{LEVEL, MODE, Section, level_of, mode_of};
+use crate::registry::admin::{LEVEL, MODE, POLICY, Section, level_of, mode_of};
 use crate::registry::settings::Settings;
-
-const POLICY: &str = "compatibilityPolicy";
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct RecordPlan {

@@ -34,6 +34,8 @@ pub(super) fn dialect(release: Option<Release>) -> Dialect {
             },
             ignores_null_settings: release.is_some_and(ignores_null_settings),
             reports_read_only_mode: true,
+            // It came with the same releases.
+            may_force: release.is_none_or(merges_scopes),
             lookup_miss_may_be_invalid: release.is_some_and(has_older_lookup),
             normalizes_like_confluent: true,
             resolves_references_in_context: true,

@@ -113,6 +113,8 @@ pub(crate) struct Quirks {
     /// It rejects a first version in a read-only mode with a clear error, so the mode need not be read before.
     pub reports_read_only_mode: bool,
 
+    /// A register request with `force=true` may skip the compatibility check. A release that ignores it answers 409.
+    pub may_force: bool,
     /// Its compatibility endpoint returns a verdict without reasons.
     pub check_gives_no_reasons: bool,
     /// A lookup or register request with an unparsable schema gets a plain HTTP 500.

@@ -12,6 +12,7 @@ pub(super) fn dialect(release: Option<Release>) -> Dialect {
             may_be_cloud: release.is_none(),
             has_settings: true,
             merging: Merging::Unknown,
+            may_force: true,
             ..assumed.quirks
         },
         // It may be an Apicurio whose URL does not show that.

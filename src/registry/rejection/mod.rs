@@ -21,6 +21,8 @@ pub struct Rejection {
     pub message: String,
     /// The individual reasons, if they could be parsed.
     pub violations: Vec<Violation>,
+    /// Whether Confluent says that `validateFields` is on. No config shows it if that is the server's default.
+    pub validates_fields: bool,
 }
 
 impl Rejection {
@@ -46,7 +48,11 @@ impl Rejection {
         } else {
             (message, Vec::new())
         };
-        Rejection { message: one_line(without_class_name(sentence)), violations }
+        Rejection {
+            message: one_line(without_class_name(sentence)),
+            violations,
+            validates_fields: confluent::validates_fields(message),
+        }
     }
 
     /// Builds a rejection from the messages of a verbose check; there may be none.
@@ -58,7 +64,8 @@ impl Rejection {
         });
         let violations = confluent::violations(bounded);
         let reasons: Vec<&str> = violations.iter().take(10).map(|violation| violation.message.as_str()).collect();
-        Rejection { message: one_line(&reasons.join("; ")), violations }
+        let validates_fields = messages.iter().any(|message| confluent::validates_fields(message));
+        Rejection { message: one_line(&reasons.join("; ")), violations, validates_fields }
     }
 }
 

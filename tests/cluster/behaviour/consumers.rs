@@ -196,8 +196,9 @@ async fn override_bypasses_blocking_consumers_and_records_them(
     assert_eq!((&record["version"], &record["consumers"]), (&json!(2), &json!([name])), "{orders}");
     assert!(stage.until_event("Schema", "orders", "Warning CompatibilityOverridden").await.contains(&name));
     stage.until_event("SchemaConsumer", "invoicing", "Warning BreakingChange").await;
-    // The level is lowered only for a change that violates it.
-    assert_eq!(stage.world.calls(&stage.namespace, "PUT", "/config").await > 0, case == "incompatible");
+    // The level is lowered only for a change that violates it, and that cannot be forced.
+    let is_lowered = case == "incompatible" && stage.has(Feature::UnmergedScopes).await;
+    assert_eq!(stage.world.calls(&stage.namespace, "PUT", "/config").await > 0, is_lowered);
     stage.end().await;
 }
 

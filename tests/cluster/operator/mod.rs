@@ -18,6 +18,7 @@ mod deleted_connections;
 mod deleted_namespaces;
 mod deletion_messages;
 mod diagnostics;
+mod forced_overrides;
 mod lagging_reads;
 mod last_event;
 mod late_writes;

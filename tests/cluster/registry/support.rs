@@ -4,8 +4,9 @@ use std::time::Duration;
 
 use schema_registrar::api::{Level, SchemaType};
 use schema_registrar::registry::{
-    BaseUrl, Candidate, Capabilities, Check, Client, ClientConfig, Comparison, DEFAULT_MAX_REPLY_BYTES, Detection,
-    GlobalSettings, Implementation, LevelInForce, Lookup, Placement, Register, RegistryError, ServerInfo, SetLevel,
+    BaseUrl, Candidate, Capabilities, Check, Checks, Client, ClientConfig, Comparison, DEFAULT_MAX_REPLY_BYTES,
+    Detection, GlobalSettings, Implementation, LevelInForce, Lookup, Placement, Register, RegistryError, ServerInfo,
+    SetLevel,
 };
 use schema_registrar::schema::{Subject, Version};
 use serde_json::{Value, json};
@@ -64,7 +65,7 @@ impl PlainCalls for Client {
     }
 
     async fn register(&self, subject: &Subject, schema: &Candidate, at: Placement) -> Result<Register, RegistryError> {
-        self.register_submission(subject, schema.into(), at).await
+        self.register_submission(subject, schema.into(), at, Checks::Enforced).await
     }
 
     async fn level(&self, subject: &Subject, global: &GlobalSettings) -> Result<LevelInForce, RegistryError> {

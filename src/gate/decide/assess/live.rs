@@ -89,6 +89,7 @@ pub fn assess(unit: &Facts<'_>, facts: &ResourceFacts<'_>, prediction: &Predicti
         is_incompatible: is_incompatible || !estimate.is_empty(),
         is_blocked_by_policy,
         broken_level: prediction.broken_level,
+        is_override_forced: prediction.is_override_forced,
         is_union: details.is_union(),
         loosenings: facts.loosenings(),
         obstacles: prediction.obstacles.clone(),

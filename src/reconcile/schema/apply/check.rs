@@ -48,7 +48,7 @@ impl Application<'_, '_> {
         let check = if !reading.can_check || Comparison::of(&settings).group.is_some() {
             updates.push(Update::NoCheck);
             // The engine's verdict stands in for the registry's, and its violations will supply the message.
-            let unexplained = Check::Incompatible(Rejection { message: String::new(), violations: Vec::new() });
+            let unexplained = Check::Incompatible(Rejection::default());
             if observed.engine_refuses() { unexplained } else { Check::Unavailable }
         } else {
             match send_check(observed, target, reading.level.level, &settings).await {

@@ -5,6 +5,7 @@ pub(super) mod level;
 pub(super) mod record;
 mod register;
 
+use super::bypass::Bypass;
 use super::observe::{self, normalize, subject};
 use super::override_pause::OverridePause;
 use super::state::Journal;
@@ -13,7 +14,7 @@ use crate::api::{Level, Schema, SchemaStatus, UnansweredWrite};
 use crate::reconcile::recorder::Recorder;
 use crate::reconcile::{RegistryFailure, Result, Writer};
 use crate::registry::contract::Contract;
-use crate::registry::{Placement, Register, RegistryError};
+use crate::registry::{Checks, Placement, Register, RegistryError};
 use crate::sync::lock;
 
 /// The context in which one step runs.
@@ -52,10 +53,13 @@ impl Application<'_, '_> {
         match *plan {
             Plan::Act(Step::Judge(_)) => updates.extend(self.judge().await?),
             Plan::Act(Step::Check(change)) => self.check(change, updates).await?,
-            Plan::Act(Step::Register(change)) => match self.register(change, updates).await? {
+            Plan::Act(Step::Register(change)) => match self.register(change, Checks::Enforced, updates).await? {
                 ReadBack::Needed => updates.push(self.read_back().await),
                 ReadBack::NotNeeded => {}
             },
+            Plan::Override(change) if self.observed.is_override_forced() => {
+                self.register_by_force(change, updates).await?
+            }
             Plan::Override(change) => {
                 self.record_override().await?;
                 updates.extend(self.register_with_override(change).await);
@@ -119,7 +123,33 @@ impl Application<'_, '_> {
         update
     }
 
-    /// Carries out `spec.override`: lowers the level to NONE, registers, restores the level, and reads the version
+    /// Carries out `spec.override` in one request. If the registry ignores `force=true`, the level is lowered next.
+    async fn register_by_force(&mut self, change: Change, updates: &mut Vec<Update>) -> Result<()> {
+        self.state.rejection = None;
+        let mut answers = Vec::new();
+        let read_back = self.register(change, Checks::Skipped, &mut answers).await?;
+        if answers.iter().any(|update| matches!(update, Update::Answer(Answer::Incompatible { .. }))) {
+            self.state.force_ignored = Some(self.observed.generation);
+            updates.push(Update::Bypass(Bypass::LowerLevel));
+        } else {
+            updates.push(self.overridden(&answers, None));
+        }
+        updates.extend(answers);
+        if matches!(read_back, ReadBack::Needed) {
+            updates.push(self.read_back().await);
+        }
+        Ok(())
+    }
+
+    /// The outcome of an override. It clears the previous answer, so it has to precede the new `answers`.
+    fn overridden(&mut self, answers: &[Update], restore_error: Option<RegistryFailure>) -> Update {
+        let was_rejected =
+            answers.iter().any(|update| matches!(update, Update::Answer(answer) if answer.is_rejection()));
+        self.state.override_failed = was_rejected.then_some(self.observed.generation);
+        Update::Overridden { was_rejected, restore_error }
+    }
+
+    /// Carries out `spec.override` without `force=true`: lowers the level to NONE, registers, restores the level, and reads the version
     /// back.
     async fn register_with_override(&mut self, change: Change) -> Vec<Update> {
         let Target { session, subject, .. } = self.target;
@@ -134,17 +164,13 @@ impl Application<'_, '_> {
         let lowered = overrides::lower(session, subject, record, self.writer, &mut self.state.settings).await;
         let is_lowered = matches!(lowered, Ok(true));
         let sent = match lowered {
-            Ok(_) => self.register(change, &mut updates).await,
+            Ok(_) => self.register(change, Checks::Enforced, &mut updates).await,
             Err(failure) => Err(failure),
         };
         let restore_error =
             overrides::restore(session, subject, record, is_lowered, self.writer, self.state).await.err();
 
-        let was_rejected =
-            updates.iter().any(|update| matches!(update, Update::Answer(answer) if answer.is_rejection()));
-        self.state.override_failed = was_rejected.then_some(self.observed.generation);
-        // This update clears the previous answer, so it has to precede the new one.
-        updates.insert(0, Update::Overridden { was_rejected, restore_error });
+        updates.insert(0, self.overridden(&updates, restore_error));
 
         match sent {
             Ok(ReadBack::Needed) => updates.push(self.read_back().await),
@@ -169,7 +195,8 @@ impl Application<'_, '_> {
         let Self { observed, target, .. } = *self;
         let entry = record::version_entry(observed, target).await?;
         self.record(entry.as_slice()).await?;
-        let result = self.writer.register(&target.subject, target.submission(), Placement::Append).await?;
+        let result =
+            self.writer.register(&target.subject, target.submission(), Placement::Append, Checks::Enforced).await?;
         if let Err(RegistryError::OutcomeUnknown { .. }) = &result {
             self.record_unanswered(entry, Contract::new());
         }

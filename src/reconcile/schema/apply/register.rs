@@ -11,12 +11,17 @@ use crate::reconcile::schema::state::{SentSchema, UnreadWrite};
 use crate::reconcile::schema::{Answer, Change, Target, Update, timeouts};
 use crate::reconcile::unanswered::Content;
 use crate::registry::contract::Contract;
-use crate::registry::{Cause, Register, RegistryError, Stored, Submission, Unknown};
+use crate::registry::{Cause, Checks, Register, RegistryError, Stored, Submission, Unknown};
 use crate::schema::SchemaId;
 
 impl Application<'_, '_> {
     /// Registers the candidate. Returns whether the subject has to be read back.
-    pub(super) async fn register(&mut self, change: Change, updates: &mut Vec<Update>) -> Result<ReadBack> {
+    pub(super) async fn register(
+        &mut self,
+        change: Change,
+        checks: Checks,
+        updates: &mut Vec<Update>,
+    ) -> Result<ReadBack> {
         let Self { observed, target, .. } = *self;
         let connection = &target.session.connection;
 
@@ -52,7 +57,7 @@ impl Application<'_, '_> {
             self.state.settings.unanswered.send(Content::Version(fingerprint.as_str()));
         }
         let submission = Submission { contract: Some(&contract), ..target.submission() };
-        let answer = match self.writer.register(&target.subject, submission, change.placement()).await? {
+        let answer = match self.writer.register(&target.subject, submission, change.placement(), checks).await? {
             Ok(Register::Accepted { id }) if ignored_make_latest(change, id, target).await => {
                 connection.disable_make_latest();
                 return Ok(ReadBack::Needed);

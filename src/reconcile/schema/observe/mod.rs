@@ -157,6 +157,10 @@ async fn read_registry(
     let may_register = may_be_edited && !observed.inputs.is_following();
     observed.update(normalize::observe(observed, target, may_register).await?);
 
+    let has_lowered = state.force_ignored == Some(observed.generation) || overrides::in_progress(before).is_some();
+    if schema.spec.breaking_change.is_some() && observed.is_pending() && !has_lowered {
+        observed.update(Update::Bypass(super::bypass::observe(target).await?));
+    }
     if let Some(alternation) = alternation::observe(observed, target, state).await? {
         observed.update(alternation);
     }

@@ -4,6 +4,8 @@ use super::{Observed, OverrideDenial};
 use crate::api::{Level, Override, OverrideStatus};
 use crate::reconcile::RegistryFailure;
 use crate::reconcile::consumer::impact::AffectedConsumer;
+use crate::reconcile::schema::Answer;
+use crate::reconcile::schema::bypass::Bypass;
 use crate::schema::Fingerprint;
 
 impl Observed {
@@ -17,10 +19,21 @@ impl Observed {
         Some((self.spec.fingerprint.as_ref().ok()?.as_str(), replaced.as_str()))
     }
 
-    /// The record that must be in status before an override lowers the level.
+    /// Whether an override of this change would need no write of the level.
+    pub(crate) fn is_override_forced(&self) -> bool {
+        let validates_fields =
+            matches!(&self.answer, Some(Answer::Incompatible { refusal, .. }) if refusal.validates_fields);
+        self.settings.bypass == Bypass::Force && !validates_fields
+    }
+
+    /// The record that must be in status before an override writes.
     pub(crate) fn override_journal(&self) -> Option<OverrideStatus> {
+        let request = self.settings.requested_override.clone()?;
+        if self.is_override_forced() {
+            return Some(OverrideStatus { request, ..OverrideStatus::default() });
+        }
         Some(OverrideStatus {
-            request: self.settings.requested_override.clone()?,
+            request,
             version: None,
             restore_level: Some(self.known_level()?),
             inherited: Some(self.reading()?.level.is_inherited()),
@@ -41,10 +54,14 @@ impl Observed {
         self.spec.fingerprint.as_ref().is_ok_and(is_named) || self.provenance.former.spec.as_ref().is_some_and(is_named)
     }
 
-    /// Why `spec.override` may not be used. A level that is NONE already needs no declaration to return to.
+    /// Why `spec.override` may not be used. A level that it does not lower needs no declaration to return to.
     pub(crate) fn override_denial(&self) -> Option<&RegistryFailure> {
         match self.settings.override_denied.as_ref()? {
-            OverrideDenial::UndeclaredLevel(_) if self.known_level() == Some(Level::None) => None,
+            OverrideDenial::UndeclaredLevel(_)
+                if self.known_level() == Some(Level::None) || self.is_override_forced() =>
+            {
+                None
+            }
             OverrideDenial::UndeclaredLevel(failure) | OverrideDenial::Always(failure) => Some(failure),
         }
     }

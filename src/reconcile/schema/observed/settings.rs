@@ -4,6 +4,7 @@ use crate::api::{AdviceStatus, AppliedSettings, Level, Management, Override, Ove
 use crate::reconcile::RegistryFailure;
 use crate::reconcile::bindings::levels::Declarer;
 use crate::reconcile::producer::obstacle::LookupProblem;
+use crate::reconcile::schema::bypass::Bypass;
 use crate::reconcile::schema::contract::{ContractEntry, Difference};
 use crate::reconcile::settings::Inheritance;
 use crate::reconcile::settings::LevelChange;
@@ -50,6 +51,8 @@ pub struct SettingsState {
     /// Whether the registry's data does not matter.
     pub(crate) is_disposable: bool,
     pub(crate) requested_override: Option<Override>,
+    /// How an override would pass the level. Read only for a change that has one, or is rejected.
+    pub(crate) bypass: Bypass,
     /// Whether the registry rejected this generation even at NONE.
     pub(crate) override_failed: bool,
     /// Why `spec.override` may not be used.

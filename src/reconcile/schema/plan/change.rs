@@ -70,7 +70,7 @@ fn overridden(observed: &Observed, change: Change) -> Option<Plan> {
     Some(match (observed.override_denial(), reading.management) {
         (Some(denied), _) => Plan::Blocked(Blocked::RegistryTrouble(denied.clone())),
         (None, Management::Observe) => Plan::Planned(Step::Register(change)),
-        // Status must record the current level before it is lowered, so that it can be restored after a crash.
+        // Status must record the override first, and a level that it lowers, so that a crash loses neither.
         (None, Management::Full) if observed.has_override_journal() => Plan::Override(change),
         (None, Management::Full) => Plan::RecordOverride,
     })
@@ -342,6 +342,6 @@ fn rejected_type_change(observed: &Observed) -> Option<Plan> {
         return None;
     }
     let message = format!("the schema type changes from {} to {}", latest.schema_type, observed.spec.schema_type);
-    let rejection = Rejection { message, violations: Vec::new() };
+    let rejection = Rejection { message, ..Rejection::default() };
     Some(Plan::Refused(Refused::Incompatible { refusal: rejection, compared: vec![latest.version] }))
 }

@@ -4,7 +4,8 @@ use rstest::rstest;
 use serde_json::{Value, json};
 use test_support::fake::Flavour;
 
-use super::{A, Setting};
+use super::writes::commit_overridden_break;
+use super::{A, Setting, writes};
 use crate::backup::support::flags;
 
 /// A registry with this global level, in which the config of `orders-value` has nothing but `normalize`.
@@ -80,4 +81,27 @@ async fn export_declares_no_inherited_level(#[values("FULL", "BACKWARD")] global
 
     let manifest = setting.workspace.read("out/orders-value.yaml");
     assert!(manifest.contains("normalize: true") && !manifest.contains("compatibility"), "{manifest}");
+}
+
+#[tokio::test]
+async fn override_needs_no_declared_level_and_writes_none() {
+    let setting = normalizing_under("FULL_TRANSITIVE").await;
+    commit_overridden_break(&setting, "include: [schemas]\n").await;
+    let plan = setting.dry_run("", 3, "would register").await;
+    assert!(!plan.contains("also declare"), "{plan}");
+    setting.fake.clear_log();
+
+    setting.apply("", 0, "registered: version 2").await;
+
+    assert_eq!(writes(&setting.fake), ["POST /subjects/{}/versions"]);
+    setting.apply_without_writes("--verbose", 0, "unchanged: version 2").await;
+}
+
+#[tokio::test]
+async fn override_that_has_to_lower_the_level_needs_a_declared_one() {
+    let setting = normalizing_under("FULL").await;
+    setting.fake.behind("PUT", "/config", json!({"validateFields": true}));
+    commit_overridden_break(&setting, "include: [schemas]\n").await;
+
+    setting.apply_without_writes("", 1, "declare this subject's compatibility").await;
 }

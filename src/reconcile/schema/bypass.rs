@@ -1,0 +1,62 @@
+//! Chooses how `spec.override` gets a change past the level.
+
+use serde_json::Value;
+
+use super::Target;
+use crate::reconcile::Result;
+use crate::registry::admin::{POLICY, Section, SettingsScope};
+use crate::registry::settings::Settings;
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub enum Bypass {
+    /// The level is NONE for one request.
+    #[default]
+    LowerLevel,
+    /// The request has `force=true`, and no level is written.
+    Force,
+}
+
+impl Bypass {
+    /// `force=true` skips every check, so it needs a read of the subject's settings that shows none but the level.
+    fn under(settings: Option<&Settings>) -> Bypass {
+        let Some(settings) = settings else { return Bypass::LowerLevel };
+        let policy = settings.get(POLICY).and_then(Value::as_str).unwrap_or_default();
+        let validates_fields = settings.get("validateFields").is_some_and(|value| *value == true);
+        if ["", "STRICT", "LENIENT"].contains(&policy) && !validates_fields {
+            Bypass::Force
+        } else {
+            Bypass::LowerLevel
+        }
+    }
+}
+
+pub async fn observe(target: &Target) -> Result<Bypass> {
+    if !target.session.quirks().may_force {
+        return Ok(Bypass::LowerLevel);
+    }
+    let scope = SettingsScope::Subject(&target.subject);
+    let mut settings = target.session.connection.inherited(Section::Config, scope).await?;
+    if let Some(settings) = &mut settings {
+        settings.extend(target.planned.clone());
+    }
+    Ok(Bypass::under(settings.as_ref()))
+}
+
+#[cfg(test)]
+mod tests {
+    use rstest::rstest;
+    use serde_json::{from_value, json};
+
+    use super::*;
+
+    #[rstest]
+    #[case::only_a_level(json!({"compatibility": "FULL"}), Bypass::Force)]
+    #[case::lenient(json!({"compatibilityPolicy": "LENIENT", "validateFields": false}), Bypass::Force)]
+    #[case::unreadable(json!(null), Bypass::LowerLevel)]
+    #[case::reserved_fields(json!({"validateFields": true}), Bypass::LowerLevel)]
+    #[case::unknown_policy(json!({"compatibilityPolicy": "FUTURE"}), Bypass::LowerLevel)]
+    fn change_is_forced_only_if_that_skips_nothing_but_the_level(#[case] settings: Value, #[case] expected: Bypass) {
+        let settings: Option<Settings> = from_value(settings).unwrap();
+        assert_eq!(Bypass::under(settings.as_ref()), expected);
+    }
+}
