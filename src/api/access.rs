@@ -38,10 +38,10 @@ pub struct Allow {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 7))]
     pub levels: Option<Vec<Level>>,
-    /// List LENIENT to permit that compatibilityPolicy. STRICT and LOGICAL are always permitted. Unset: LENIENT is
-    /// permitted only if the level NONE is.
+    /// The permitted values of compatibilityPolicy besides STRICT. LENIENT also permits LOGICAL and LOGICAL_V3, which
+    /// include it. Unset: these three are permitted only if the level NONE is.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schemars(length(max = 3), extend("items" = {"type": "string", "enum": ["STRICT", "LENIENT", "LOGICAL"]}))]
+    #[schemars(length(max = 4), extend("items" = {"type": "string", "enum": ["STRICT", "LENIENT", "LOGICAL", "LOGICAL_V3"]}))]
     pub compatibility_policies: Option<Vec<String>>,
     /// The permitted subject modes. Unset: none.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -82,7 +82,7 @@ pub struct AppliedSettings {
     /// The declared mode, if it is read-only.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mode: Option<Mode>,
-    /// Whether the resource has set compatibilityPolicy LENIENT. False if it declares one that was in force already.
+    /// Whether the resource has set a compatibilityPolicy that includes LENIENT. False if it declares one that was in force already.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lenient: Option<bool>,
 }

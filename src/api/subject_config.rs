@@ -76,10 +76,10 @@ pub struct SubjectConfigSpec {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 256))]
     pub compatibility_group: Option<String>,
-    /// STRICT, LENIENT or LOGICAL. LENIENT accepts new optional properties in an open JSON Schema. LOGICAL adds the
-    /// registry's checks for Flink and Iceberg.
+    /// STRICT, LENIENT, LOGICAL or LOGICAL_V3. LENIENT accepts new optional properties in an open JSON Schema. LOGICAL
+    /// adds the registry's checks for Flink and Iceberg v2 to that, and LOGICAL_V3 those for Iceberg v3.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schemars(extend("enum" = ["STRICT", "LENIENT", "LOGICAL"]))]
+    #[schemars(extend("enum" = ["STRICT", "LENIENT", "LOGICAL", "LOGICAL_V3"]))]
     pub compatibility_policy: Option<String>,
     /// Whether the registry rejects the use of reserved fields.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -101,7 +101,7 @@ pub struct SubjectConfigSpec {
     pub override_rule_set: Option<RuleSet>,
     /// The effect of deleting this resource. Retain keeps the settings. Reset restores the inherited value of each
     /// setting that still has the declared one. Unset: like Retain, but a level that this resource has
-    /// loosened, or a LENIENT that it has set, is put back. Warning: with force enabled, Flux deletes this resource whenever an edit of it
+    /// loosened, or a policy other than STRICT that it has set, is put back. Warning: with force enabled, Flux deletes this resource whenever an edit of it
     /// is invalid, so a typo runs this policy.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub deletion_policy: Option<ConfigDeletionPolicy>,

@@ -54,7 +54,7 @@ pub(crate) use super::producer::running_builds::{
 pub(crate) use super::common::messages::{CHECK_ACCESS, advice_status};
 pub(crate) use super::consumer::status::block_not_allowed;
 pub(crate) use super::consumer::{advice, impact_messages};
-pub(crate) use super::schema::overrides::FOREIGN_LEVEL;
+pub(crate) use super::schema::overrides::{FOREIGN_LEVEL, under_logical_policy};
 pub(crate) use super::schema::report::advice::{
     acknowledges, behind_effect, is_about_a_gap, is_about_lookups, is_accepted, plain,
 };

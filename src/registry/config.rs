@@ -70,8 +70,10 @@ impl fmt::Display for LevelSource {
 /// Confluent's comparison settings besides the level.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Comparison {
-    /// Whether JSON Schema's content models may be opened and closed (`compatibilityPolicy: LENIENT`).
+    /// Whether JSON Schema's content models may be opened and closed: the policy is LENIENT, or one that may include it.
     pub is_lenient: bool,
+    /// The name of the policy, if it adds the checks for Flink and Iceberg.
+    pub logical_policy: Option<&'static str>,
     /// The metadata property that partitions versions into compatibility groups.
     pub group: Option<String>,
 }

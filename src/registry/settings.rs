@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use super::admin::SettingsScope;
+use super::admin::{POLICY, SettingsScope};
 use super::base_url::segment;
 use super::calls::Route;
 use super::client::Client;
@@ -19,6 +19,10 @@ use crate::schema::Subject;
 
 /// Apicurio keeps separate subjects for each value of this header.
 pub const GROUP_HEADER: &str = "X-Registry-GroupId";
+
+pub const LENIENT: &str = "LENIENT";
+pub const LOGICAL: &str = "LOGICAL";
+pub const LOGICAL_V3: &str = "LOGICAL_V3";
 
 /// The settings, besides the level, that a scope without a config inherits.
 pub const INHERITABLE: [&str; 10] = [
@@ -150,10 +154,19 @@ impl Client {
 impl Comparison {
     pub fn of(settings: &Settings) -> Comparison {
         let text = |name| settings.get(name).and_then(Value::as_str).filter(|text| !text.is_empty());
-        Comparison {
-            is_lenient: text("compatibilityPolicy").is_some_and(|policy| policy.eq_ignore_ascii_case("LENIENT")),
-            group: text("compatibilityGroup").map(str::to_owned),
-        }
+        let group = text("compatibilityGroup").map(str::to_owned);
+        Comparison { group, ..Comparison::of_policy(text(POLICY).unwrap_or_default()) }
+    }
+
+    /// The name of the policy, if it is LENIENT or may include it.
+    pub(crate) fn lenient_policy(&self) -> Option<&'static str> {
+        self.logical_policy.or(self.is_lenient.then_some(LENIENT))
+    }
+
+    pub(crate) fn of_policy(policy: &str) -> Comparison {
+        let logical_policy = [LOGICAL, LOGICAL_V3].into_iter().find(|logical| policy.eq_ignore_ascii_case(logical));
+        let is_lenient = logical_policy.is_some() || policy.eq_ignore_ascii_case(LENIENT);
+        Comparison { is_lenient, logical_policy, group: None }
     }
 }
 

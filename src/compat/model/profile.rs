@@ -72,6 +72,8 @@ pub struct JsonRules {
     pub splits_added_properties: bool,
     /// The policy LENIENT exists (from 8.0.3).
     pub has_lenient: bool,
+    /// The policy that LOGICAL and LOGICAL_V3 include. A release that lacks them stays strict.
+    pub policy_of_logical: Policy,
 }
 
 impl JsonRules {
@@ -162,6 +164,7 @@ const JSON_8_3: JsonRules = JsonRules {
     compares_unevaluated: true,
     splits_added_properties: true,
     has_lenient: true,
+    policy_of_logical: Policy::Strict,
 };
 
 const JSON_8_4: JsonRules = JsonRules {
@@ -174,6 +177,7 @@ const JSON_8_4: JsonRules = JsonRules {
     constant_is_enum: true,
     follows_reference_chains: true,
     compares_all_required: true,
+    policy_of_logical: Policy::Lenient,
     ..JSON_8_3
 };
 

@@ -8,6 +8,7 @@ use super::rules::OverrideEffect;
 use crate::api::{Level, ReadyWhen, Schema, SchemaType};
 use crate::compat::advice::{AddedNumbers, Loss};
 use crate::compat::model::finding_id::FindingId;
+use crate::compat::model::profile::Policy;
 use crate::compat::model::profile::Profile;
 use crate::compat::verdicts::Answer;
 use crate::reconcile::interface::{
@@ -244,6 +245,7 @@ impl<'a> SchemaReview<'a> {
         match override_names_change(request, &self.snapshot, &old.snapshot, work) {
             None => OverrideEffect::Unknown,
             Some(false) => OverrideEffect::Absent,
+            Some(true) if self.logical_policy().is_some() => OverrideEffect::OnlyWithinLevel,
             Some(true) if overrides_foreign_level(catalog, resource, subject) => OverrideEffect::Denied,
             Some(true) => OverrideEffect::Granted,
         }
@@ -304,7 +306,17 @@ impl<'a> SchemaReview<'a> {
             }
             (format!("the version in {}", version.label), stored, references)
         });
-        History::from_versions(registered).compared_under(&settings, declared_metadata(self.schema).as_ref())
+        let of_logical = self.assumptions.profile.json.map_or(Policy::Lenient, |rules| rules.policy_of_logical);
+        History::from_versions(registered).compared_under(
+            &settings,
+            declared_metadata(self.schema).as_ref(),
+            of_logical,
+        )
+    }
+
+    /// The subject's policy, if it is one under which no override passes the level.
+    pub(super) fn logical_policy(&self) -> Option<&'static str> {
+        Comparison::of(&levels::subject_settings(self.placed, self.predecessor())).logical_policy
     }
 }
 

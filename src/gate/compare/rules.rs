@@ -42,6 +42,8 @@ pub enum OverrideEffect {
     Granted,
     /// It names this change, but may not bypass another namespace's level.
     Denied,
+    /// It names this change, but the subject's policy lets nothing bypass the level.
+    OnlyWithinLevel,
     /// Its fingerprints include version numbers, which only the registry has.
     Unknown,
 }
@@ -114,7 +116,7 @@ fn change_loses_data(situation: &Situation) -> Option<Outcome> {
     match situation.permission {
         _ if !situation.loses_data || situation.answer == Answer::Incompatible => None,
         OverrideEffect::Absent => Some(Outcome::LosesData),
-        OverrideEffect::Granted | OverrideEffect::Denied => None,
+        OverrideEffect::Granted | OverrideEffect::Denied | OverrideEffect::OnlyWithinLevel => None,
         OverrideEffect::Unknown => Some(Outcome::NotChecked(NoVerdictReason::OverrideFingerprints)),
     }
 }
@@ -126,8 +128,10 @@ fn change_is_compatible(situation: &Situation) -> Option<Outcome> {
 /// Only an override for exactly this change lets it pass, or a return to an earlier version.
 fn change_is_incompatible(situation: &Situation) -> Option<Outcome> {
     (situation.answer == Answer::Incompatible).then_some(match situation.permission {
-        OverrideEffect::Absent if situation.is_accepted_revert => Outcome::EarlierVersion,
-        OverrideEffect::Absent => Outcome::Incompatible,
+        OverrideEffect::Absent | OverrideEffect::OnlyWithinLevel if situation.is_accepted_revert => {
+            Outcome::EarlierVersion
+        }
+        OverrideEffect::Absent | OverrideEffect::OnlyWithinLevel => Outcome::Incompatible,
         OverrideEffect::Granted => Outcome::Overridden,
         OverrideEffect::Denied => Outcome::OverrideDenied,
         OverrideEffect::Unknown => Outcome::NotChecked(NoVerdictReason::OverrideFingerprints),
@@ -169,6 +173,7 @@ mod tests {
     #[case::breaking(BREAK, Incompatible)]
     #[case::revert(Situation { is_accepted_revert: true, ..BREAK }, EarlierVersion)]
     #[case::overridden(Situation { permission: OverrideEffect::Granted, ..BREAK }, Overridden)]
+    #[case::logical_policy(Situation { permission: OverrideEffect::OnlyWithinLevel, ..BREAK }, Incompatible)]
     #[case::foreign_level(Situation { permission: OverrideEffect::Denied, ..BREAK }, OverrideDenied)]
     #[case::override_with_versions(Situation { permission: OverrideEffect::Unknown, ..BREAK }, NotChecked(OverrideFingerprints))]
     #[case::no_answer(Situation { answer: Answer::Unknown, permission: OverrideEffect::Granted, ..HARMLESS }, NotChecked(UnknownRules))]

@@ -55,6 +55,8 @@ pub struct ChangedText {
     pub losses: Vec<Loss>,
     /// Without that which is acknowledged, or is one of the losses.
     pub advice: Vec<AdviceStatus>,
+    /// The subject's policy, if that lets no override pass the broken level.
+    pub policy_without_override: Option<&'static str>,
     /// What an override has to name. None unless the change is incompatible.
     pub fingerprints: Option<Fingerprints>,
     pub revert: Option<Revert>,
@@ -189,7 +191,9 @@ impl SchemaReview<'_> {
             && revert.as_ref().is_none_or(|revert| !revert.undoes_rejected_commits);
         let consumers = self.consumer_impact(latest, outcome, permission);
         let is_incompatible = matches!(outcome, Outcome::Incompatible | Outcome::LosesData) || consumers.blocks();
-        let replaced = latest.filter(|_| is_incompatible && !self.lacks_fingerprints());
+        let policy_without_override = if outcome == Outcome::Incompatible { self.logical_policy() } else { None };
+        let can_be_overridden = is_incompatible && policy_without_override.is_none() && !self.lacks_fingerprints();
+        let replaced = if can_be_overridden { latest } else { None };
         ChangedText {
             outcome,
             old: latest.map(|old| old.snapshot.clone()),
@@ -201,6 +205,7 @@ impl SchemaReview<'_> {
             violations: if outcome == Outcome::Incompatible { evaluation.violations } else { Vec::new() },
             losses,
             fingerprints: replaced.and_then(|old| fingerprints_of_change(&self.snapshot, &old.snapshot, &work)),
+            policy_without_override,
             revert,
             conflict_with_reverted: reverted.and_then(|accepted| self.conflict_with_reverted(accepted.reverted()?)),
             consumers,
@@ -280,7 +285,10 @@ impl SchemaReview<'_> {
         if let Some(old) = latest {
             let verdicts = consumers::judge_change(self.placed, self.predecessor(), &old.snapshot, &self.snapshot);
             // `Denied` only forbids lowering another namespace's level. Bypassing a consumer lowers no level.
-            impact = verdicts.impact(matches!(permission, OverrideEffect::Granted | OverrideEffect::Denied));
+            impact = verdicts.impact(matches!(
+                permission,
+                OverrideEffect::Granted | OverrideEffect::Denied | OverrideEffect::OnlyWithinLevel
+            ));
         }
         let passes =
             !matches!(outcome, Outcome::Incompatible | Outcome::LosesData) && !impact.blocks() && !impact.may_block();

@@ -2,12 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use super::request::{LENIENT, Request};
+use super::request::Request;
 use super::subject_pattern;
 use crate::api::{AccessRule, AnyDeletionPolicy, Level, ManagedKind};
 use crate::compat::diff::listed;
 use crate::matching::{Namespace, matches_subject, relative_to};
 use crate::reconcile::{ObjectKey, registry_name};
+use crate::registry::settings::LENIENT;
 
 /// Why no rule permits a request. A later variant is a closer match.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -16,8 +17,8 @@ pub enum Denied {
     /// The subject, and the patterns that the namespace may use instead.
     Subject(String, Vec<String>),
     Value(String),
-    /// Only `compatibilityPolicy: LENIENT` is not permitted.
-    Lenient,
+    /// Only this `compatibilityPolicy` is not permitted.
+    Lenient(&'static str),
     Production(SharedWithProduction),
 }
 
@@ -46,8 +47,10 @@ pub fn check(
             closest = closest.max(Denied::Value(format!("alias: {target}")));
         } else if let Some(value) = forbidden_value(rule, request) {
             closest = closest.max(Denied::Value(value));
-        } else if request.is_lenient && !allows_lenient(rule) {
-            closest = closest.max(Denied::Lenient);
+        } else if let Some(policy) = request.lenient_policy
+            && !allows_lenient(rule, policy)
+        {
+            closest = closest.max(Denied::Lenient(policy));
         } else {
             return Ok(());
         }
@@ -128,11 +131,11 @@ fn forbidden_value(rule: &AccessRule, request: &Request) -> Option<String> {
     None
 }
 
-/// Without `compatibilityPolicies`, LENIENT needs the same permission as the level NONE.
-fn allows_lenient(rule: &AccessRule) -> bool {
+/// Without `compatibilityPolicies`, a policy that includes LENIENT needs the same permission as the level NONE.
+fn allows_lenient(rule: &AccessRule, policy: &str) -> bool {
     let Some(allow) = &rule.allow else { return true };
     match &allow.compatibility_policies {
-        Some(policies) => policies.iter().any(|policy| policy == LENIENT),
+        Some(policies) => policies.iter().any(|listed| listed == LENIENT || listed == policy),
         None => allow.levels.as_ref().is_none_or(|levels| levels.contains(&Level::None)),
     }
 }
@@ -159,10 +162,13 @@ pub fn denial(by: &ObjectKey, kind: ManagedKind, denied: Denied) -> String {
         Denied::Value(value) => {
             format!("{by} does not allow {value} for this subject; change the spec, or ask its owner to allow it")
         }
-        Denied::Lenient => format!(
-            "{by} does not allow compatibilityPolicy: LENIENT for this subject; remove it, or ask its owner to list it \
-             in allow.compatibilityPolicies"
-        ),
+        Denied::Lenient(policy) => {
+            let cause = if policy == LENIENT { "" } else { ", because it includes LENIENT" };
+            format!(
+                "{by} does not allow compatibilityPolicy: {policy} for this subject{cause}; remove it, or ask its owner to \
+                 list it in allow.compatibilityPolicies"
+            )
+        }
         Denied::Production(shared) => format!("{by} {shared}"),
     }
 }
@@ -230,12 +236,16 @@ mod tests {
     #[case::named_context(json!({"subjects": ["*", ":.p:*"]}), |it: &mut Request| it.subjects.push(":.p:a".into()), None)]
     #[case::level(json!({"allow": {"levels": ["FULL"]}}), |it: &mut Request| it.level = Some(Level::None), value("compatibility: NONE"))]
     #[case::group(json!({"allow": {"levels": ["FULL"]}}), |it: &mut Request| it.has_group = true, value("compatibilityGroup"))]
-    #[case::lenient_by_default(json!({}), |it: &mut Request| it.is_lenient = true, None)]
-    #[case::lenient_with_none(json!({"allow": {"levels": ["NONE"]}}), |it: &mut Request| it.is_lenient = true, None)]
-    #[case::lenient_without_none(json!({"allow": {"levels": ["FULL"]}}), |it: &mut Request| it.is_lenient = true, Some(Denied::Lenient))]
-    #[case::lenient_listed(json!({"allow": {"levels": [], "compatibilityPolicies": ["LENIENT"]}}), |it: &mut Request| it.is_lenient = true, None)]
-    #[case::lenient_not_listed(json!({"allow": {"compatibilityPolicies": ["STRICT"]}}), |it: &mut Request| it.is_lenient = true, Some(Denied::Lenient))]
-    #[case::lenient_permits_no_group(json!({"allow": {"levels": [], "compatibilityPolicies": ["LENIENT"]}}), |it: &mut Request| (it.is_lenient, it.has_group) = (true, true), value("compatibilityGroup"))]
+    #[case::lenient_by_default(json!({}), |it: &mut Request| it.lenient_policy = Some(LENIENT), None)]
+    #[case::lenient_with_none(json!({"allow": {"levels": ["NONE"]}}), |it: &mut Request| it.lenient_policy = Some(LENIENT), None)]
+    #[case::lenient_without_none(json!({"allow": {"levels": ["FULL"]}}), |it: &mut Request| it.lenient_policy = Some(LENIENT), Some(Denied::Lenient(LENIENT)))]
+    #[case::lenient_listed(json!({"allow": {"levels": [], "compatibilityPolicies": ["LENIENT"]}}), |it: &mut Request| it.lenient_policy = Some(LENIENT), None)]
+    #[case::lenient_not_listed(json!({"allow": {"compatibilityPolicies": ["STRICT"]}}), |it: &mut Request| it.lenient_policy = Some(LENIENT), Some(Denied::Lenient(LENIENT)))]
+    #[case::logical_without_none(json!({"allow": {"levels": ["FULL"]}}), |it: &mut Request| it.lenient_policy = Some("LOGICAL"), Some(Denied::Lenient("LOGICAL")))]
+    #[case::logical_listed(json!({"allow": {"compatibilityPolicies": ["LOGICAL"]}}), |it: &mut Request| it.lenient_policy = Some("LOGICAL"), None)]
+    #[case::logical_where_lenient_is_listed(json!({"allow": {"compatibilityPolicies": ["LENIENT"]}}), |it: &mut Request| it.lenient_policy = Some("LOGICAL_V3"), None)]
+    #[case::logical_permits_no_lenient(json!({"allow": {"compatibilityPolicies": ["LOGICAL"]}}), |it: &mut Request| it.lenient_policy = Some(LENIENT), Some(Denied::Lenient(LENIENT)))]
+    #[case::lenient_permits_no_group(json!({"allow": {"levels": [], "compatibilityPolicies": ["LENIENT"]}}), |it: &mut Request| (it.lenient_policy, it.has_group) = (Some(LENIENT), true), value("compatibilityGroup"))]
     #[case::mode(json!({}), |it: &mut Request| it.mode = Some(Mode::Import), value("mode: IMPORT"))]
     #[case::soft(json!({}), |it: &mut Request| it.deletion = AnyDeletionPolicy::SoftDelete, None)]
     #[case::hard(json!({}), |it: &mut Request| it.deletion = AnyDeletionPolicy::HardDelete, value("deletionPolicy: HardDelete"))]

@@ -14,6 +14,8 @@ use crate::policy::{PolicyOrigin, PolicySet};
 use crate::reconcile::connection::registry_id::{Address, RegistryId};
 use crate::reconcile::{ObjectKey, context_of, key_of, registry_name};
 use crate::registry::Implementation;
+use crate::registry::products::Dialect;
+use crate::registry::settings::LENIENT;
 
 /// A SchemaRegistry or a ClusterSchemaRegistry.
 pub struct RegistryResource<'a> {
@@ -83,6 +85,14 @@ impl RegistryResource<'_> {
             && !self.address.is_apicurio()
     }
 
+    /// Whether its status shows a release on which LOGICAL does not include LENIENT.
+    fn has_strict_logical(&self) -> bool {
+        let Some(found) = self.object.status.as_ref().and_then(|status| status.implementation.as_ref()) else {
+            return false;
+        };
+        Dialect::of(found.name.parse().unwrap_or_default(), found.version.as_deref()).quirks.has_strict_logical
+    }
+
     fn is_disposable(&self) -> bool {
         self.object.spec.disposable == Some(true)
     }
@@ -95,8 +105,12 @@ impl RegistryResource<'_> {
         if self.object.spec.access.is_none() && !self.key.is_cluster_scoped() {
             return Access::Granted;
         }
+        let mut request = Cow::Borrowed(request);
+        if request.lenient_policy.is_some_and(|policy| policy != LENIENT) && self.has_strict_logical() {
+            request.to_mut().lenient_policy = None;
+        }
         let result = match namespace {
-            Some(namespace) => access::check(self.access_rules(), self.context(), namespace, request),
+            Some(namespace) => access::check(self.access_rules(), self.context(), namespace, &request),
             None => Err(Denied::Namespace),
         };
         match result {

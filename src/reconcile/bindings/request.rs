@@ -4,9 +4,8 @@ use crate::api::{
     AnyDeletionPolicy, ConfigDeletionPolicy, DeletionPolicy, Level, ManagedKind, Mode, RegistryRef, Schema,
     SubjectConfig,
 };
+use crate::registry::Comparison;
 use crate::schema::Subject;
-
-pub const LENIENT: &str = "LENIENT";
 
 /// The permissions that a resource needs. The default asks only whether a namespace is admitted.
 #[derive(Clone, Debug, Default)]
@@ -17,8 +16,8 @@ pub struct Request {
     pub level: Option<Level>,
     /// Whether it declares `compatibilityGroup`, which lets changes bypass the level.
     pub has_group: bool,
-    /// Whether it declares `compatibilityPolicy: LENIENT`.
-    pub is_lenient: bool,
+    /// Its `compatibilityPolicy`, if that is LENIENT or may include it.
+    pub lenient_policy: Option<&'static str>,
     /// Whether it loosens the subject to below a level that others rely on. No declaration alone shows that.
     pub undercuts: bool,
     pub mode: Option<Mode>,
@@ -79,7 +78,8 @@ impl Managed for SubjectConfig {
             subjects,
             level: spec.compatibility,
             has_group: spec.compatibility_group.as_ref().is_some_and(|group| !group.is_empty()),
-            is_lenient: spec.compatibility_policy.as_deref() == Some(LENIENT),
+            lenient_policy: Comparison::of_policy(spec.compatibility_policy.as_deref().unwrap_or_default())
+                .lenient_policy(),
             undercuts: false,
             mode: spec.mode,
             overrides: false,

@@ -110,7 +110,7 @@ impl Texts {
 pub async fn read_listed(connection: &Connection, subject: &Subject, live: &[Version]) -> Result<History> {
     let settings = connection.effective_settings(subject).await?;
     let history = read_versions(connection, subject, live, &mut Texts::default()).await?;
-    Ok(history.compared_under(&settings, None))
+    Ok(history.compared_under(&settings, None, connection.quirks().policy_of_logical()))
 }
 
 /// Like [`read_listed`], but reads only the versions that `texts` lacks, and leaves the settings to the caller.
@@ -255,12 +255,22 @@ impl History {
     }
 
     /// Applies a subject's policy, and keeps the versions in the compatibility group of a candidate with this metadata.
-    pub(crate) fn compared_under(mut self, settings: &Settings, metadata: Option<&serde_json::Value>) -> History {
+    /// `of_logical` is the policy that LOGICAL includes.
+    pub(crate) fn compared_under(
+        mut self,
+        settings: &Settings,
+        metadata: Option<&serde_json::Value>,
+        of_logical: Policy,
+    ) -> History {
         let comparison = Comparison::of(settings);
         if let Some(group) = &comparison.group {
             keep_group(&mut self.versions, group, settings, metadata);
         }
-        self.policy = if comparison.is_lenient { Policy::Lenient } else { Policy::Strict };
+        self.policy = match comparison.logical_policy {
+            Some(_) => of_logical,
+            None if comparison.is_lenient => Policy::Lenient,
+            None => Policy::Strict,
+        };
         self
     }
 

@@ -23,7 +23,7 @@ pub fn of_resource(
     let applied = applied.or_else(|| of_predecessor(request.level?, subject, registry, env)).unwrap_or_default();
     let has_removal = (request.level.is_none() && applied.levels().next().is_some())
         || (request.mode.is_none() && applied.mode.is_some())
-        || (!request.is_lenient && applied.lenient.is_some());
+        || (request.lenient_policy.is_none() && applied.lenient.is_some());
     let floors = env.floors(registry, object, subject);
     if has_removal || object.meta().deletion_timestamp.is_some() {
         return Record { floors, ..for_removal(object, subject, registry, applied, copies, env) };

@@ -4,22 +4,28 @@ use serde_json::Value;
 
 use super::Target;
 use crate::reconcile::Result;
+use crate::registry::Comparison;
 use crate::registry::admin::{POLICY, Section, SettingsScope};
 use crate::registry::settings::Settings;
 
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Bypass {
     /// The level is NONE for one request.
     #[default]
     LowerLevel,
     /// The request has `force=true`, and no level is written.
     Force,
+    /// The subject has this logical policy. That refuses the level NONE, and its checks must not be skipped.
+    Impossible(&'static str),
 }
 
 impl Bypass {
     /// `force=true` skips every check, so it needs a read of the subject's settings that shows none but the level.
     fn under(settings: Option<&Settings>) -> Bypass {
         let Some(settings) = settings else { return Bypass::LowerLevel };
+        if let Some(policy) = Comparison::of(settings).logical_policy {
+            return Bypass::Impossible(policy);
+        }
         let policy = settings.get(POLICY).and_then(Value::as_str).unwrap_or_default();
         let validates_fields = settings.get("validateFields").is_some_and(|value| *value == true);
         if ["", "STRICT", "LENIENT"].contains(&policy) && !validates_fields {
@@ -54,6 +60,7 @@ mod tests {
     #[case::lenient(json!({"compatibilityPolicy": "LENIENT", "validateFields": false}), Bypass::Force)]
     #[case::unreadable(json!(null), Bypass::LowerLevel)]
     #[case::reserved_fields(json!({"validateFields": true}), Bypass::LowerLevel)]
+    #[case::logical(json!({"compatibilityPolicy": "LOGICAL_V3"}), Bypass::Impossible("LOGICAL_V3"))]
     #[case::unknown_policy(json!({"compatibilityPolicy": "FUTURE"}), Bypass::LowerLevel)]
     fn change_is_forced_only_if_that_skips_nothing_but_the_level(#[case] settings: Value, #[case] expected: Bypass) {
         let settings: Option<Settings> = from_value(settings).unwrap();

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use tokio::time::Instant;
 
 use super::apply::Application;
+use super::bypass::Bypass;
 use super::observe::{self, deleted_version, findable, normalize, version_in_use};
 use super::report::consumers::names_consumers;
 use super::report::{status, verdicts};
@@ -226,13 +227,23 @@ async fn observe_for_status(
         updates.push(Update::OtherVersion(observe::review::describe_other_version(observed, target).await));
     }
 
-    if verdicts::can_be_overridden(plan) {
-        let lowers_level = !plan.is_held() && *plan != Plan::Refused(Refused::LosesData);
-        let why = overrides::why_unavailable(schema, &target.subject, lowers_level, &target.session);
-        updates.extend(why.map(Update::OverrideUnavailable));
-        if lowers_level && schema.spec.breaking_change.is_none() {
-            updates.extend(bypass::observe(target).await.map(Update::Bypass));
+    let is_of_level = matches!(plan, Plan::Refused(Refused::Incompatible { .. } | Refused::ByEngine));
+    let mut logical_policy = observed.logical_policy();
+    if is_of_level
+        && schema.spec.breaking_change.is_none()
+        && let Ok(bypass) = bypass::observe(target).await
+    {
+        updates.push(Update::Bypass(bypass));
+        if let Bypass::Impossible(policy) = bypass {
+            logical_policy = Some(policy);
         }
+    }
+    if verdicts::can_be_overridden(plan) {
+        let why = match logical_policy {
+            Some(policy) if is_of_level => Some(overrides::under_logical_policy(policy)),
+            _ => overrides::why_unavailable(schema, &target.subject, is_of_level, &target.session),
+        };
+        updates.extend(why.map(Update::OverrideUnavailable));
     }
 
     let is_or_may_become_latest = matches!(

@@ -43,6 +43,11 @@ const UNDECLARED_LEVEL: &str = "an override lowers the level for one request, an
 pub const FOREIGN_LEVEL: &str =
     "spec.override cannot bypass a SubjectConfig in another namespace; ask its owner to change the level";
 
+/// Why no override passes the level of a subject with a logical policy.
+pub fn under_logical_policy(policy: &str) -> String {
+    format!("compatibilityPolicy: {policy} allows no exception, so change the schema, or that setting")
+}
+
 /// Denies an override of a level that could not be restored. Also denies one of a level that another namespace's
 /// SubjectConfig sets, unless a ClusterSchemaRegistry allows it.
 pub fn denial(schema: &Schema, session: &Session) -> Option<OverrideDenial> {

@@ -225,7 +225,7 @@ impl Target {
         let mut settings = self.effective_settings().await?;
         settings.extend(self.planned.clone());
         let history = history::read_versions(&self.session.connection, &self.subject, &live, texts).await?;
-        Ok(history.compared_under(&settings, self.contract.get("metadata")))
+        Ok(history.compared_under(&settings, self.contract.get("metadata"), self.session.quirks().policy_of_logical()))
     }
 
     pub fn submission(&self) -> Submission<'_> {

@@ -69,7 +69,7 @@ pub struct OtherDeclarations {
 pub enum SettingLeftBehind {
     Level { level: Level, instead_of: Level },
     Mode(Mode),
-    Lenient,
+    Lenient(&'static str),
 }
 
 /// Whether a mode forbids config writes. IMPORT and FORWARD allow them.
@@ -82,7 +82,7 @@ impl SettingLeftBehind {
     pub fn is_warning(self) -> bool {
         match self {
             SettingLeftBehind::Level { level, instead_of } => !level.implies(instead_of),
-            SettingLeftBehind::Mode(_) | SettingLeftBehind::Lenient => true,
+            SettingLeftBehind::Mode(_) | SettingLeftBehind::Lenient(_) => true,
         }
     }
 
@@ -93,8 +93,8 @@ impl SettingLeftBehind {
                 (LEVEL_RETAINED, format!("the level {level}"), format!("compatibility: {instead_of}"))
             }
             SettingLeftBehind::Mode(mode) => (MODE_RETAINED, format!("the mode {mode}"), "mode: READWRITE".to_owned()),
-            SettingLeftBehind::Lenient => {
-                (LEVEL_RETAINED, "the policy LENIENT".to_owned(), "compatibilityPolicy: STRICT".to_owned())
+            SettingLeftBehind::Lenient(policy) => {
+                (LEVEL_RETAINED, format!("the policy {policy}"), "compatibilityPolicy: STRICT".to_owned())
             }
         };
         let place = match removal {

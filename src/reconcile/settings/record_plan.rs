@@ -5,7 +5,6 @@ use super::inheritance::{entry, is_unchanged_copy};
 use super::record::{Record, Removal, Resets, SettingLeftBehind, is_read_only};
 use super::{FoundSettings, only_level};
 use crate::api::{AppliedSettings, Level, Mode};
-use crate::reconcile::bindings::request::LENIENT;
 use crate::registry::Comparison;
 use crate::registry::admin::{LEVEL, MODE, POLICY, Section, level_of, mode_of};
 use crate::registry::settings::Settings;
@@ -202,7 +201,7 @@ impl Record {
         removable
     }
 
-    /// Records a LENIENT that is about to be set, and resets it once it is no longer declared.
+    /// Records a lenient policy that is about to be set, and resets it once it is no longer declared.
     fn plan_policy(&self, declared: &Settings, found: &FoundSettings, plan: &mut RecordPlan) {
         let is_lenient = |settings: &Settings| Comparison::of(settings).is_lenient;
         let is_ours = self.applied.lenient == Some(true);
@@ -210,20 +209,21 @@ impl Record {
             plan.applied.lenient = Some(is_ours || !is_lenient(&found.effective()));
             return;
         }
-        let is_left_behind = self.applied.lenient.is_some()
-            && found.own.as_ref().is_some_and(is_lenient)
+        let is_undeclared = self.applied.lenient.is_some()
             && !declared.contains_key(POLICY)
             && !self.others.settings.contains_key(POLICY);
-        plan.applied.lenient = self.applied.lenient.filter(|_| is_left_behind);
-        if !is_left_behind {
+        let own_policy = found.own.as_ref().and_then(|own| Comparison::of(own).lenient_policy());
+        let (true, Some(policy)) = (is_undeclared, own_policy) else {
+            plan.applied.lenient = None;
             return;
-        }
+        };
+        plan.applied.lenient = self.applied.lenient;
         if !is_ours || self.resets == Resets::Nothing {
-            plan.retained.push(SettingLeftBehind::Lenient);
+            plan.retained.push(SettingLeftBehind::Lenient(policy));
             return;
         }
 
-        let mut removed = Settings::from([(POLICY.to_owned(), LENIENT.into())]);
+        let mut removed = Settings::from([(POLICY.to_owned(), policy.into())]);
         if plan.inherits {
             removed.extend(found.own.as_ref().and_then(level_of).map(only_level).unwrap_or_default());
         }

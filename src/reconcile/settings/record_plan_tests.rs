@@ -6,6 +6,7 @@ use serde_json::{Value, from_value, json};
 use super::Removal::{Deletion, Edit, Global};
 use super::*;
 use crate::reconcile::settings::record::OtherDeclarations;
+use crate::registry::settings::LENIENT;
 
 fn found(own: Value) -> FoundSettings {
     let own_mode = own.get(MODE).map(|mode| from_value(mode.clone()).unwrap());

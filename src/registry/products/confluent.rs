@@ -34,7 +34,8 @@ pub(super) fn dialect(release: Option<Release>) -> Dialect {
             },
             ignores_null_settings: release.is_some_and(ignores_null_settings),
             reports_read_only_mode: true,
-            // It came with the same releases.
+            // LOGICAL and `force=true` came with the same releases.
+            has_strict_logical: release.is_some_and(|release| !merges_scopes(release) || release == Release(8, 4, 0)),
             may_force: release.is_none_or(merges_scopes),
             lookup_miss_may_be_invalid: release.is_some_and(has_older_lookup),
             normalizes_like_confluent: true,

@@ -1,7 +1,7 @@
 //! Everything in which a release of a product differs from others. Plain data.
 
 use crate::api::Level;
-use crate::compat::model::profile::DEFAULT_PROFILE;
+use crate::compat::model::profile::{DEFAULT_PROFILE, Policy};
 use crate::registry::profile::ChosenProfile;
 
 /// The description of one release of a product.
@@ -113,6 +113,8 @@ pub(crate) struct Quirks {
     /// It rejects a first version in a read-only mode with a clear error, so the mode need not be read before.
     pub reports_read_only_mode: bool,
 
+    /// It has no policy LOGICAL, or one that compares JSON Schemas as STRICT does. Elsewhere that includes LENIENT.
+    pub has_strict_logical: bool,
     /// A register request with `force=true` may skip the compatibility check. A release that ignores it answers 409.
     pub may_force: bool,
     /// Its compatibility endpoint returns a verdict without reasons.
@@ -166,6 +168,11 @@ pub(crate) struct Quirks {
 }
 
 impl Quirks {
+    /// How JSON Schemas are compared under LOGICAL and LOGICAL_V3.
+    pub(crate) fn policy_of_logical(&self) -> Policy {
+        if self.has_strict_logical { Policy::Strict } else { Policy::Lenient }
+    }
+
     /// Whether a global level is the product's own NONE, which nobody has chosen.
     pub(crate) fn is_unset_global(&self, level: Level) -> bool {
         self.checks_nothing_by_default && level == Level::None

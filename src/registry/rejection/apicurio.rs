@@ -38,6 +38,7 @@ fn violation(reason: &str, path: &str) -> Violation {
     if is_name && reason.contains('_') {
         // Apicurio 3.0.9 gives only the rule name.
         return Violation {
+            logical_policy: None,
             rule: Some(one_line(reason)),
             path: Some(one_line(&path)),
             version: None,

@@ -11,6 +11,7 @@ pub(crate) fn violation(path: Option<&str>, message: &str) -> Violation {
         None => (None, message.to_owned()),
     };
     Violation {
+        logical_policy: None,
         rule,
         path: path.map(one_line).filter(|path| !path.is_empty()),
         version: None,

@@ -2,12 +2,12 @@
 
 use super::violation::{MAX_VIOLATIONS, Violation};
 use super::{avro, karapace};
+use crate::registry::settings::{LOGICAL, LOGICAL_V3};
 use crate::registry::text::one_line;
 use crate::schema::Version;
 
-pub(super) const LOGICAL_VALIDITY: &str = "Logical validity (";
 /// The prefixes of list items.
-const ITEMS: [&str; 4] = ["{errorType:", "{oldSchemaVersion:", LOGICAL_VALIDITY, "Logical compatibility ("];
+const ITEMS: [&str; 2] = ["{errorType:", "{oldSchemaVersion:"];
 /// The prefixes of the items that end the list and describe no violation. The last is Redpanda's.
 const TRAILERS: [&str; 3] = ["{oldSchema:", "{validateFields:", "{compatibility:"];
 
@@ -46,7 +46,10 @@ pub(crate) fn violations<'a>(items: impl IntoIterator<Item = &'a str>) -> Vec<Vi
         if let Some(version) = item.strip_prefix("{oldSchemaVersion:") {
             let digits = version.trim_start().split(|character: char| !character.is_ascii_digit()).next();
             let version = digits.and_then(|digits| digits.parse().ok()).and_then(Version::new);
-            violations.iter_mut().for_each(|violation| violation.version = violation.version.or(version));
+            // The findings of a logical policy come first, and name no version.
+            for violation in violations.iter_mut().filter(|violation| violation.logical_policy.is_none()) {
+                violation.version = violation.version.or(version);
+            }
         } else if !item.is_empty() && !TRAILERS.iter().any(|trailer| item.starts_with(trailer)) {
             violations.push(violation(item));
         }
@@ -70,9 +73,14 @@ fn violation(item: &str) -> Violation {
     karapace::violation(item)
 }
 
-/// Parses a Confluent violation of the form `'RULE', description:'…', additionalInfo:'…'}`, since 7.4.
+/// Parses a Confluent violation of the form `'RULE', description:'…', additionalInfo:'…'}`, since 7.4. A logical
+/// policy adds `category:[…]` after the rule.
 fn described(fields: &str) -> Violation {
     let (rule, rest) = fields.split_once(", description:").unwrap_or((fields, ""));
+    let (rule, logical_policy) = match rule.split_once(", category:[") {
+        Some((rule, categories)) => (rule, Some(if categories.contains("ICEBERG_V3") { LOGICAL_V3 } else { LOGICAL })),
+        None => (rule, None),
+    };
     let (description, additional) = rest.split_once(", additionalInfo:").unwrap_or((rest, ""));
     let (description, additional) = (unquoted(description), unquoted(additional));
     let message = match additional {
@@ -81,7 +89,8 @@ fn described(fields: &str) -> Violation {
         name if description.contains(&format!("'{name}'")) => description.to_owned(),
         more => format!("{description} ({more})"),
     };
-    Violation { rule: name(unquoted(rule)), path: quoted_path(description), version: None, message: one_line(&message) }
+    let path = quoted_path(description);
+    Violation { rule: name(unquoted(rule)), logical_policy, path, version: None, message: one_line(&message) }
 }
 
 /// Parses a Confluent violation of the form `RULE, location:…, message:…, reader:…, writer:…}`, of the Avro library,
@@ -100,7 +109,7 @@ fn of_difference(fields: &str) -> Violation {
     let rule = name(rule.trim_end_matches('}'));
     let message =
         format!("{} at {}", rule.as_deref().unwrap_or("a difference"), path.as_deref().unwrap_or("an unknown path"));
-    Violation { rule, path, version: None, message: one_line(&message) }
+    Violation { rule, path, message: one_line(&message), ..Violation::default() }
 }
 
 /// A text without the brace that closes its item, and without one quote at each end.

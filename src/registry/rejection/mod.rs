@@ -26,10 +26,9 @@ pub struct Rejection {
 }
 
 impl Rejection {
-    /// Why the schema itself is not valid under Confluent's policy LOGICAL, whatever the level.
-    pub(crate) fn logical_invalidity(&self) -> Option<&str> {
-        let mut messages = self.violations.iter().map(|violation| violation.message.as_str());
-        messages.find(|message| message.starts_with(confluent::LOGICAL_VALIDITY))
+    /// The logical policy that has rejected the schema, as far as its violations show.
+    pub(crate) fn logical_policy(&self) -> Option<&'static str> {
+        self.violations.iter().filter_map(|violation| violation.logical_policy).max()
     }
 
     /// Whether Confluent misses a field that the subject's metadata reserves, which it does at any level.
@@ -85,6 +84,7 @@ mod tests {
     fn violation(rule: Option<&str>, path: Option<&str>, version: Option<i64>, message: &str) -> Violation {
         Violation {
             rule: rule.map(str::to_owned),
+            logical_policy: None,
             path: path.map(str::to_owned),
             version: version.and_then(Version::new),
             message: message.to_owned(),
@@ -209,10 +209,17 @@ mod tests {
 
     #[test]
     fn each_reason_of_the_logical_policy_is_a_violation() {
-        let reasons = ["Logical validity (FLINK): a, b", "Logical compatibility (ICEBERG_V2, backward): c"];
-        let trailer = "{validateFields: 'false', compatibility: 'BACKWARD'}";
-        let rejection = Rejection::of_register(&format!("Incompatible, details: [{}, {trailer}]", reasons.join(", ")));
-        assert_eq!(rejection.violations, reasons.map(|reason| violation(None, None, None, reason)));
+        let rejection = Rejection::of_register(
+            "Incompatible, details: [{errorType:\"FIELD_DELETED\", category:[\"FLINK\", \"ICEBERG_V3\"], \
+             description:\"a, b\", additionalInfo:\"note\"}, {errorType:'TYPE_MISMATCH', description:'c'}, \
+             {oldSchemaVersion: 2}, {validateFields: 'true', compatibility: 'BACKWARD'}]",
+        );
+        let logical = Violation {
+            logical_policy: Some("LOGICAL_V3"),
+            ..violation(Some("FIELD_DELETED"), None, None, "a, b (note)")
+        };
+        assert_eq!(rejection.violations, [logical, violation(Some("TYPE_MISMATCH"), None, Some(2), "c")]);
+        assert!(rejection.validates_fields);
     }
 
     #[test]

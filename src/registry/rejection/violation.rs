@@ -10,6 +10,8 @@ pub(super) const MAX_VIOLATIONS: usize = 100;
 pub struct Violation {
     /// The name of the rule, in the registry's or the Avro library's spelling: `READER_FIELD_MISSING_DEFAULT_VALUE`.
     pub rule: Option<String>,
+    /// Set if the rule is one of Confluent's for Flink and Iceberg: the policy that its categories suggest.
+    pub logical_policy: Option<&'static str>,
     /// The location in the schema, such as `/fields/2` or `#/properties/a`.
     pub path: Option<String>,
     /// The version that the candidate was compared with.

@@ -39,7 +39,9 @@ pub fn has_level(text: &str) -> bool {
 
 /// The lines that may decide whether a registry accepts a break.
 pub fn lines_with_settings(text: &str) -> impl Iterator<Item = &str> {
-    text.lines().filter(|line| has_level(line) || line.contains("LENIENT") || line.contains("replacesFingerprint"))
+    text.lines().filter(|line| {
+        has_level(line) || ["LENIENT", "LOGICAL", "replacesFingerprint"].iter().any(|word| line.contains(word))
+    })
 }
 
 #[cfg(test)]

@@ -179,16 +179,16 @@ impl Ancestry {
         Ok(revisions)
     }
 
-    /// The recent revisions up to `applied` that have added or removed LENIENT, or a level which is weaker than the `inherited` one.
+    /// The recent revisions up to `applied` that have added or removed a lenient policy, or a level which is weaker than the `inherited` one.
     pub fn revisions_with_weaker_levels(&self, applied: &str, inherited: Level) -> Result<Vec<Revision>, CommandError> {
         let depth = format!("--max-count={MAX_OLDER_COMMITS}");
         let recent = git::run(&self.top, &["rev-list", "--first-parent", &depth, applied])?;
         let mut hashes = BTreeSet::new();
         let weaker = Level::ALL.into_iter().filter(|level| *level == Level::None || level.is_weaker_than(inherited));
         // One search finds both of the settings that any project may have.
-        for level in
-            weaker.map(|level| if level == Level::None { "(NONE|LENIENT)".to_owned() } else { level.to_string() })
-        {
+        for level in weaker.map(|level| {
+            if level == Level::None { "(NONE|LENIENT|LOGICAL|LOGICAL_V3)".to_owned() } else { level.to_string() }
+        }) {
             let pattern = format!("-Gompatibility.*{level}([^_]|$)");
             let mut arguments = vec![
                 "log",

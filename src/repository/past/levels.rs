@@ -9,9 +9,10 @@ use super::revision::{PlacedSchema, Revision};
 use crate::api::{ConfigDeletionPolicy, Level, Mode, SubjectConfigSpec};
 use crate::reconcile::bindings::entries::{MatchedEntry, is_in_context};
 use crate::reconcile::bindings::levels::{ConfigLevel, ConfigRole, DeclaredLevels, declared_levels};
-use crate::reconcile::bindings::request::LENIENT;
 use crate::reconcile::schema::evaluate::needs_own_comparison;
 use crate::reconcile::settings;
+use crate::registry::Comparison;
+use crate::registry::admin::POLICY;
 use crate::registry::settings::Settings;
 use crate::repository::resources::kind::Kind;
 use crate::repository::resources::resource::Resource;
@@ -181,7 +182,7 @@ pub fn resource_with_unknown_level(placed: &PlacedSchema) -> Option<&Rc<Resource
     sources.into_iter().find(|resource| resource.source.has_unknown_level)
 }
 
-/// The subject's settings. Those of the base stay in the registry, apart from LENIENT and those that their SubjectConfig
+/// The subject's settings. Those of the base stay in the registry, apart from a lenient policy and those that their SubjectConfig
 /// resets.
 pub fn subject_settings(placed: &PlacedSchema, predecessor: Option<&PlacedSchema>) -> Settings {
     let current = subject_configs_for(placed);
@@ -189,7 +190,9 @@ pub fn subject_settings(placed: &PlacedSchema, predecessor: Option<&PlacedSchema
     earlier.retain(|config| !current.is_empty() || config.deletion_policy != Some(ConfigDeletionPolicy::Reset));
     let is_retained = current.is_empty() && earlier.iter().any(|config| config.deletion_policy.is_some());
     let mut all: Settings = earlier.into_iter().flat_map(settings::declared).collect();
-    all.retain(|_, value| is_retained || value != LENIENT);
+    if !is_retained && Comparison::of(&all).is_lenient {
+        all.remove(POLICY);
+    }
     // The last value of a setting wins, so the first current SubjectConfig beats the rest.
     all.extend(current.into_iter().rev().flat_map(settings::declared));
     all

@@ -13,6 +13,7 @@ use crate::reconcile::bindings::registries::{Access, Bindings, RegistryResource}
 use crate::reconcile::bindings::request::Request;
 use crate::reconcile::connection::registry_id::RegistryId;
 use crate::reconcile::{Managed, ObjectKey};
+use crate::registry::settings::LENIENT;
 use crate::schema::Subject;
 
 impl Catalog {
@@ -117,7 +118,7 @@ impl Catalog {
 
     /// The same for `compatibilityPolicy: LENIENT`.
     pub fn denies_lenient(&self, user: &Resource, subject: &str) -> bool {
-        self.denies(user, subject, |request| request.is_lenient = true)
+        self.denies(user, subject, |request| request.lenient_policy = Some(LENIENT))
     }
 
     fn denies(&self, user: &Resource, subject: &str, ask_for: impl Fn(&mut Request)) -> bool {

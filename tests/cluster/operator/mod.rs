@@ -25,6 +25,7 @@ mod late_writes;
 mod level_entries;
 mod level_records;
 pub mod levels;
+mod logical_policies;
 mod loosened_levels;
 mod merged_settings;
 mod observe_and_pause;

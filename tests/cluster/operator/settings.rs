@@ -1,7 +1,7 @@
 //! A subject's effective settings are resolved correctly, and setting a level changes nothing else.
 
 use serde_json::json;
-use test_support::fake::{Answer, Fault, Flavour};
+use test_support::fake::Flavour;
 use test_support::harness::Registry;
 
 use crate::fixture::orders::{V1, WITH_COUPON, WITH_CURRENCY};
@@ -47,25 +47,5 @@ async fn normalize_is_advised_and_takes_effect_when_it_is_turned_on() {
     stage.apply_schema("mini", text, json!({"schemaType": "PROTOBUF", "normalize": false})).await;
     assert!(stage.until_version("mini", 2).await.advice("NormalizeIgnored").is_some());
     assert_eq!(fake.count("POST /subjects/{}/versions"), 2);
-    stage.end().await;
-}
-
-#[tokio::test]
-async fn logical_policy_is_written_and_the_registrys_reasons_are_shown() {
-    let (stage, fake) = Stage::with_fake("logical-policy", Flavour::Confluent).await;
-    stage.apply_config("orders", json!({"compatibility": "NONE", "compatibilityPolicy": "LOGICAL"})).await;
-    stage.until_config_is("orders", "True", "InSync").await;
-    assert_eq!(stage.registry.effective_config(&stage.subject("orders")).await["compatibilityPolicy"], "LOGICAL");
-    // As Confluent's source words it after 8.3.1. It applies to a first version too, and at any level.
-    let reason = "Logical validity (ICEBERG_V2): a union is not supported";
-    let details = format!("details: [{reason}, {{validateFields: 'false', compatibility: 'NONE'}}]");
-    let rejection = Answer::error(409, 40901, format!("Schema being registered is incompatible, {details}"));
-    fake.fail("POST /subjects/{}/versions", usize::MAX, Fault::Reply(rejection));
-
-    stage.apply(&stage.schema("orders", V1)).await;
-
-    let rejected = stage.until_decided("Schema", "orders").await;
-    assert!(rejected.reason() == "Incompatible" && rejected.message().contains(reason), "{rejected}");
-    assert!(!rejected.object.to_string().contains("override"), "no level passes this check: {rejected}");
     stage.end().await;
 }

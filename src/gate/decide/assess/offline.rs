@@ -14,7 +14,7 @@ use crate::gate::decide::diagnostic::Diagnostic;
 use crate::gate::decide::verdict::{Action, WantedExample};
 use crate::gate::facts::resource::ResourceFacts;
 use crate::gate::facts::unit::Facts;
-use crate::reconcile::interface::FOREIGN_LEVEL;
+use crate::reconcile::interface::{FOREIGN_LEVEL, under_logical_policy};
 use crate::repository::formats::pinpoint::Location;
 use crate::repository::past::levels;
 use crate::repository::past::schema_past::SchemaPast;
@@ -76,11 +76,12 @@ fn summary(comparison: &TextComparison, past: Option<&SchemaPast>) -> String {
             }
         },
     };
-    let ChangedText { outcome, work, violations, losses, consumers, .. } = match &comparison.text {
-        Text::Changed(changed) => &**changed,
-        Text::Same if !comparison.is_registered => return passing("the same text"),
-        Text::Same | Text::Unresolved(_) | Text::Invalid(_) => return String::new(),
-    };
+    let ChangedText { outcome, work, violations, losses, consumers, policy_without_override, .. } =
+        match &comparison.text {
+            Text::Changed(changed) => &**changed,
+            Text::Same if !comparison.is_registered => return passing("the same text"),
+            Text::Same | Text::Unresolved(_) | Text::Invalid(_) => return String::new(),
+        };
     let level = work.level;
     let of_text = match outcome {
         Outcome::OnlyValidated | Outcome::OverrideDenied => String::new(),
@@ -95,7 +96,9 @@ fn summary(comparison: &TextComparison, past: Option<&SchemaPast>) -> String {
         Outcome::NotChecked(_) => format!("not checked at {level}"),
     };
     let is_a_rejection = matches!(outcome, Outcome::Incompatible | Outcome::LosesData);
-    of_text + &affected::summary(&consumers.affected, is_a_rejection, consumers.is_overridden)
+    let of_policy =
+        policy_without_override.map(|policy| format!("; {}", under_logical_policy(policy))).unwrap_or_default();
+    of_text + &affected::summary(&consumers.affected, is_a_rejection, consumers.is_overridden) + &of_policy
 }
 
 fn findings_and_examples(

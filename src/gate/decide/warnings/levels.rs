@@ -147,17 +147,21 @@ fn retained_level(case: &Case<'_>) -> Option<Diagnostic> {
         .then(|| Diagnostic::warning(codes::LEVEL_RETAINED, message, case.at("/spec")))
 }
 
-/// LENIENT stays although it is no longer declared, because of `deletionPolicy: Retain`.
+/// A lenient policy stays although it is no longer declared, because of `deletionPolicy: Retain`.
 fn retained_policy(case: &Case<'_>) -> Option<Diagnostic> {
     let new = case.placed()?;
     let last_applied = || case.unit.pipeline.as_ref()?.applied?.schemas_of_subject(&new.subject).next();
     let old = case.predecessor().or_else(last_applied)?;
     let is_declared = levels::subject_configs_for(new).iter().any(|config| config.compatibility_policy.is_some());
-    let is_retained = !is_declared && Comparison::of(&levels::subject_settings(new, Some(old))).is_lenient;
-    let message = "compatibilityPolicy: LENIENT is no longer declared, but the registry keeps it; to end it, declare \
-                   compatibilityPolicy: STRICT";
-    (is_retained && !resets::is_known_from_registry(case))
-        .then(|| Diagnostic::warning(codes::LEVEL_RETAINED, message, case.at("/spec")))
+    let policy = Comparison::of(&levels::subject_settings(new, Some(old))).lenient_policy()?;
+    if is_declared || resets::is_known_from_registry(case) {
+        return None;
+    }
+    let message = format!(
+        "compatibilityPolicy: {policy} is no longer declared, but the registry keeps it; to end it, declare \
+         compatibilityPolicy: STRICT"
+    );
+    Some(Diagnostic::warning(codes::LEVEL_RETAINED, message, case.at("/spec")))
 }
 
 fn unknown_level(case: &Case<'_>) -> Option<Diagnostic> {

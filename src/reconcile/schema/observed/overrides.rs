@@ -19,6 +19,15 @@ impl Observed {
         Some((self.spec.fingerprint.as_ref().ok()?.as_str(), replaced.as_str()))
     }
 
+    /// The subject's logical policy, under which no override passes the level.
+    pub(crate) fn logical_policy(&self) -> Option<&'static str> {
+        match (self.settings.bypass, &self.answer) {
+            (Bypass::Impossible(policy), _) => Some(policy),
+            (_, Some(Answer::Incompatible { refusal, .. })) => refusal.logical_policy(),
+            _ => None,
+        }
+    }
+
     /// Whether an override of this change would need no write of the level.
     pub(crate) fn is_override_forced(&self) -> bool {
         let validates_fields =

@@ -63,6 +63,7 @@ fn overridden(observed: &Observed, change: Change) -> Option<Plan> {
         && observed.is_overridden()
         && observed.is_pending()
         && !observed.settings.override_failed
+        && observed.logical_policy().is_none()
         && !observed.changes_fixed_type();
     if !applies {
         return None;

@@ -12,8 +12,6 @@ use crate::reconcile::schema::{Blocked, EngineAnswer, Explained, InSync, Observe
 use crate::registry::{Rejection, Violation};
 use crate::schema::Version;
 
-const LOGICALLY_INVALID: &str = "not valid under compatibilityPolicy: LOGICAL";
-
 /// The message of Compatible: only the verdict, because Ready has the details.
 pub fn compatible(observed: &Observed, plan: &Plan) -> String {
     compatible_with_offer(observed, plan, &how_to_override(observed))
@@ -51,8 +49,10 @@ pub fn compatible_with_offer(observed: &Observed, plan: &Plan, offer: &str) -> S
             "rejected by validateFields, which applies at every level; rename the field, or keep its name reserved"
                 .to_owned()
         }
-        Plan::Refused(Refused::Incompatible { refusal, .. }) if refusal.logical_invalidity().is_some() => {
-            format!("{LOGICALLY_INVALID}, which applies at every level; change the schema, or that setting")
+        Plan::Refused(Refused::Incompatible { refusal, .. })
+            if let Some(verdict) = by_logical_policy(observed, refusal) =>
+        {
+            format!("{verdict}; change the schema, or that setting")
         }
         Plan::Refused(Refused::Incompatible { compared, .. }) => {
             format!("not {level} compatible{}{also}{offer}", against(compared))
@@ -83,7 +83,7 @@ pub fn compatible_with_offer(observed: &Observed, plan: &Plan, offer: &str) -> S
 pub fn can_be_overridden(plan: &Plan) -> bool {
     match plan {
         Plan::Refused(Refused::Incompatible { refusal, .. }) => {
-            !refusal.is_about_reserved_fields() && refusal.logical_invalidity().is_none()
+            !refusal.is_about_reserved_fields() && refusal.logical_policy().is_none()
         }
         Plan::Refused(Refused::ByEngine | Refused::LosesData) => true,
         _ => plan.is_held(),
@@ -121,8 +121,8 @@ pub fn how_to_override(observed: &Observed) -> String {
 
 /// The verdict in one line: the level, the versions, and the first violation with its hint.
 pub fn incompatible(observed: &Observed, rejection: &Rejection, compared: &[Version]) -> String {
-    if let Some(reason) = rejection.logical_invalidity() {
-        return brief(&format!("{LOGICALLY_INVALID}: {reason}"), "");
+    if let Some(verdict) = by_logical_policy(observed, rejection) {
+        return with_first_violation(&verdict, &explained(observed, rejection));
     }
     let level = MessageNames::of(observed).level;
     let against = against(compared);
@@ -141,6 +141,14 @@ pub fn incompatible(observed: &Observed, rejection: &Rejection, compared: &[Vers
     }
 }
 
+/// The verdict, if a rule of a logical policy has rejected the schema.
+fn by_logical_policy(observed: &Observed, rejection: &Rejection) -> Option<String> {
+    let violation = rejection.violations.iter().find(|violation| violation.logical_policy.is_some())?;
+    let policy = observed.logical_policy().or(violation.logical_policy)?;
+    let rule = violation.rule.as_ref().map_or("a rule".to_owned(), |rule| format!("the rule {rule}"));
+    Some(format!("rejected by {rule} of compatibilityPolicy: {policy}"))
+}
+
 /// Whether the operator has findings, but by rules that may not be this registry's.
 fn has_estimate(observed: &Observed) -> bool {
     let Some(evaluation) = &observed.judged else { return false };
@@ -157,6 +165,12 @@ pub fn explained(observed: &Observed, rejection: &Rejection) -> Vec<Explained> {
     let ours = engine_violations(observed);
     if ours.is_empty() {
         return registry_violations(observed, rejection);
+    }
+    // The engine does not know the rules of a logical policy.
+    if rejection.logical_policy().is_some() {
+        let mut logical = rejection.clone();
+        logical.violations.retain(|violation| violation.logical_policy.is_some());
+        return [registry_violations(observed, &logical), ours.to_vec()].concat();
     }
     if !has_estimate(observed) {
         return ours.to_vec();
@@ -223,9 +237,13 @@ pub fn disagreement(observed: &Observed, plan: &Plan) -> Option<String> {
              SchemaRegistry {registry} to reject such changes",
             by_engine(observed)
         )),
-        (Plan::Refused(Refused::Incompatible { .. }), EngineAnswer::Compatible) => Some(format!(
-            "the operator finds this schema {level} compatible{against}; only registry {registry} rejects it"
-        )),
+        (Plan::Refused(Refused::Incompatible { refusal, .. }), EngineAnswer::Compatible)
+            if refusal.logical_policy().is_none() =>
+        {
+            Some(format!(
+                "the operator finds this schema {level} compatible{against}; only registry {registry} rejects it"
+            ))
+        }
         _ => None,
     }
 }

@@ -3,9 +3,10 @@
 use rstest::rstest;
 use serde_json::{Value, json};
 use test_support::fake::Flavour;
+use test_support::harness::workspace::Workspace;
 
 use super::writes::commit_overridden_break;
-use super::{A, Setting, writes};
+use super::{A, Setting, resource, writes};
 use crate::backup::support::flags;
 
 /// A registry with this global level, in which the config of `orders-value` has nothing but `normalize`.
@@ -104,4 +105,24 @@ async fn override_that_has_to_lower_the_level_needs_a_declared_one() {
     commit_overridden_break(&setting, "include: [schemas]\n").await;
 
     setting.apply_without_writes("", 1, "declare this subject's compatibility").await;
+}
+
+#[tokio::test]
+async fn check_under_a_declared_logical_policy_is_lenient_and_offers_no_override() {
+    let workspace = Workspace::new();
+    let write = |properties: Value| {
+        let text = json!({"type": "object", "properties": properties}).to_string();
+        workspace.write("orders.yaml", resource("Schema", "orders", &format!("schemaType: JSON, schema: '{text}'")));
+    };
+    workspace.write("config.yaml", resource("SubjectConfig", "orders", "compatibilityPolicy: LOGICAL_V3"));
+    write(json!({"id": {"type": "string"}}));
+    workspace.commit();
+
+    write(json!({"id": {"type": "string"}, "note": {"type": "string"}}));
+    workspace.expect("check .", 0, "BACKWARD compatible").await;
+    workspace.expect("check . --profile confluent-8.3", 1, "not BACKWARD compatible").await;
+
+    write(json!({"id": {"type": "integer"}}));
+    let report = workspace.expect("check .", 1, "LOGICAL_V3 allows no exception").await;
+    assert!(!report.contains("override"), "{report}");
 }
