@@ -22,6 +22,8 @@ pub struct OwnConfig {
     pub level: OwnLevel,
     /// The config in force, if it had to be read.
     pub in_force: Option<Settings>,
+    /// The level of the wider scope on which `level` rests.
+    wider: Option<Level>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -46,7 +48,7 @@ impl Answers {
     fn into_config(self) -> OwnConfig {
         let Answers { merging, is_global, reported: mut settings, in_force, wider } = self;
         let Some(reported) = level_of(&settings) else {
-            return OwnConfig { settings, level: OwnLevel::Inherited, in_force };
+            return OwnConfig { settings, level: OwnLevel::Inherited, in_force, wider };
         };
         let differs = in_force.as_ref().is_some_and(|in_force| *in_force != settings);
         let level = if differs && merging == Merging::Never {
@@ -57,16 +59,16 @@ impl Answers {
             settings.remove(LEVEL);
             OwnLevel::Inherited
         } else {
-            // A config with nothing but a level has to have been written for that level, except the global one.
-            let may_be_filled = if is_global { differs } else { settings.len() > 1 };
-            let may_be_inherited = merging != Merging::Never && wider.is_none_or(|wider| wider == reported);
-            if reported == FILLED_LEVEL && may_be_filled && may_be_inherited {
+            // A subject's config with nothing but a level was written for that level. Under a wider scope that was not
+            // read, the level counts as its own too: that can pin it, and never drops it.
+            let may_be_filled = if is_global { differs } else { settings.len() > 1 && wider == Some(reported) };
+            if reported == FILLED_LEVEL && may_be_filled && merging != Merging::Never {
                 OwnLevel::Unknown
             } else {
                 OwnLevel::Set(reported)
             }
         };
-        OwnConfig { settings, level, in_force }
+        OwnConfig { settings, level, in_force, wider }
     }
 }
 
@@ -74,7 +76,7 @@ impl OwnConfig {
     /// A config that has this level and nothing else.
     pub fn with_level(level: Level) -> OwnConfig {
         let settings = Settings::from([(LEVEL.to_owned(), level.to_string().into())]);
-        OwnConfig { in_force: Some(settings.clone()), settings, level: OwnLevel::Set(level) }
+        OwnConfig { in_force: Some(settings.clone()), settings, level: OwnLevel::Set(level), wider: None }
     }
 
     /// The level in force, unless it is just that of the wider scope.
@@ -82,9 +84,10 @@ impl OwnConfig {
         level_of(self.in_force.as_ref().unwrap_or(&self.settings))
     }
 
-    /// Whether this read still shows the level in force if the wider scope turns out to have the level `wider`.
+    /// Whether this read still shows the scope's own level if the wider scope turns out to have the level `wider`.
     pub fn holds_under(&self, wider: Option<Level>) -> bool {
-        self.in_force.is_some() || self.settings.is_empty() || level_of(&self.settings) == wider
+        let may_be_filled = level_of(&self.settings) == Some(FILLED_LEVEL) && self.settings.len() > 1;
+        self.wider == wider || self.settings.is_empty() || (self.in_force.is_some() && !may_be_filled)
     }
 }
 
@@ -153,7 +156,7 @@ mod tests {
     #[case::equal_to_the_wider(Always, normalizing("FULL"), json!(null), Some(Full), Set(Full))]
     #[case::nothing_but_a_level(Always, only("BACKWARD"), json!(null), Some(Backward), Set(Backward))]
     #[case::all_backward(Always, normalizing("BACKWARD"), json!(null), Some(Backward), Unknown)]
-    #[case::wider_is_hidden(Always, normalizing("BACKWARD"), normalizing("BACKWARD"), None, Unknown)]
+    #[case::wider_is_hidden(Always, normalizing("BACKWARD"), normalizing("BACKWARD"), None, Set(Backward))]
     #[case::older_release(Never, normalizing("BACKWARD"), json!(null), Some(Backward), Set(Backward))]
     fn own_level_of_a_subject(
         #[case] merging: Merging,

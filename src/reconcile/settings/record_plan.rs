@@ -7,6 +7,7 @@ use super::{FoundSettings, only_level};
 use crate::api::{AppliedSettings, Level, Mode};
 use crate::registry::Comparison;
 use crate::registry::admin::{LEVEL, MODE, POLICY, Section, level_of, mode_of};
+use crate::registry::own_config::FILLED_LEVEL;
 use crate::registry::settings::Settings;
 
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -38,6 +39,15 @@ impl Record {
             return Record { resets: Resets::Nothing, ..self.clone() }.plan(declared, found);
         }
         plan
+    }
+
+    /// Whether this is a record of 0.9.0, which took the level that a merging registry fills in for the declared one.
+    pub(super) fn has_unwritten_level(&self, declared: &Settings, found: &FoundSettings) -> bool {
+        let inherits_level = found.merges && found.own.as_ref().is_some_and(|own| !own.contains_key(LEVEL));
+        inherits_level
+            && level_of(declared) == Some(FILLED_LEVEL)
+            && self.applied.level == Some(FILLED_LEVEL)
+            && self.applied.earlier_level.is_none()
     }
 
     /// Whether a read-only mode puts off a reset that nobody has asked for. No version is registered meanwhile. `apply`

@@ -5,7 +5,7 @@ use super::goal::Changes;
 use super::inheritance::is_unchanged_copy;
 use super::level::{LevelPlan, ReasonToWait, plan_level};
 use super::plan::plan;
-use super::record::SettingLeftBehind;
+use super::record::{SettingLeftBehind, is_read_only};
 use super::record_plan::RecordPlan;
 use super::tracker::LevelWrite;
 use super::{
@@ -192,7 +192,9 @@ impl<'a> Task<'a> {
             return true;
         }
         // A declared level is written once. Without a status, it would be written in each run, so that waits for a reason.
-        let is_remembered = self.record.is_some() && self.session.env.run.stores_statuses;
+        let Session { connection, env, .. } = self.session;
+        let is_remembered =
+            self.record.is_some() && env.run.stores_statuses && connection.management == Management::Full;
         let is_parent_changing = level_of(&found.planned).is_some_and(|planned| planned != FILLED_LEVEL);
         self.goal.names_level(FILLED_LEVEL) && !is_remembered && !is_parent_changing
     }
@@ -201,7 +203,9 @@ impl<'a> Task<'a> {
         let mut found = found::read(self.session, self.scope, self.known_config.clone()).await?;
         found.planned =
             planned_parent(self.session, self.scope).into_iter().filter(|(name, _)| found.supports(name)).collect();
+        let mut as_reported = None;
         if found.is_own_level_unknown && !self.assumes_own_level(&found, tracker) {
+            as_reported = Some((found.own.clone(), found.parent.clone()));
             found.assume_inherited_level();
         }
         let manages_mode = self.goal.has_mode()
@@ -213,16 +217,33 @@ impl<'a> Task<'a> {
             found = found::with_modes(&self.session.connection, self.scope, found, manages_mode).await?;
         }
         found.mode = self.known_mode.or(found.mode);
+        // A write that may be needless is no reason to stop at a read-only mode.
+        let is_frozen = found.mode.is_some_and(is_read_only) && self.goal.names_level(FILLED_LEVEL);
+        if is_frozen && let Some(reported) = as_reported {
+            (found.own, found.parent) = reported;
+        }
         Ok(found)
     }
 
     /// The writes for the goal, after those that reset removed declarations.
     fn changes(&self, found: &FoundSettings, record: Option<&Record>) -> (Changes, RecordPlan) {
         let mut changes = self.goal.changes(found);
-        let (Some(record), SettingsGoal::Declared(declared, _)) = (record, &self.goal) else {
+        let (Some(record), SettingsGoal::Declared(declared, copying)) = (record, &self.goal) else {
             return (changes, RecordPlan::default());
         };
-        let of_record = record.plan(declared, found);
+        let mut of_record = record.plan(declared, found);
+        if record.has_unwritten_level(declared, found) {
+            let is_edited = copying.as_ref().is_some_and(|copying| copying.is_new);
+            if !is_edited && found.level().is_some_and(|in_force| in_force.level.implies(FILLED_LEVEL)) {
+                // An upgrade alone loosens no level.
+                let mut others = declared.clone();
+                others.remove(LEVEL);
+                changes = SettingsGoal::Declared(others, copying.clone()).changes(found);
+            } else {
+                let applied = AppliedSettings { level: None, ..record.applied };
+                of_record = Record { applied, ..record.clone() }.plan(declared, found);
+            }
+        }
         let resets = of_record.resets.clone();
         if let Some(inheritance) = &mut changes.inheritance
             && (resets.config.is_some() || !of_record.retained.is_empty())

@@ -6,10 +6,11 @@ use serde::Deserialize;
 use serde_json::Value;
 
 use super::model::{
-    Addressed, ArchivedReference, ArchivedVersion, GLOBAL, OwnSettings, READONLY_OVERRIDE, context_scope, is_subject,
+    ALL_CONTEXTS, Addressed, ArchivedReference, ArchivedVersion, GLOBAL, OwnSettings, READONLY_OVERRIDE, context_scope,
+    is_subject,
 };
 use crate::api::SchemaType;
-use crate::registry::admin::{MODE, Section, SettingsScope, VERSIONS};
+use crate::registry::admin::{MODE, Section, SettingsScope, VERSIONS, level_of};
 use crate::registry::base_url::segment;
 use crate::registry::calls::Route;
 use crate::registry::client::Client;
@@ -192,7 +193,12 @@ impl Reader {
         let mut config = Settings::new();
         if !reported.is_empty() {
             let own = self.0.own_config(scope, reported.clone(), None).await?;
-            let may_be_absent = own.level == OwnLevel::Unknown && own.settings.len() == 1;
+            // An older Confluent behind a gateway reads like this without a global config.
+            let mut may_be_absent = own.level == OwnLevel::Unknown && own.settings.len() == 1;
+            if may_be_absent && let Some(top) = Addressed::parse(ALL_CONTEXTS) {
+                let inherited = self.0.read_settings(Section::Config, top.scope(), false).await?;
+                may_be_absent = level_of(&inherited) == level_of(&own.settings);
+            }
             config = confirmed(Section::Config, reported, if may_be_absent { config } else { own.settings }).await?;
         }
         let listing = self.dialect().listing;

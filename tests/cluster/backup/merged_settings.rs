@@ -84,11 +84,16 @@ async fn inherited_level_moves_to_a_registry_that_has_no_other_settings() {
     assert_eq!(levels(in_force(&target).await), levels(in_force(&source).await));
 }
 
+#[rstest]
 #[tokio::test]
-async fn global_config_is_kept_beside_that_of_the_scope_above_it() {
+async fn global_config_is_kept_beside_that_of_the_scope_above_it(
+    #[values(json!({"compatibility": "FULL", "normalize": true}), json!({"compatibility": "BACKWARD"}))] global: Value,
+) {
     let (_source, source) = started(Flavour::Confluent84).await;
     fill(&source, "FULL").await;
-    source.set_config(":.__GLOBAL:", json!({"compatibility": "FORWARD", "validateFields": true})).await;
+    source.send(reqwest::Method::DELETE, "/config", None).await.ok();
+    source.put("/config", global).await;
+    source.set_config(":.__GLOBAL:", json!({"compatibility": "NONE", "validateFields": true})).await;
     let (_target, target) = started(Flavour::Confluent84).await;
 
     back_up(source.url()).await.expect(&restore(target.url(), "--apply"), 0, "Restored").await;

@@ -3,9 +3,11 @@
 use rstest::rstest;
 use serde_json::{Value, json};
 use test_support::fake::{Deployment, Fake, Flavour};
+use test_support::harness::TIMEOUT;
 
 use crate::fixture::judge::engine;
 use crate::fixture::orders::{V1, WITH_COUPON};
+use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::Stage;
 use crate::fixture::world::shared;
 
@@ -118,5 +120,79 @@ async fn copies_from_before_an_upgrade_of_the_registry_still_follow_their_source
     stage.until_config_is_at_rest("orders").await;
 
     assert_eq!(stored_config(&stage, &fake), json!({"compatibility": "FULL", "normalize": true}));
+    stage.end().await;
+}
+
+/// Release 0.9.0 has left this state: a record of BACKWARD without an earlier level, and a config without a level.
+#[rstest]
+#[case::of_a_schema("merged-old-schema", "Schema")]
+#[case::of_a_subject_config("merged-old-config", "SubjectConfig")]
+#[tokio::test]
+async fn level_that_was_never_written_loosens_only_with_an_edit(#[case] namespace: &str, #[case] kind: &'static str) {
+    let (stage, fake) = normalizing_under(namespace, "FULL").await;
+    let path = format!("/config/{}", stage.subject("orders"));
+    fake.behind("PUT", &path, json!({"compatibility": "BACKWARD"}));
+    let declare = async |fields: Value| {
+        if kind == "Schema" {
+            stage.apply_schema("orders", V1, fields).await;
+        } else {
+            stage.apply_config("orders", fields).await;
+        }
+        assert!(stage.until_decided(kind, "orders").await.is("Ready"));
+    };
+    declare(json!({"compatibility": "BACKWARD"})).await;
+
+    fake.behind("PUT", &path, json!({"compatibility": null}));
+    stage.watch_for_drift().await;
+    let shows_full = |found: &Snapshot| found.is("Ready") && found.text("/status/compatibility/level") == "FULL";
+    stage.until(kind, "orders", "Ready at FULL", TIMEOUT, shows_full).await;
+    if kind == "SubjectConfig" {
+        stage.register("orders", V1, 1).await;
+        stage.register("orders", WITH_COUPON, 2).await;
+    }
+    assert_eq!(fake.count("PUT /config/{}"), 0);
+
+    declare(json!({"compatibility": "BACKWARD", "normalize": true})).await;
+    assert_eq!(stored_config(&stage, &fake)["compatibility"], "BACKWARD");
+    declare(json!({"normalize": true})).await;
+    stage.until(kind, "orders", "Ready at FULL", TIMEOUT, shows_full).await;
+    stage.end().await;
+}
+
+#[tokio::test]
+async fn own_backward_in_a_looser_context_returns_after_a_revert() {
+    let (stage, fake) = on_release("merged-context", [8, 4, 2]).await;
+    let subject = stage.context() + &stage.subject("orders");
+    stage.registry.set_level(&stage.context(), "NONE").await;
+    stage.registry.set_config(&subject, json!({"compatibility": "BACKWARD", "normalize": true})).await;
+    stage.connect_in_context(json!({})).await;
+    stage.register("orders", V1, 1).await;
+    stage.apply_schema("orders", V1, json!({"compatibility": "NONE"})).await;
+    stage.until_schema_is("orders", "True", "InSync").await;
+
+    stage.register("orders", V1, 1).await;
+
+    assert_eq!(fake.backup().configs[&subject]["compatibility"], "BACKWARD");
+    stage.end_without_vetting().await;
+}
+
+#[rstest]
+#[case::observed("merged-observed", json!({"management": "Observe"}), "READWRITE")]
+#[case::read_only("merged-read-only", json!({}), "READONLY")]
+#[tokio::test]
+async fn backward_that_may_be_set_already_needs_no_write(
+    #[case] namespace: &str,
+    #[case] spec: Value,
+    #[case] mode: &str,
+) {
+    let (stage, _fake) = on_release(namespace, [8, 4, 2]).await;
+    let config = json!({"compatibility": "BACKWARD", "normalize": true});
+    stage.registry.set_config(&stage.subject("orders"), config.clone()).await;
+    stage.registry.set_mode(&stage.subject("orders"), mode).await;
+    stage.connect_and_wait(spec).await;
+
+    stage.apply_config("orders", config).await;
+
+    assert_eq!(stage.until_decided("SubjectConfig", "orders").await.reason(), "InSync");
     stage.end().await;
 }
