@@ -158,7 +158,7 @@ impl Prediction {
         let mut prediction = Prediction {
             obstacles: observed.settings.findability.as_ref().map(|found| found.obstacles.clone()),
             is_overridden: observed.is_overridden(),
-            is_override_forced: observed.is_override_forced(),
+            is_override_forced: observed.is_force_certain(),
             is_rollback: matches!(plan, Plan::Planned(Step::Register(Change::Rollback(_)))),
             only_sets_level: matches!(plan, Plan::PlannedLevel(_)) && observed.latest().is_some_and(|it| it.is_spec()),
             adoption_problem: external::adoption_problem(observed, plan),

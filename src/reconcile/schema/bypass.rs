@@ -2,11 +2,14 @@
 
 use serde_json::Value;
 
-use super::Target;
+use super::{Observed, Target};
 use crate::reconcile::Result;
 use crate::registry::Comparison;
 use crate::registry::admin::{POLICY, Section, SettingsScope};
+use crate::registry::products::Merging;
 use crate::registry::settings::Settings;
+
+const VALIDATE_FIELDS: &str = "validateFields";
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Bypass {
@@ -15,6 +18,8 @@ pub enum Bypass {
     LowerLevel,
     /// The request has `force=true`, and no level is written.
     Force,
+    /// The same is tried on a hidden release, which may ignore it.
+    TryForce,
     /// The subject has this logical policy. That refuses the level NONE, and its checks must not be skipped.
     Impossible(&'static str),
 }
@@ -27,7 +32,7 @@ impl Bypass {
             return Bypass::Impossible(policy);
         }
         let policy = settings.get(POLICY).and_then(Value::as_str).unwrap_or_default();
-        let validates_fields = settings.get("validateFields").is_some_and(|value| *value == true);
+        let validates_fields = settings.get(VALIDATE_FIELDS).is_some_and(|value| *value == true);
         if ["", "STRICT", "LENIENT"].contains(&policy) && !validates_fields {
             Bypass::Force
         } else {
@@ -36,16 +41,27 @@ impl Bypass {
     }
 }
 
-pub async fn observe(target: &Target) -> Result<Bypass> {
-    if !target.session.quirks().may_force {
+pub async fn observe(observed: &Observed, target: &Target) -> Result<Bypass> {
+    let quirks = target.session.quirks();
+    if !quirks.may_force {
         return Ok(Bypass::LowerLevel);
     }
     let scope = SettingsScope::Subject(&target.subject);
     let mut settings = target.session.connection.inherited(Section::Config, scope).await?;
     if let Some(settings) = &mut settings {
         settings.extend(target.planned.clone());
+        // No config shows the server's default, which matters only if the subject reserves fields.
+        if !settings.contains_key(VALIDATE_FIELDS) {
+            let mut assumed = target.planned.clone();
+            assumed.insert(VALIDATE_FIELDS.to_owned(), true.into());
+            let has_reserved = target.reserved_fields(observed, &assumed).await?.is_some();
+            settings.insert(VALIDATE_FIELDS.to_owned(), has_reserved.into());
+        }
     }
-    Ok(Bypass::under(settings.as_ref()))
+    Ok(match Bypass::under(settings.as_ref()) {
+        Bypass::Force if quirks.merging != Merging::Always => Bypass::TryForce,
+        bypass => bypass,
+    })
 }
 
 #[cfg(test)]

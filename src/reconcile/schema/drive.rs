@@ -231,7 +231,7 @@ async fn observe_for_status(
     let mut logical_policy = observed.logical_policy();
     if is_of_level
         && schema.spec.breaking_change.is_none()
-        && let Ok(bypass) = bypass::observe(target).await
+        && let Ok(bypass) = bypass::observe(observed, target).await
     {
         updates.push(Update::Bypass(bypass));
         if let Bypass::Impossible(policy) = bypass {

@@ -323,7 +323,7 @@ fn incompatible() -> Answer {
 }
 
 fn rejection() -> Rejection {
-    Rejection { message: "c has no default".into(), ..Rejection::default() }
+    Rejection { message: "c has no default".into(), violations: Vec::new() }
 }
 
 fn refused() -> Plan {
@@ -576,7 +576,7 @@ const GRACE: Plan = Plan::Wait(Wait::Grace { left: Duration::from_secs(3) });
 #[case::registry_error_for_a_changed_schema_type(
     given().history([A]).spec(B).applied(A, 1).latest(SchemaType::Json, Sameness::Other).with(failed_before(1)),
     Plan::Refused(Refused::Incompatible {
-        refusal: Rejection { message: "the schema type changes from JSON to AVRO".into(), ..Rejection::default() },
+        refusal: Rejection { message: "the schema type changes from JSON to AVRO".into(), violations: Vec::new() },
         compared: vec![v(1)],
     })
 )]
@@ -588,7 +588,7 @@ const GRACE: Plan = Plan::Wait(Wait::Grace { left: Duration::from_secs(3) });
         .latest(SchemaType::Json, Sameness::Other)
         .answer(Answer::Invalid { message: "no type".into() }),
     Plan::Refused(Refused::Incompatible {
-        refusal: Rejection { message: "the schema type changes from JSON to AVRO".into(), ..Rejection::default() },
+        refusal: Rejection { message: "the schema type changes from JSON to AVRO".into(), violations: Vec::new() },
         compared: vec![v(1)],
     })
 )]

@@ -34,10 +34,6 @@ pub(crate) fn items(details: &str) -> Vec<&str> {
     items
 }
 
-pub(super) fn validates_fields(message: &str) -> bool {
-    message.contains("{validateFields: 'true'")
-}
-
 /// Parses list items into violations. An `oldSchemaVersion` item applies to the violations before it.
 pub(crate) fn violations<'a>(items: impl IntoIterator<Item = &'a str>) -> Vec<Violation> {
     let mut violations: Vec<Violation> = Vec::new();

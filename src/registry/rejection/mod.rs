@@ -21,8 +21,6 @@ pub struct Rejection {
     pub message: String,
     /// The individual reasons, if they could be parsed.
     pub violations: Vec<Violation>,
-    /// Whether Confluent says that `validateFields` is on. No config shows it if that is the server's default.
-    pub validates_fields: bool,
 }
 
 impl Rejection {
@@ -47,11 +45,7 @@ impl Rejection {
         } else {
             (message, Vec::new())
         };
-        Rejection {
-            message: one_line(without_class_name(sentence)),
-            violations,
-            validates_fields: confluent::validates_fields(message),
-        }
+        Rejection { message: one_line(without_class_name(sentence)), violations }
     }
 
     /// Builds a rejection from the messages of a verbose check; there may be none.
@@ -63,8 +57,7 @@ impl Rejection {
         });
         let violations = confluent::violations(bounded);
         let reasons: Vec<&str> = violations.iter().take(10).map(|violation| violation.message.as_str()).collect();
-        let validates_fields = messages.iter().any(|message| confluent::validates_fields(message));
-        Rejection { message: one_line(&reasons.join("; ")), violations, validates_fields }
+        Rejection { message: one_line(&reasons.join("; ")), violations }
     }
 }
 
@@ -219,7 +212,6 @@ mod tests {
             ..violation(Some("FIELD_DELETED"), None, None, "a, b (note)")
         };
         assert_eq!(rejection.violations, [logical, violation(Some("TYPE_MISMATCH"), None, Some(2), "c")]);
-        assert!(rejection.validates_fields);
     }
 
     #[test]

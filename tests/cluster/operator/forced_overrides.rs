@@ -86,3 +86,19 @@ async fn forced_request_without_an_answer_is_not_repeated() {
     assert_eq!(writes(&fake), ["forced"]);
     stage.end().await;
 }
+
+/// The server's default may turn `validateFields` on, which no config shows.
+#[tokio::test]
+async fn subject_that_reserves_fields_is_not_forced() {
+    let (stage, fake) = normalizing_under("forced-reserved", "FULL").await;
+    fake.behind("PUT", "/config", json!({"defaultMetadata": {"properties": {"confluent:reserved": "note"}}}));
+    stage.register("orders", V1, 1).await;
+    let block = offered(&stage).await;
+    fake.clear_log();
+
+    stage.apply_schema("orders", WITH_CURRENCY, block).await;
+
+    stage.until_version("orders", 2).await;
+    assert_eq!(writes(&fake), ["PUT /config/{}", "POST /subjects/{}/versions", "PUT /config/{}"]);
+    stage.end().await;
+}

@@ -147,7 +147,7 @@ async fn register_classifies_the_error_codes_of_other_registries() {
             409,
             409,
             "old code",
-            Register::Incompatible(Rejection { message: "old code".to_owned(), ..Rejection::default() }),
+            Register::Incompatible(Rejection { message: "old code".to_owned(), violations: vec![] }),
         ),
         (422, 422, "no", Register::Invalid { message: "no".to_owned() }),
         (422, 44302, "references", Register::Refused { message: "references".to_owned() }),

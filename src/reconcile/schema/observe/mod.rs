@@ -159,7 +159,7 @@ async fn read_registry(
 
     let has_lowered = state.force_ignored == Some(observed.generation) || overrides::in_progress(before).is_some();
     if schema.spec.breaking_change.is_some() && observed.is_pending() && !has_lowered {
-        observed.update(Update::Bypass(super::bypass::observe(target).await?));
+        observed.update(Update::Bypass(super::bypass::observe(observed, target).await?));
     }
     if let Some(alternation) = alternation::observe(observed, target, state).await? {
         observed.update(alternation);

@@ -28,11 +28,14 @@ impl Observed {
         }
     }
 
-    /// Whether an override of this change would need no write of the level.
+    /// Whether an override of this change is sent with `force=true`.
     pub(crate) fn is_override_forced(&self) -> bool {
-        let validates_fields =
-            matches!(&self.answer, Some(Answer::Incompatible { refusal, .. }) if refusal.validates_fields);
-        self.settings.bypass == Bypass::Force && !validates_fields
+        matches!(self.settings.bypass, Bypass::Force | Bypass::TryForce)
+    }
+
+    /// Whether an override of this change is known to need no write of the level.
+    pub(crate) fn is_force_certain(&self) -> bool {
+        self.settings.bypass == Bypass::Force
     }
 
     /// The record that must be in status before an override writes.
@@ -67,7 +70,7 @@ impl Observed {
     pub(crate) fn override_denial(&self) -> Option<&RegistryFailure> {
         match self.settings.override_denied.as_ref()? {
             OverrideDenial::UndeclaredLevel(_)
-                if self.known_level() == Some(Level::None) || self.is_override_forced() =>
+                if self.known_level() == Some(Level::None) || self.is_force_certain() =>
             {
                 None
             }

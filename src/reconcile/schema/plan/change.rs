@@ -343,6 +343,6 @@ fn rejected_type_change(observed: &Observed) -> Option<Plan> {
         return None;
     }
     let message = format!("the schema type changes from {} to {}", latest.schema_type, observed.spec.schema_type);
-    let rejection = Rejection { message, ..Rejection::default() };
+    let rejection = Rejection { message, violations: Vec::new() };
     Some(Plan::Refused(Refused::Incompatible { refusal: rejection, compared: vec![latest.version] }))
 }
