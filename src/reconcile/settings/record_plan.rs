@@ -213,16 +213,16 @@ impl Record {
 
     /// Records a lenient policy that is about to be set, and resets it once it is no longer declared.
     fn plan_policy(&self, declared: &Settings, found: &FoundSettings, plan: &mut RecordPlan) {
-        let is_lenient = |settings: &Settings| Comparison::of(settings).is_lenient;
+        let policy_of = |settings: &Settings| Comparison::of(settings).lenient_policy();
         let is_ours = self.applied.lenient == Some(true);
-        if is_lenient(declared) {
-            plan.applied.lenient = Some(is_ours || !is_lenient(&found.effective()));
+        if policy_of(declared).is_some() {
+            plan.applied.lenient = Some(is_ours || policy_of(&found.effective()) != policy_of(declared));
             return;
         }
         let is_undeclared = self.applied.lenient.is_some()
             && !declared.contains_key(POLICY)
             && !self.others.settings.contains_key(POLICY);
-        let own_policy = found.own.as_ref().and_then(|own| Comparison::of(own).lenient_policy());
+        let own_policy = found.own.as_ref().and_then(policy_of);
         let (true, Some(policy)) = (is_undeclared, own_policy) else {
             plan.applied.lenient = None;
             return;

@@ -56,6 +56,19 @@ async fn rejection_names_the_policy_and_its_rule(#[case] namespace: &str, #[case
 }
 
 #[tokio::test]
+async fn inherited_policy_returns_after_a_revert_of_lenient() {
+    let (stage, fake) = on_release("logical-revert", [8, 4, 2]).await;
+    fake.behind("PUT", "/config", json!({"compatibilityPolicy": "LOGICAL"}));
+    stage.apply_config("orders", json!({"compatibilityPolicy": "LENIENT"})).await;
+    stage.until_config_is("orders", "True", "InSync").await;
+
+    stage.delete("SubjectConfig", "orders").await;
+
+    assert_eq!(stage.registry.effective_config(&stage.subject("orders")).await["compatibilityPolicy"], "LOGICAL");
+    stage.end().await;
+}
+
+#[tokio::test]
 async fn override_of_the_level_is_neither_offered_nor_used() {
     let (stage, fake) = on_release("logical-override", [8, 4, 2]).await;
     stage.register("orders", V1, 1).await;
