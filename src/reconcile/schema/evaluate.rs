@@ -7,7 +7,7 @@ use super::shared_types::same_text_with_other_data;
 use super::state::{EvaluationKey, LevelToCheck};
 use super::update::Update;
 use super::{EngineAnswer, Evaluation, Explained, Observed, SchemaState, Target};
-use crate::api::{Follow, Level, LevelVerdict, SchemaType};
+use crate::api::{Follow, Level, LevelVerdict, SchemaType, VerdictChoice};
 use crate::compat::advice::{self, Code};
 use crate::compat::assess::{Assessed, Assessment, Detail, Request, Versions, assess};
 use crate::compat::formats::{self, Unreadable};
@@ -101,7 +101,8 @@ async fn cached(
         _ => compare(to_check, observed, target, history).await?,
     };
     state.judged = Some((key, evaluation.clone()));
-    Ok(evaluation)
+    let is_only_check = evaluation.is_only_check && target.session.verdict != VerdictChoice::Registry;
+    Ok(Evaluation { is_only_check, ..evaluation })
 }
 
 fn profile(target: &Target) -> &'static Profile {
@@ -157,6 +158,7 @@ async fn compare(to_check: LevelToCheck, observed: &Observed, target: &Target, h
     };
     let mut evaluation = target.session.blocking(evaluate).await.unwrap_or_else(unknown);
     evaluation.advice.extend(reference_advice);
+    evaluation.is_only_check = registry_misses_change;
     evaluation.name_contract_of_key(&target.contract);
     Ok(evaluation)
 }
@@ -401,6 +403,7 @@ impl ComparisonInput {
             order: assessment.order,
             remote_reference: None,
             is_of_candidate: self.reading == Reading::New,
+            is_only_check: false,
         }
     }
 }
@@ -417,6 +420,7 @@ fn unknown() -> Evaluation {
         losses: Vec::new(),
         remote_reference: None,
         is_of_candidate: true,
+        is_only_check: false,
     }
 }
 

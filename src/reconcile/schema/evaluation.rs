@@ -31,6 +31,8 @@ pub struct Evaluation {
     pub remote_reference: Option<String>,
     /// False if the evaluated schema is already the latest version.
     pub is_of_candidate: bool,
+    /// Whether the registry does not compare what has changed, so that this verdict binds on any release.
+    pub is_only_check: bool,
 }
 
 impl Evaluation {

@@ -132,6 +132,7 @@ fn evaluation(answer: EngineAnswer) -> Evaluation {
         compared: Vec::new(),
         advice: Vec::new(),
         is_of_candidate: true,
+        is_only_check: false,
     }
 }
 

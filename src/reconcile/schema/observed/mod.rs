@@ -206,8 +206,8 @@ impl Observed {
 
     /// Whether the engine finds a violation and is allowed to reject.
     pub fn engine_refuses(&self) -> bool {
-        let breaks = self.judged.as_ref().is_some_and(|evaluation| evaluation.answer == EngineAnswer::Incompatible);
-        breaks && self.reading().is_some_and(|reading| reading.engine_binds)
+        let Some((evaluation, reading)) = self.judged.as_ref().zip(self.reading()) else { return false };
+        evaluation.answer == EngineAnswer::Incompatible && (reading.engine_binds || evaluation.is_only_check)
     }
 
     /// The declared level, if the registry does not enforce it.
