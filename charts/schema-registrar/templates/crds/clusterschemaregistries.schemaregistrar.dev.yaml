@@ -78,14 +78,15 @@ spec:
                           description: "Whether a SchemaConsumer may block the changes of a Schema in another namespace. The rule must list SchemaConsumer in resources. Unset: no."
                           type: boolean
                         compatibilityPolicies:
-                          description: "List LENIENT to permit that compatibilityPolicy. STRICT and LOGICAL are always permitted. Unset: LENIENT is permitted only if the level NONE is."
+                          description: "The permitted values of compatibilityPolicy besides STRICT. LENIENT also permits LOGICAL and LOGICAL_V3, which include it. Unset: these three are permitted only if the level NONE is."
                           items:
                             enum:
                             - STRICT
                             - LENIENT
                             - LOGICAL
+                            - LOGICAL_V3
                             type: string
-                          maxItems: 3
+                          maxItems: 4
                           type: array
                         deletionPolicies:
                           description: "The permitted deletion policies besides Retain. Unset: SoftDelete and Reset."
@@ -1135,8 +1136,8 @@ spec:
                     type: string
                   lenient:
                     description: >-
-                      Whether the resource has set compatibilityPolicy LENIENT. False if it declares
-                      one that was in force already.
+                      Whether the resource has set a compatibilityPolicy that includes LENIENT. False
+                      if it declares one that was in force already.
                     type: boolean
                   level:
                     description: The declared level that the registry was last seen to have.
@@ -1389,8 +1390,8 @@ spec:
                           type: string
                         lenient:
                           description: >-
-                            Whether the resource has set compatibilityPolicy LENIENT. False if it declares
-                            one that was in force already.
+                            Whether the resource has set a compatibilityPolicy that includes LENIENT. False
+                            if it declares one that was in force already.
                           type: boolean
                         level:
                           description: The declared level that the registry was last seen to have.

@@ -649,8 +649,8 @@ spec:
                     type: string
                   lenient:
                     description: >-
-                      Whether the resource has set compatibilityPolicy LENIENT. False if it declares
-                      one that was in force already.
+                      Whether the resource has set a compatibilityPolicy that includes LENIENT. False
+                      if it declares one that was in force already.
                     type: boolean
                   level:
                     description: The declared level that the registry was last seen to have.

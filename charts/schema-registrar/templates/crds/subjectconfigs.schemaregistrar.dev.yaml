@@ -84,12 +84,14 @@ spec:
                 type: string
               compatibilityPolicy:
                 description: >-
-                  STRICT, LENIENT or LOGICAL. LENIENT accepts new optional properties in an open
-                  JSON Schema. LOGICAL adds the registry's checks for Flink and Iceberg.
+                  STRICT, LENIENT, LOGICAL or LOGICAL_V3. LENIENT accepts new optional properties
+                  in an open JSON Schema. LOGICAL adds the registry's checks for Flink and Iceberg
+                  v2 to that, and LOGICAL_V3 those for Iceberg v3.
                 enum:
                 - STRICT
                 - LENIENT
                 - LOGICAL
+                - LOGICAL_V3
                 type: string
               defaultMetadata:
                 description: Metadata that a new version gets unless it sets its own.
@@ -346,7 +348,7 @@ spec:
                 type: object
                 x-kubernetes-map-type: atomic
               deletionPolicy:
-                description: "The effect of deleting this resource. Retain keeps the settings. Reset restores the inherited value of each setting that still has the declared one. Unset: like Retain, but a level that this resource has loosened, or a LENIENT that it has set, is put back. Warning: with force enabled, Flux deletes this resource whenever an edit of it is invalid, so a typo runs this policy."
+                description: "The effect of deleting this resource. Retain keeps the settings. Reset restores the inherited value of each setting that still has the declared one. Unset: like Retain, but a level that this resource has loosened, or a policy other than STRICT that it has set, is put back. Warning: with force enabled, Flux deletes this resource whenever an edit of it is invalid, so a typo runs this policy."
                 enum:
                 - Retain
                 - Reset
@@ -699,8 +701,8 @@ spec:
                     type: string
                   lenient:
                     description: >-
-                      Whether the resource has set compatibilityPolicy LENIENT. False if it declares
-                      one that was in force already.
+                      Whether the resource has set a compatibilityPolicy that includes LENIENT. False
+                      if it declares one that was in force already.
                     type: boolean
                   level:
                     description: The declared level that the registry was last seen to have.
