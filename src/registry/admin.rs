@@ -8,8 +8,9 @@ use super::client::Client;
 use super::config::SetLevel;
 use super::error::RegistryError;
 use super::reply::Reply;
-use super::settings::Settings;
+use super::subjects::successful;
 use super::transport::versions_path;
+use super::wire::Settings;
 use crate::api::Level;
 use crate::schema::Subject;
 
@@ -120,7 +121,7 @@ impl Client {
         if reply.is_not_found() || lacks_modes || reply.status == 204 {
             return Ok(Settings::new());
         }
-        super::settings::section_in(&reply)
+        section_in(&reply)
     }
 
     /// Whether the route of these settings is missing.
@@ -213,6 +214,16 @@ impl Client {
             _ => Err(reply.error()),
         }
     }
+}
+
+/// The settings in a response, with the level under the name that requests use.
+pub(super) fn section_in(reply: &Reply) -> Result<Settings, RegistryError> {
+    let mut settings: Settings = successful(reply)?;
+    if let Some(level) = settings.remove("compatibilityLevel") {
+        settings.insert("compatibility".to_owned(), level);
+    }
+    settings.retain(|_, value| !value.is_null());
+    Ok(settings)
 }
 
 pub(super) fn written(reply: &Reply) -> Result<WriteResult, RegistryError> {

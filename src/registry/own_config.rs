@@ -3,12 +3,12 @@
 //! Confluent fills a config that has no level with the server's default. Where scopes are merged, that level is not in
 //! force: only the answer with `defaultToGlobal=true` is.
 
-use super::admin::{LEVEL, Section, SettingsScope, level_of};
+use super::admin::{LEVEL, Section, SettingsScope, level_of, section_in};
 use super::client::Client;
 use super::config::{EFFECTIVE, level_in};
 use super::error::RegistryError;
 use super::products::Merging;
-use super::settings::{Settings, section_in};
+use super::wire::Settings;
 use crate::api::Level;
 
 /// What a Confluent reports for a missing level, unless its server has another default.

@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use super::admin::{POLICY, SettingsScope};
+use super::admin::{POLICY, SettingsScope, section_in};
 use super::base_url::segment;
 use super::calls::Route;
 use super::client::Client;
@@ -196,14 +196,4 @@ fn own_level(level: Level) -> LevelInForce {
 
 fn global_level(level: Level) -> LevelInForce {
     LevelInForce { level, source: LevelSource::Global, own: None }
-}
-
-/// The settings in a response, with the level under the name that requests use.
-pub(super) fn section_in(reply: &Reply) -> Result<Settings, RegistryError> {
-    let mut settings: Settings = successful(reply)?;
-    if let Some(level) = settings.remove("compatibilityLevel") {
-        settings.insert("compatibility".to_owned(), level);
-    }
-    settings.retain(|_, value| !value.is_null());
-    Ok(settings)
 }

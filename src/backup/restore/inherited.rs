@@ -5,7 +5,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde_json::{Value, json};
 
 use super::loss::{Loss, Losses};
-use super::settings::storable;
 use super::target::Target;
 use crate::backup::contents::{Contents, Scopes, config_in_force};
 use crate::backup::placeholder::is_placeholder;
@@ -63,7 +62,7 @@ pub fn inheriting_subjects<'a>(wanted: &'a Contents, target: &Target) -> BTreeMa
 pub fn lost<'a>(wanted: &'a Contents, target: &Target, losses: &mut Losses) -> Vec<LostInheritance<'a>> {
     let mut all = Vec::new();
     for (subject, inherited) in inheriting_subjects(wanted, target) {
-        let mut lacking = storable(inherited.clone(), target);
+        let mut lacking = target.storable_config(inherited.clone());
         if lacking != *inherited {
             losses.entry(Loss::Settings).or_default().push(describe_scope(subject));
         }

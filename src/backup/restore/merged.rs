@@ -2,7 +2,6 @@
 
 use serde_json::json;
 
-use super::settings::{accepts_config, storable};
 use super::target::Target;
 use crate::backup::contents::{Contents, Scopes, config_in_force, inherited_configs};
 use crate::registry::admin::{LEVEL, level_of};
@@ -47,7 +46,7 @@ pub fn with_inherited(
     target: &Target,
 ) -> Settings {
     own.retain(|name, _| !inherited.contains_key(name));
-    let mut inherited = storable(inherited, target);
+    let mut inherited = target.storable_config(inherited);
     let found = inherited_in_target(scope, wider, target);
     let mut lacking = inherited.clone();
     lacking.retain(|name, had| found.get(name) != Some(had));
@@ -77,6 +76,6 @@ pub fn inherited_in_target(scope: &str, scopes: &Scopes, target: &Target) -> Set
 /// The global scope and the contexts as they will be once the target has the `fitted` configs that it accepts.
 pub fn wider_scopes_after(fitted: &Scopes, target: &Target) -> Scopes {
     let found = target.scopes.iter().filter(|(scope, _)| !is_subject(scope));
-    let written = fitted.iter().filter(|(scope, own)| !own.config.is_empty() && accepts_config(scope, target));
+    let written = fitted.iter().filter(|(scope, own)| !own.config.is_empty() && target.accepts_config(scope));
     found.chain(written).map(|(scope, own)| (scope.clone(), own.clone())).collect()
 }

@@ -30,7 +30,7 @@ pub fn fit(wanted: &Contents, target: &Target, losses: &mut Losses) -> Scopes {
             lose(losses, Loss::Settings);
             continue;
         }
-        let mut config = storable(settings.config.clone(), target);
+        let mut config = target.storable_config(settings.config.clone());
         let is_whole = config == settings.config;
         if let Some(inherited) = merged::inherited_in_source(scope, wanted) {
             config = merged::with_inherited(scope, config, inherited, &wider, target);
@@ -56,22 +56,8 @@ pub fn fit(wanted: &Contents, target: &Target, losses: &mut Losses) -> Scopes {
     fitted
 }
 
-/// The part of a config that the target can hold.
-pub fn storable(mut config: Settings, target: &Target) -> Settings {
-    let import = target.dialect.import;
-    config.retain(|key, _| key == LEVEL || (import.keeps_settings && !import.unknown_settings.contains(&key.as_str())));
-    config
-}
-
 fn has_mode(target: &Target, mode: &str) -> bool {
     target.method == Method::ImportMode && target.dialect.import.modes.is_none_or(|modes| modes.contains(&mode))
-}
-
-/// Only a scope without a config of its own gets one. The global scope always reads as having a config, so its default
-/// counts as none.
-pub fn accepts_config(scope: &str, target: &Target) -> bool {
-    let default = Settings::from([(LEVEL.to_owned(), json!(target.dialect.import.default_level))]);
-    target.scopes.get(scope).is_none_or(|found| found.config.is_empty() || (scope == GLOBAL && found.config == default))
 }
 
 /// The configs to write, and the differences that stay.
@@ -82,7 +68,7 @@ pub fn configs(wanted: &Scopes, target: &Target) -> (Vec<Write>, Vec<String>) {
         let write = Write::Config { scope: scope.clone(), config: config.clone() };
         match found {
             Some(found) if reads_as(scope, config, found, target) => {}
-            Some(found) if !accepts_config(scope, target) => kept.push(format!(
+            Some(found) if !target.accepts_config(scope) => kept.push(format!(
                 "{} had the config {}, and keeps {}",
                 describe_scope(scope),
                 json!(config),

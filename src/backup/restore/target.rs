@@ -8,10 +8,12 @@ use serde_json::{Value, json};
 use crate::backup::compare::Index;
 use crate::backup::contents::Scopes;
 use crate::backup::placeholder::is_placeholder;
+use crate::registry::admin::LEVEL;
 use crate::registry::archive::model::{ALL_CONTEXTS, ArchivedVersion, GLOBAL, VersionKey, id_space};
 use crate::registry::import::write::Write;
 use crate::registry::products::Contracts;
 use crate::registry::products::Dialect;
+use crate::registry::settings::Settings;
 
 /// How versions get into the registry with their ids.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -60,6 +62,24 @@ impl Target {
     /// The scopes that a scope's settings come from, nearest first.
     pub fn lineage<'a>(&self, scope: &'a str) -> [&'a str; 3] {
         [scope, self.context_of(scope), if self.has_contexts { ALL_CONTEXTS } else { GLOBAL }]
+    }
+
+    /// The part of a config that the target can hold.
+    pub fn storable_config(&self, mut config: Settings) -> Settings {
+        let import = self.dialect.import;
+        config.retain(|key, _| {
+            key == LEVEL || (import.keeps_settings && !import.unknown_settings.contains(&key.as_str()))
+        });
+        config
+    }
+
+    /// Only a scope without a config of its own gets one. The global scope always reads as having a config, so its default
+    /// counts as none.
+    pub fn accepts_config(&self, scope: &str) -> bool {
+        let default = Settings::from([(LEVEL.to_owned(), json!(self.dialect.import.default_level))]);
+        self.scopes
+            .get(scope)
+            .is_none_or(|found| found.config.is_empty() || (scope == GLOBAL && found.config == default))
     }
 
     /// The part of a version's metadata that the product can hold.

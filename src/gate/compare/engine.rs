@@ -8,8 +8,7 @@ use super::rules::OverrideEffect;
 use crate::api::{Level, ReadyWhen, Schema, SchemaType};
 use crate::compat::advice::{AddedNumbers, Loss};
 use crate::compat::model::finding_id::FindingId;
-use crate::compat::model::profile::Policy;
-use crate::compat::model::profile::Profile;
+use crate::compat::model::profile::{Policy, Profile};
 use crate::compat::verdicts::Answer;
 use crate::reconcile::interface::{
     AffectedConsumer, ComparisonInput, Evaluation, Explained, History, contract, is_key, may_override, next_group,

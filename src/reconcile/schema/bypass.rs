@@ -2,6 +2,7 @@
 
 use serde_json::Value;
 
+use super::observed::Bypass;
 use super::{Observed, Target};
 use crate::reconcile::Result;
 use crate::registry::Comparison;
@@ -10,19 +11,6 @@ use crate::registry::products::Merging;
 use crate::registry::settings::Settings;
 
 const VALIDATE_FIELDS: &str = "validateFields";
-
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Bypass {
-    /// The level is NONE for one request.
-    #[default]
-    LowerLevel,
-    /// The request has `force=true`, and no level is written.
-    Force,
-    /// The same is tried on a hidden release, which may ignore it.
-    TryForce,
-    /// The subject has this logical policy. That refuses the level NONE, and its checks must not be skipped.
-    Impossible(&'static str),
-}
 
 impl Bypass {
     /// `force=true` skips every check, so it needs a read of the subject's settings that shows none but the level.

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use tokio::time::Instant;
 
 use super::apply::Application;
-use super::bypass::Bypass;
 use super::observe::{self, deleted_version, findable, normalize, version_in_use};
+use super::observed::Bypass;
 use super::report::consumers::names_consumers;
 use super::report::{status, verdicts};
 use super::state::Journal;

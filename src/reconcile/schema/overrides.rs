@@ -10,9 +10,9 @@
 use std::sync::Arc;
 
 use super::SchemaState;
-use super::observe::levels::declared_for;
 use super::observed::OverrideDenial;
 use super::state::Journal;
+use super::target::declared_level_of;
 use crate::api::{AppliedSettings, Level, OverrideStatus, Reason, Schema, SchemaStatus};
 use crate::reconcile::bindings::registries::{Access, may_override};
 use crate::reconcile::bindings::request::Request;
@@ -57,7 +57,7 @@ pub fn denial(schema: &Schema, session: &Session) -> Option<OverrideDenial> {
     let key = key_of(schema);
     let denied = |why: &str| RegistryFailure::permanent(Reason::AccessDenied, why.to_owned());
     // On the command line, status is lost in a crash, so only a declared level could be restored.
-    if env.has_volatile_statuses && declared_for(schema, env).is_none() {
+    if env.has_volatile_statuses && declared_level_of(schema, env).is_none() {
         return Some(OverrideDenial::UndeclaredLevel(denied(UNDECLARED_LEVEL)));
     }
     has_foreign_level(&key, session).then(|| OverrideDenial::Always(denied(FOREIGN_LEVEL)))

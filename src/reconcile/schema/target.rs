@@ -5,13 +5,12 @@ use std::sync::Arc;
 use super::Observed;
 use super::contract::{accepted, completed};
 use super::timeouts::TimedOut;
-use crate::api::Level;
-use crate::api::{ReferenceStatus, SchemaType};
+use crate::api::{Level, ReferenceStatus, Schema, SchemaType};
 use crate::reconcile::connection::subject_lock::SubjectGuard;
 use crate::reconcile::connection::version_cache::PLANNED_ID;
 use crate::reconcile::history::references::{self, NamedReference, Unresolved};
 use crate::reconcile::history::{self, History, Texts};
-use crate::reconcile::{Result, Session};
+use crate::reconcile::{Env, Result, Session, key_of};
 use crate::registry::contract::Contract;
 use crate::registry::own_config::OwnConfig;
 use crate::registry::settings::{Settings, next_property};
@@ -24,6 +23,12 @@ pub const RESERVED: &str = "confluent:reserved";
 
 fn reserved_names(contract: &Contract) -> Option<String> {
     contract.get("metadata")?["properties"][RESERVED].as_str().map(str::to_owned)
+}
+
+/// The level that a Schema, or else its SubjectConfig, declares.
+pub fn declared_level_of(schema: &Schema, env: &Env) -> Option<Level> {
+    let of_config = || env.with_config(&env.config_of(&key_of(schema))?, |config| config.spec.compatibility)?;
+    schema.spec.compatibility.or_else(of_config)
 }
 
 /// Where and what to register.

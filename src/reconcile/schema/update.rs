@@ -2,11 +2,10 @@
 
 use std::time::Duration;
 
-use super::bypass::Bypass;
 use super::contract::{ContractEntry, Difference};
 use super::observed::{
-    Alternation, ConsumerVerdicts, Findability, LevelRead, Levels, OverrideDenial, RecordedIds, SubjectSnapshot,
-    Takeover, Unread,
+    Alternation, Bypass, ConsumerVerdicts, Findability, LevelRead, Levels, OverrideDenial, RecordedIds,
+    SubjectSnapshot, Takeover, Unread,
 };
 use super::references::DeclaredReference;
 use super::{Answer, Applied, ConfigView, Declarer, Evaluation, Observed, RegistryView};

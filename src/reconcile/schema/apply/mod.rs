@@ -5,8 +5,8 @@ pub(super) mod level;
 pub(super) mod record;
 mod register;
 
-use super::bypass::Bypass;
 use super::observe::{self, normalize, subject};
+use super::observed::Bypass;
 use super::override_pause::OverridePause;
 use super::state::Journal;
 use super::{Answer, Change, Observed, Plan, SchemaState, Step, Target, Update, consumers, evaluate, overrides};

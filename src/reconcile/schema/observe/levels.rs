@@ -20,19 +20,13 @@ use crate::reconcile::subject_config::readiness::{
     declared_level, is_converged, is_denied, is_unsettled, sets_its_level,
 };
 use crate::reconcile::unanswered::is_awaited;
-use crate::reconcile::{Env, ObjectKey, RegistryFailure, Result, Session, key_of};
+use crate::reconcile::{ObjectKey, RegistryFailure, Result, Session, key_of};
 use crate::registry::Comparison;
 use crate::registry::admin::{SettingsScope, mode_of};
 use crate::registry::own_config::{OwnConfig, OwnLevel};
 use crate::registry::products::Merging;
 use crate::registry::{LevelInForce, LevelSource};
 use crate::sync::lock;
-
-/// The level that a Schema, or else its SubjectConfig, declares.
-pub fn declared_for(schema: &Schema, env: &Env) -> Option<Level> {
-    let of_config = || env.with_config(&env.config_of(&key_of(schema))?, |config| config.spec.compatibility)?;
-    schema.spec.compatibility.or_else(of_config)
-}
 
 /// The effective level; None if the account may not read it.
 pub async fn in_force(target: LevelTarget<'_>) -> Result<Option<LevelInForce>> {

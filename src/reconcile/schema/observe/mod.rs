@@ -90,7 +90,7 @@ pub async fn observe(
         references: Vec::new(),
         form,
         own_config: Default::default(),
-        declared_level: levels::declared_for(schema, env),
+        declared_level: super::target::declared_level_of(schema, env),
         known_settings: Default::default(),
         known_versions: Default::default(),
         spelling: Default::default(),

@@ -30,7 +30,7 @@ pub use crate::compat::verdicts::Answer as EngineAnswer;
 pub use consumers::{ConsumerVerdicts, Consumers};
 pub use provenance::{Alternation, Applied, OtherVersion, Provenance, RecordedIds, Takeover, Unread};
 pub use registry::{Answer, EarlierMatch, Latest, RegistryView, Sameness, SubjectSnapshot};
-pub use settings::{ConfigView, ContractState, Findability, LevelRead, Levels, OverrideDenial, SettingsState};
+pub use settings::{Bypass, ConfigView, ContractState, Findability, LevelRead, Levels, OverrideDenial, SettingsState};
 
 /// Everything that the planner may use.
 #[derive(Clone, Debug)]

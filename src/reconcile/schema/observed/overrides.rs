@@ -1,11 +1,10 @@
 //! Whether `spec.override` applies to what was observed.
 
-use super::{Observed, OverrideDenial};
+use super::{Bypass, Observed, OverrideDenial};
 use crate::api::{Level, Override, OverrideStatus};
 use crate::reconcile::RegistryFailure;
 use crate::reconcile::consumer::impact::AffectedConsumer;
 use crate::reconcile::schema::Answer;
-use crate::reconcile::schema::bypass::Bypass;
 use crate::schema::Fingerprint;
 
 impl Observed {

@@ -4,7 +4,6 @@ use crate::api::{AdviceStatus, AppliedSettings, Level, Management, Override, Ove
 use crate::reconcile::RegistryFailure;
 use crate::reconcile::bindings::levels::Declarer;
 use crate::reconcile::producer::obstacle::LookupProblem;
-use crate::reconcile::schema::bypass::Bypass;
 use crate::reconcile::schema::contract::{ContractEntry, Difference};
 use crate::reconcile::settings::Inheritance;
 use crate::reconcile::settings::LevelChange;
@@ -18,6 +17,20 @@ pub enum OverrideDenial {
     /// The level could not be restored after a crash. That matters only if the override lowers it.
     UndeclaredLevel(RegistryFailure),
     Always(RegistryFailure),
+}
+
+/// How `spec.override` gets a change past the level.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Bypass {
+    /// The level is NONE for one request.
+    #[default]
+    LowerLevel,
+    /// The request has `force=true`, and no level is written.
+    Force,
+    /// The same is tried on a hidden release, which may ignore it.
+    TryForce,
+    /// The subject has this logical policy. That refuses the level NONE, and its checks must not be skipped.
+    Impossible(&'static str),
 }
 
 /// A Schema's declared data contract, relative to the latest version of its subject.
