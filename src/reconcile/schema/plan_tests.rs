@@ -543,6 +543,12 @@ const GRACE: Plan = Plan::Wait(Wait::Grace { left: Duration::from_secs(3) });
     given().history([A]).spec(B).applied(A, 1).engine(Some(EngineAnswer::Incompatible)).reading(|r| r.engine_binds = false),
     register(Change::Next)
 )]
+#[case::registry_of_any_release_does_not_compare_the_change(
+    given().history([A]).spec(B).applied(A, 1).reading(|r| r.engine_binds = false).with(|observed| {
+        observed.judged = Some(Evaluation { is_only_check: true, ..evaluation(EngineAnswer::Incompatible) });
+    }),
+    Plan::Act(Step::Check(Change::Next))
+)]
 #[case::engine_verdict_is_unknown(
     given().history([A]).spec(B).applied(A, 1).engine(Some(EngineAnswer::Unknown)), register(Change::Next)
 )]

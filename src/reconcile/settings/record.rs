@@ -16,6 +16,8 @@ pub struct Record {
     pub floors: Option<Floors>,
     /// Whether the same apply may still bring another declaration.
     pub is_in_grace: bool,
+    /// Whether the resource was edited since its status was written.
+    pub is_edited: bool,
     pub others: OtherDeclarations,
     /// `status.inheritedSettings`.
     pub copies: Vec<String>,

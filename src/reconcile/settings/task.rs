@@ -233,8 +233,7 @@ impl<'a> Task<'a> {
         };
         let mut of_record = record.plan(declared, found);
         if record.has_unwritten_level(declared, found) {
-            let is_edited = copying.as_ref().is_some_and(|copying| copying.is_new);
-            if !is_edited && found.level().is_some_and(|in_force| in_force.level.implies(FILLED_LEVEL)) {
+            if !record.is_edited && found.level().is_some_and(|in_force| in_force.level.implies(FILLED_LEVEL)) {
                 // An upgrade alone loosens no level.
                 let mut others = declared.clone();
                 others.remove(LEVEL);

@@ -67,7 +67,11 @@ pub fn record_of(
 ) -> Record {
     let applied = status.and_then(|status| status.applied_settings);
     let copies = status.and_then(|status| status.inherited_settings.as_deref());
-    records::of_resource(config, subject, &session.connection.resource, applied, copies, &session.env)
+    let is_edited = status.and_then(|status| status.observed_generation) != config.metadata.generation;
+    Record {
+        is_edited,
+        ..records::of_resource(config, subject, &session.connection.resource, applied, copies, &session.env)
+    }
 }
 
 /// The level that `spec.levels` gives the subject of a SubjectConfig that declares none.

@@ -11,11 +11,17 @@ use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::Stage;
 use crate::fixture::world::shared;
 
-pub async fn on_release(namespace: &str, release: [u32; 3]) -> (Stage<'static>, Fake) {
+async fn unconnected(namespace: &str, release: [u32; 3]) -> (Stage<'static>, Fake) {
     let fake = Fake::start(Flavour::Confluent84).await;
     fake.judge(engine(Flavour::Confluent84));
     fake.deploy(Deployment::of_release(release));
-    let stage = Stage::bare(shared().await, namespace, &fake.url()).await;
+    // Otherwise the operator would take the fakes of all tests for one registry.
+    fake.set_cluster_id(namespace);
+    (Stage::bare(shared().await, namespace, &fake.url()).await, fake)
+}
+
+pub async fn on_release(namespace: &str, release: [u32; 3]) -> (Stage<'static>, Fake) {
+    let (stage, fake) = unconnected(namespace, release).await;
     stage.connect_and_wait(json!({})).await;
     (stage, fake)
 }
@@ -116,8 +122,8 @@ async fn copies_from_before_an_upgrade_of_the_registry_still_follow_their_source
     stage.watch_for_drift().await;
     stage.pass_drift_checks().await;
     fake.behind("PUT", "/config", json!({"compatibility": "FULL", "validateRules": true}));
-    stage.pass_drift_checks().await;
-    stage.until_config_is_at_rest("orders").await;
+    let follows = |config: &Snapshot| config.is("Ready") && config.text("/status/compatibility/level") == "FULL";
+    stage.until("SubjectConfig", "orders", "Ready at FULL", TIMEOUT, follows).await;
 
     assert_eq!(stored_config(&stage, &fake), json!({"compatibility": "FULL", "normalize": true}));
     stage.end().await;
@@ -161,7 +167,7 @@ async fn level_that_was_never_written_loosens_only_with_an_edit(#[case] namespac
 
 #[tokio::test]
 async fn own_backward_in_a_looser_context_returns_after_a_revert() {
-    let (stage, fake) = on_release("merged-context", [8, 4, 2]).await;
+    let (stage, fake) = unconnected("merged-context", [8, 4, 2]).await;
     let subject = stage.context() + &stage.subject("orders");
     stage.registry.set_level(&stage.context(), "NONE").await;
     stage.registry.set_config(&subject, json!({"compatibility": "BACKWARD", "normalize": true})).await;

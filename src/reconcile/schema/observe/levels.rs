@@ -15,7 +15,7 @@ use crate::reconcile::levels::records;
 use crate::reconcile::schema::observed::Levels;
 use crate::reconcile::schema::{ConfigView, Declarer, LevelTarget, Observed, SchemaState, Update, overrides};
 use crate::reconcile::settings::task::Assessment;
-use crate::reconcile::settings::{CopyRecord, Decision, SettingsGoal, Task, declared, only_level};
+use crate::reconcile::settings::{CopyRecord, Decision, Record, SettingsGoal, Task, declared, only_level};
 use crate::reconcile::subject_config::readiness::{
     declared_level, is_converged, is_denied, is_unsettled, sets_its_level,
 };
@@ -106,7 +106,9 @@ pub async fn observe(
     let copies_of_config = || config.as_ref()?.status.as_ref()?.inherited_settings.as_deref();
     let has_written = applied.is_some_and(|applied| applied.level.is_some());
     let copies = copies_of_config().filter(|_| !has_written).or(before.inherited_settings.as_deref());
-    let record = || records::of_resource(schema, target.subject, registry, applied, copies, env);
+    let is_edited = before.observed_generation != Some(observed.generation);
+    let record =
+        || Record { is_edited, ..records::of_resource(schema, target.subject, registry, applied, copies, env) };
     let own_task = match declarations.written {
         _ if observed.settings.is_replica => None,
         Some((own_level, Declarer::Schema)) => {
