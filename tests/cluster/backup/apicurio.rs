@@ -75,7 +75,9 @@ async fn ids_and_messages_survive_a_wipe_and_a_migration_to_confluent_and_back()
     back.expect(&restore(apicurio.url(), "--apply --accept-loss"), 0, "Restored 15 versions").await;
 
     back.expect(&verify(apicurio.url()), 0, "Every id").await;
-    workspace.expect(&verify(apicurio.url()), 0, "Every id").await;
+    // Confluent has no global ids, so only the content ids have survived the way through it.
+    let report = workspace.expect(&verify(apicurio.url()), 1, "Lost global ids (13)").await;
+    assert!(report.contains("If they carry only content ids, take a new backup"), "{report}");
     assert_eq!(messages("read", apicurio.url(), &written).await, values);
     other_groups_and_named_versions_fail_only_the_backups_that_need_them(&native, apicurio.url()).await;
 }
