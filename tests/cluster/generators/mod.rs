@@ -88,13 +88,7 @@ const CLOSED_WITH_NOTE: &str = "model_config = ConfigDict(extra='forbid'); note:
     "to register it anyway",
     Override
 )]
-#[case::literal_gains_a_value(
-    Pydantic,
-    "via: Literal['web']",
-    "via: Literal['web', 'app']",
-    "to register it anyway",
-    Override
-)]
+#[case::literal_gains_a_value(Pydantic, "via: Literal['web']", "via: Literal['web', 'app']", "0 warnings", Passes)]
 #[case::wider_number(Pydantic, "total: int", "total: float", "0 warnings", Passes)]
 #[case::new_limit(Pydantic, "note: str", "note: str = Field(max_length=9)", "remove maxLength", Class("note: str"))]
 #[case::removal_from_a_closed_model(
