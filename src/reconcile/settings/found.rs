@@ -56,6 +56,11 @@ impl FoundSettings {
         }
     }
 
+    /// Such a config inherits its level, which only a registry that merges scopes allows.
+    pub fn has_config_without_level(&self) -> bool {
+        self.merges && self.own.as_ref().is_some_and(|own| !own.contains_key(LEVEL))
+    }
+
     /// Takes a level that may be the scope's own for an inherited one.
     pub fn assume_inherited_level(&mut self) {
         let Some(own) = self.own.as_mut().filter(|_| self.is_own_level_unknown) else { return };

@@ -43,8 +43,7 @@ impl Record {
 
     /// Whether this is a record of 0.9.0, which took the level that a merging registry fills in for the declared one.
     pub(super) fn has_unwritten_level(&self, declared: &Settings, found: &FoundSettings) -> bool {
-        let inherits_level = found.merges && found.own.as_ref().is_some_and(|own| !own.contains_key(LEVEL));
-        inherits_level
+        found.has_config_without_level()
             && level_of(declared) == Some(FILLED_LEVEL)
             && self.applied.level == Some(FILLED_LEVEL)
             && self.applied.earlier_level.is_none()

@@ -12,6 +12,7 @@ use crate::reconcile::settings::{Assessment, Decision, Step};
 use crate::reconcile::{Claim, NoSession, RegistryFailure, Timings};
 use crate::registry::LevelInForce;
 use crate::registry::admin::{LEVEL, level_of};
+use crate::registry::own_config::FILLED_LEVEL;
 use crate::registry::settings::Settings;
 use crate::schema::Subject;
 
@@ -131,7 +132,8 @@ const RULES: &[Rule] = named_rules![
     alias_hides_versions,
     contested,
     settings,
-    level_of_alias
+    level_of_alias,
+    unwritten_level
 ];
 
 fn stalled(reason: Reason, message: String) -> Option<Plan> {
@@ -229,6 +231,24 @@ fn level_of_alias(observed: &Observed) -> Option<Plan> {
     let enforced = observed.snapshot()?.level.filter(|in_force| in_force.level != declared)?.level;
     let message = format!(
         "subject {} is an alias, so the level of {target:?} applies, which is {enforced}; move spec.compatibility to a SubjectConfig for {target:?}",
+        observed.name()
+    );
+    stalled(Reason::NotHeld, message)
+}
+
+/// Release 0.9.0 has recorded a level without writing it, and an upgrade alone loosens none.
+fn unwritten_level(observed: &Observed) -> Option<Plan> {
+    let snapshot = observed.snapshot()?;
+    let inherited = snapshot.level?.level;
+    if !snapshot.settings.found.has_config_without_level()
+        || level_of(&observed.declared) != Some(FILLED_LEVEL)
+        || inherited == FILLED_LEVEL
+    {
+        return None;
+    }
+    let message = format!(
+        "subject {} inherits the level {inherited}, because {FILLED_LEVEL} was never written; put {inherited} in \
+         spec.compatibility, and change it back afterwards if you want to loosen the level",
         observed.name()
     );
     stalled(Reason::NotHeld, message)

@@ -151,13 +151,19 @@ async fn level_that_was_never_written_loosens_only_with_an_edit(#[case] namespac
     fake.behind("PUT", &path, json!({"compatibility": null}));
     stage.watch_for_drift().await;
     let shows_full = |found: &Snapshot| found.is("Ready") && found.text("/status/compatibility/level") == "FULL";
-    stage.until(kind, "orders", "Ready at FULL", TIMEOUT, shows_full).await;
-    if kind == "SubjectConfig" {
+    if kind == "Schema" {
+        stage.until(kind, "orders", "Ready at FULL", TIMEOUT, shows_full).await;
+    } else {
+        let held = stage.until(kind, "orders", "NotHeld", TIMEOUT, |found| found.reason() == "NotHeld").await;
+        assert!(held.to_string().contains("put FULL in spec.compatibility"), "{held}");
         stage.register("orders", V1, 1).await;
         stage.register("orders", WITH_COUPON, 2).await;
     }
     assert_eq!(fake.count("PUT /config/{}"), 0);
 
+    if kind == "SubjectConfig" {
+        declare(json!({"compatibility": "FULL"})).await;
+    }
     declare(json!({"compatibility": "BACKWARD", "normalize": true})).await;
     assert_eq!(stored_config(&stage, &fake)["compatibility"], "BACKWARD");
     declare(json!({"normalize": true})).await;

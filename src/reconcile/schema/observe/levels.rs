@@ -321,11 +321,7 @@ async fn observe_config(
         None if is_converged(config) => ConfigView::Settled,
         None => ConfigView::NotHeld { demanded: declared },
         Some(in_force) if in_force == declared || observed.is_subject_empty() => ConfigView::Settled,
-        Some(in_force) => {
-            let reported = config.status.as_ref().and_then(|status| status.compatibility.as_ref());
-            let keeps_it = is_converged(config) && reported.is_some_and(|reported| reported.level == in_force);
-            unheld(declared, in_force, sets_its_level(config) && !keeps_it)
-        }
+        Some(in_force) => unheld(declared, in_force, sets_its_level(config)),
     };
     Ok((view, level))
 }
