@@ -14,7 +14,7 @@ inputs:
       Writes to the registry instead of checking, and records each success in this ref, such as refs/applied/production.
       The job needs the permission contents write. A pull request or a feature branch only checks.
   branches:
-    description: Further branches that you deploy, one per line. A * stands for any text. A push to them is compared with the previous one, and writes with applied-ref.
+    description: Further branches or tags that you deploy, one per line. A * stands for any text. A push to them is compared with the previous one, and writes with applied-ref.
   render:
     description: Whether to render kustomize overlays and Helm charts. With registry, that also needs environment.
     default: "true"
@@ -69,6 +69,14 @@ runs:
         if [[ $(git rev-parse 2>&1 || true) == *safe.directory* ]]; then
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
         fi
+        export IS_DEPLOYED_BRANCH=
+        branch_flags=()
+        while IFS= read -r pattern; do
+          [ -n "$pattern" ] || continue
+          branch_flags+=(--branch="$pattern")
+          # shellcheck disable=SC2053 # A * stands for any text.
+          [[ $GITHUB_REF != refs/heads/$pattern ]] || IS_DEPLOYED_BRANCH=true
+        done <<< "$DEFAULT_BRANCH"$'\n'"$BRANCHES"
         if [ "$BASE" = "(event)" ]; then
           BASE=$(bash "$GITHUB_ACTION_PATH/scripts/action-base.sh")
         fi
@@ -91,12 +99,11 @@ runs:
           render=
         fi
         if [[ -n $APPLIED_REF && $GITHUB_EVENT_NAME != pull_request* && $GITHUB_EVENT_NAME != merge_group ]]; then
-          flags=(--registry="$REGISTRY" --applied-ref="$APPLIED_REF")
-          while IFS= read -r branch; do
-            [ -z "$branch" ] || flags+=(--branch="$branch")
-          done <<< "$DEFAULT_BRANCH"$'\n'"$BRANCHES"
-          exec schema-registrar apply "${flags[@]}" -o github --fail-on="$FAIL_ON" \
-            $render ${ENVIRONMENT:+--environment="$ENVIRONMENT"} -- "${paths[@]}"
+          if [[ -n $IS_DEPLOYED_BRANCH || $GITHUB_REF != refs/heads/* || -z $DEFAULT_BRANCH ]]; then
+            exec schema-registrar apply --registry="$REGISTRY" --applied-ref="$APPLIED_REF" "${branch_flags[@]}" -o github \
+              --fail-on="$FAIL_ON" $render ${ENVIRONMENT:+--environment="$ENVIRONMENT"} -- "${paths[@]}"
+          fi
+          echo '::warning::this branch is only checked; if you deploy it, list it in the input "branches"'
         fi
         schema-registrar check -o github --fail-on="$FAIL_ON" ${BASE:+--against-git="$BASE"} ${REGISTRY:+--registry="$REGISTRY"} \
           $render ${ENVIRONMENT:+--environment="$ENVIRONMENT"} -- "${paths[@]}"

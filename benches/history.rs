@@ -97,7 +97,7 @@ fn check<const N: usize>(keys: [&str; N], commits: usize) -> [f64; N] {
 /// First HEAD is that release. Then it has one more edit, so that `releases` writes two versions instead of one.
 fn apply(commits: usize, runtime: &Runtime) -> [[f64; 2]; 2] {
     let registry = runtime.block_on(Fake::start(Flavour::Confluent));
-    let line = format!("apply --registry {} --timeout 120", registry.url());
+    let line = format!("apply --registry {} --timeout 120 --catch-up", registry.url());
     let mut repositories = ["", "releases: 'v*'"].map(|key| Repository::new(key, commits));
     processor_time(repositories[1].workspace.command(&format!("{line} --new-registry")), "registered");
     let before = registry.backup();
@@ -120,7 +120,7 @@ fn apply_without_writes(runtime: &Runtime) {
     const RELEASES: usize = 100;
     const LOOKUP: &str = "POST /subjects/{}";
     let registry = runtime.block_on(Fake::start(Flavour::Confluent));
-    let line = format!("apply --registry {} --timeout 120", registry.url());
+    let line = format!("apply --registry {} --timeout 120 --catch-up", registry.url());
     let workspace = Workspace::new();
     let set_key = |key: &str| workspace.write("registrar.yaml", format!("include: [schemas]\n{key}\n"));
     let mut sizes = [10; SUBJECTS];

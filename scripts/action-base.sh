@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Prints the revision that the GitHub Action compares with in this event, or nothing.
-# Besides GitHub's own variables, it reads DEFAULT_BRANCH, TARGET_BRANCH, BRANCHES, APPLIED_REF, BEFORE and PULL_REQUEST_HEAD, which action.yml sets.
+# Prints the revision that the GitHub Action compares with in this event, or nothing if `check` has to decide.
+# Besides GitHub's own variables, it reads DEFAULT_BRANCH, TARGET_BRANCH, IS_DEPLOYED_BRANCH, BEFORE and PULL_REQUEST_HEAD, which action.yml sets.
 set -eo pipefail
 
 # The remote origin may be a fork, so the branch comes from the workflow's repository.
@@ -12,6 +12,7 @@ tip_of() {
         git rev-parse FETCH_HEAD
     else
         # The checkout may have kept no credentials.
+        echo "::warning::cannot fetch $1, so the base is origin/$1 at commit $(git rev-parse --short=8 "origin/$1"), which may be outdated" >&2
         echo "origin/$1"
     fi
 }
@@ -21,24 +22,21 @@ parent() {
     git cat-file commit HEAD | sed -n '1,/^$/s/^parent //p' | sed -n "$1p"
 }
 
-is_long_lived_branch() {
-    local pattern
-    while IFS= read -r pattern; do
-        # shellcheck disable=SC2053 # A * stands for any text.
-        [[ -z $pattern || $GITHUB_REF != refs/heads/$pattern ]] || return 0
-    done <<<"$BRANCHES"
-    # Under a ruleset for all branches, a feature branch is protected too. That counts only for a job that applies it.
-    [[ $GITHUB_REF == "refs/heads/$DEFAULT_BRANCH" || ($GITHUB_REF_PROTECTED == true && -n $APPLIED_REF) ]]
+# By default, pull_request_target checks out a commit of the repository, which has none of the change.
+is_without_change() {
+    [[ $GITHUB_EVENT_NAME == pull_request_target && $(git rev-parse HEAD) == "$GITHUB_SHA" ]] ||
+        git merge-base --is-ancestor HEAD "$1" 2>/dev/null
 }
 
 if [[ -n $PULL_REQUEST_HEAD && $(parent 2) == "$PULL_REQUEST_HEAD" ]]; then
     # GitHub may have merged with a newer commit than the event names.
     parent 1
 elif [[ -n $PULL_REQUEST_HEAD ]]; then
-    tip_of "$TARGET_BRANCH"
+    target=$(tip_of "$TARGET_BRANCH")
+    is_without_change "$target" || echo "$target"
 elif [[ $GITHUB_EVENT_NAME == merge_group || -z $DEFAULT_BRANCH ]]; then
     echo "$BEFORE"
-elif is_long_lived_branch && [[ ! $BEFORE =~ ^0+$ ]]; then
+elif [[ -n $IS_DEPLOYED_BRANCH && ! $BEFORE =~ ^0+$ ]]; then
     echo "$BEFORE"
 else
     # With the previous commit as its base, the push after a break would pass.

@@ -19,7 +19,7 @@ step() {
 step test-rest
 step extra-binary
 step test-stress
-# The first suite of each pair often waits, and the second one mostly computes.
-step test-fakes test-release
-step test-pod test-generated
+# The first suite of each pair often waits, and the second one mostly computes. Those of similar length are paired.
+step test-fakes test-generated
+step test-pod test-release
 exit "$status"

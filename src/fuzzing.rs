@@ -97,7 +97,7 @@ pub fn policies(input: &str) {
     let of_first_version = policy::judge(&scope, &candidate, &PriorVersions::default());
     for violation in of_change.iter().chain(&of_first_version) {
         // A parse error in it may quote a control character, which the status and the reports replace.
-        let message = violation.to_string();
+        let message = crate::findings::render::for_resource(&violation.warning().message());
         let is_in_text = violation.problem.offset.is_none_or(|offset| change.new.is_char_boundary(offset));
         assert!(is_in_text, "the offset of {message:?} is within the text");
     }

@@ -12,6 +12,7 @@ pub mod cli;
 mod codes;
 pub mod compat;
 mod controller;
+pub mod findings;
 #[cfg(feature = "fuzzing")]
 #[doc(hidden)]
 pub mod fuzzing;

@@ -1,4 +1,4 @@
-//! `apply` of plain files with a level, without flags, against a loop that only registers them and sets the level.
+//! `apply` of plain files with a level, against a loop that only registers them and sets the level.
 
 use serde_json::{Value, json};
 use test_support::harness::workspace::Workspace;
@@ -17,7 +17,7 @@ pub(crate) async fn measure(servers: &Servers) {
         }
         workspace.write("registrar.yaml", "include: [schemas]\ncompatibility: FULL\n");
         workspace.commit();
-        let line = format!("apply --registry {}", servers.url);
+        let line = format!("apply --registry {} --catch-up", servers.url);
         let (first, peak_mib) = run(&workspace, &line).await;
         let (unchanged, _) = run(&workspace, &line).await;
         add_field(&workspace, &format!("schemas/{}.avsc", subject(&name, 0)));

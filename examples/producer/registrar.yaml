@@ -4,6 +4,5 @@ include: [schemas]
 output: manifests
 normalize: [PROTOBUF]
 registryRef: {kind: ClusterSchemaRegistry, name: main}
-subject: "{default}"
 rules:
   - {files: "schemas/Receipt.avsc", subject: "shop.receipts-value"}

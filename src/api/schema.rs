@@ -14,6 +14,7 @@ use super::recorded::ViolatedRule;
 use super::references::{BrokenDependent, ReferenceStatus, SchemaReference, SchemaSource};
 use super::unanswered::UnansweredWrite;
 use super::vocabulary::{Level, SchemaType};
+use crate::codes::Code;
 
 /// The desired latest version of one subject.
 #[derive(CustomResource, KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -155,7 +156,7 @@ pub struct Acknowledgement {
     #[schemars(length(min = 1, max = 64), regex(pattern = "^[A-Z][A-Za-z]*$"))]
     pub code: String,
 
-    /// The path of the advice, such as shop.Order.user_id. An asterisk: any path. Unset: any path, but no loss.
+    /// The path of the advice, as its message prints it. An asterisk: any path. Unset: any path, but no loss.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 512))]
     pub path: Option<String>,
@@ -482,8 +483,9 @@ pub struct CompatibilityStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub level: Option<Level>,
 
-    /// The source of the level: Subject, Global or RegistryDefault. Assumed: the registry has none, or it is the level before a removed one. Planned: it would be set, but management is
-    /// Observe. SubjectConfig: declared there, but not enforced by the registry. Schema: spec.compatibility is stricter
+    /// The source of the level: Subject, Global or RegistryDefault. Assumed: only the operator enforces it, because the
+    /// subject has no level to rely on. Planned: it would be set, but management is Observe.
+    /// SubjectConfig: declared there, but not enforced by the registry. Schema: spec.compatibility is stricter
     /// than the registry. RegistryLevels: spec.levels of a registry resource. Unknown: the account may not read the
     /// level.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -635,6 +637,28 @@ pub struct AdviceStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 512))]
     pub path: Option<String>,
+}
+
+impl AdviceStatus {
+    /// None for a code of another release.
+    pub(crate) fn code(&self) -> Option<Code> {
+        self.code.parse().ok()
+    }
+}
+
+impl Acknowledgement {
+    /// The path that stands for every path.
+    pub(crate) const ANY_PATH: &str = "*";
+
+    /// None for a misspelt code.
+    pub(crate) fn code(&self) -> Option<Code> {
+        self.code.parse().ok()
+    }
+
+    /// Whether it silences the warning with this code and path.
+    pub(crate) fn covers(&self, code: Code, path: Option<&str>) -> bool {
+        self.code() == Some(code) && self.path.as_deref().is_none_or(|own| own == Self::ANY_PATH || Some(own) == path)
+    }
 }
 
 #[cfg(test)]

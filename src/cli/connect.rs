@@ -14,6 +14,7 @@ use super::secret_path::existing;
 use super::{token_file, values};
 use crate::api::{DataKind, ImplementationChoice, Management, Reason, SchemaRegistry, SchemaRegistrySpec};
 use crate::cli::output::print_diagnostic;
+use crate::findings::render;
 use crate::gate::remote::{Connect, RegistryConnection};
 use crate::reconcile::common::messages::CHECK_ACCESS;
 use crate::reconcile::connection::CLOUD_RATE;
@@ -255,7 +256,7 @@ impl RegistryFlags {
     fn resource_and_secrets(&self, management: Management) -> Result<(SchemaRegistry, Secrets), CommandError> {
         let (spec, secrets) = self.registry_spec_and_secrets()?;
         let spec = SchemaRegistrySpec { management, implementation: self.implementation.unwrap_or_default(), ..spec };
-        let mut resource = SchemaRegistry::new("--registry", spec);
+        let mut resource = SchemaRegistry::new(render::REGISTRY_OF_FLAGS, spec);
         resource.metadata.namespace = Some("default".into());
         Ok((resource, secrets))
     }
@@ -412,7 +413,9 @@ fn default_rate(registry: &BaseUrl) -> u16 {
 
 /// Splits the values of a repeated NAME=VALUE flag.
 fn split_name_value_pairs<'a>(flag: &str, values: &'a [String]) -> Result<Vec<(&'a str, &'a str)>, CommandError> {
-    let all: Option<_> = values.iter().map(|value| value.split_once('=')).collect();
+    // In curl's form, the padding of a secret would pass for the separator, and a later error would print it.
+    let is_name = |name: &str| !name.contains(' ') && (flag != "--header" || !name.contains(':'));
+    let all: Option<_> = values.iter().map(|value| value.split_once('=').filter(|(name, _)| is_name(name))).collect();
     all.ok_or_else(|| CommandError::Usage(format!("write {flag} as NAME=VALUE")))
 }
 

@@ -1,6 +1,7 @@
 //! The command line.
 
 mod client_properties;
+mod command_line;
 mod commands;
 mod connect;
 mod help;
@@ -46,8 +47,8 @@ enum Command {
     Init(init::InitArguments),
     /// Checks resources and schema files against git, a directory or a registry.
     #[command(after_help = help::MORE, after_long_help = "Examples:
-  schema-registrar check --against-git origin/main
-  schema-registrar check schemas --against-git origin/main --fail-on NumberChanged,RenameWithoutAlias
+  schema-registrar check
+  schema-registrar check schemas --against-git origin/develop --fail-on NumberChanged,RenameWithoutAlias
   schema-registrar check manifests --registry https://registry.example.com
   schema-registrar check schemas --against-git origin/main --cluster
   schema-registrar check --render --against-git origin/main
@@ -65,10 +66,10 @@ Exit codes: 0 no changes, 1 rejected, 2 error, 3 changes.")]
     Plan(apply::PlanArguments),
     /// Registers schemas and sets their levels, without a cluster. Never deletes.
     #[command(after_help = help::MORE, after_long_help = "Examples:
-  schema-registrar apply --registry http://localhost:8081 --new-registry --wait 60
-  schema-registrar apply schemas --registry https://registry.example.com
+  schema-registrar apply --registry http://localhost:8081 --disposable --wait 60
   schema-registrar apply --registry https://registry.example.com --applied-ref refs/applied/production
-  schema-registrar apply --render --environment production --registry https://registry.example.com
+  schema-registrar apply schemas --registry https://registry.example.com --catch-up --branch develop
+  schema-registrar apply --render --environment eu --registry https://registry.example.com --applied-ref refs/applied/eu
 
 Exit codes: 0 all in sync, 1 rejected, 2 error.")]
     Apply(apply::ApplyArguments),

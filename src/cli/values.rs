@@ -4,6 +4,7 @@ use crate::api::{Level, SchemaType};
 use crate::codes;
 use crate::compat::model::profile::{Policy, Profile};
 use crate::gate::facts::fail_on;
+use crate::gate::facts::fail_on::Selector;
 use crate::repository::formats::validate::is_object_name;
 
 pub fn parse_schema_type(word: &str) -> Result<SchemaType, String> {
@@ -25,12 +26,13 @@ pub fn parse_policy(word: &str) -> Result<Policy, String> {
     Policy::named(&word.to_ascii_uppercase()).ok_or_else(|| format!("unknown policy {word:?}; expected one of {names}"))
 }
 
-pub fn parse_fail_on(word: &str) -> Result<String, String> {
+pub fn parse_fail_on(word: &str) -> Result<Selector, String> {
     // A script passes an unset variable as the empty text.
-    if word.is_empty() || fail_on::GROUPS.contains(&word) {
-        return Ok(word.to_owned());
+    if word.is_empty() {
+        return Ok(Selector::Errors);
     }
-    codes::find_in_any_case(word).map(|row| row.code.to_owned()).ok_or_else(|| fail_on::expectation(word))
+    let in_any_case = || codes::find_in_any_case(word).map(|row| Selector::Code(row.code));
+    Selector::parse(word).or_else(in_any_case).ok_or_else(|| fail_on::expectation(word))
 }
 
 pub fn parse_object_name(name: &str) -> Result<String, &'static str> {

@@ -5,35 +5,95 @@
 mod row;
 mod table;
 
-pub use self::row::{Audience, Finding, Reporter};
-pub use self::table::*;
+use std::fmt;
+use std::str::FromStr;
 
-pub fn all() -> impl Iterator<Item = &'static Finding> {
-    ENGINE_ADVICE.iter().chain(OTHER_FINDINGS)
-}
+pub use self::row::{Audience, Reporter, Weight};
+pub use self::table::Code;
 
-pub fn find(code: &str) -> Option<&'static Finding> {
-    all().find(|finding| finding.code == code)
+pub type Row = row::Row<Code>;
+
+pub fn all() -> impl Iterator<Item = &'static Row> {
+    table::ROWS.iter()
 }
 
 /// Finds a code as a user may type it.
-pub fn find_in_any_case(code: &str) -> Option<&'static Finding> {
-    all().find(|finding| finding.code.eq_ignore_ascii_case(code))
+pub fn find_in_any_case(word: &str) -> Option<&'static Row> {
+    all().find(|row| row.name.eq_ignore_ascii_case(word))
 }
 
 /// The codes that a policy's `failOn` accepts.
 pub fn for_policies() -> Vec<&'static str> {
-    all().filter(|row| row.reporter == Reporter::Engine { in_policies: true }).map(|row| row.code).collect()
-}
-
-/// Whether the command line applies `acknowledge` to this code itself, so that no manifest needs the entry.
-pub fn is_command_line_warning(code: &str) -> bool {
-    code != NOT_CHECKED && find(code).is_some_and(|row| matches!(row.reporter, Reporter::CommandLine | Reporter::Both))
+    all().filter(|row| row.reporter == Reporter::Engine { in_policies: true }).map(|row| row.name).collect()
 }
 
 impl Code {
-    pub(crate) fn finding(self) -> &'static Finding {
-        &ENGINE_ADVICE[self as usize]
+    pub(crate) fn row(self) -> &'static Row {
+        &table::ROWS[self as usize]
+    }
+
+    /// The code as it appears in status.
+    pub fn as_str(self) -> &'static str {
+        self.row().name
+    }
+
+    /// Whether it is the engine's advice about a schema or a change.
+    pub fn is_from_engine(self) -> bool {
+        matches!(self.row().reporter, Reporter::Engine { .. })
+    }
+
+    /// Whether the advice is informational rather than caused by a change. Only the command line shows it.
+    pub fn is_standing(self) -> bool {
+        self.row().audience == Audience::Informational
+    }
+
+    /// Whether the advice is computed only where a policy or `--fail-on` names it.
+    pub(crate) fn is_about_tables(self) -> bool {
+        matches!(self, Code::BreaksTable | Code::ColumnWidened)
+    }
+
+    /// Whether the command line applies `acknowledge` to it itself, so that no manifest needs the entry.
+    pub(crate) fn is_command_line_warning(self) -> bool {
+        self != Code::NotChecked && matches!(self.row().reporter, Reporter::CommandLine | Reporter::Both)
+    }
+
+    /// Whether it reports a *gap*: the registry differs from the files, although there is nothing to write.
+    pub(crate) fn is_about_a_gap(self) -> bool {
+        matches!(self, Code::RegistryIgnoredChange | Code::ReferenceBehind | Code::NormalizeIgnored | Code::LevelNotSet)
+    }
+
+    /// Whether it says that serializers may not find the latest version.
+    pub(crate) fn is_about_lookups(self) -> bool {
+        matches!(self, Code::NotNormalized | Code::NotFindable)
+    }
+
+    /// Whether it tells a producer what its change does to a consumer.
+    pub(crate) fn is_about_consumers(self) -> bool {
+        matches!(self, Code::BreaksConsumer | Code::MayBreakConsumer | Code::ConsumerNotChecked)
+    }
+
+    /// Whether it is a violation of a policy, or advice on a first version.
+    pub(crate) fn is_from_policies(self) -> bool {
+        matches!(self, Code::PolicyViolation | Code::EnumWithoutDefault | Code::ModelLeftOpen) || self.is_about_tables()
+    }
+}
+
+impl fmt::Display for Code {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.as_str())
+    }
+}
+
+/// An unrecognised advice code.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("unknown advice code {0:?}")]
+pub struct UnknownCode(String);
+
+impl FromStr for Code {
+    type Err = UnknownCode;
+
+    fn from_str(word: &str) -> Result<Code, UnknownCode> {
+        all().find(|row| row.name == word).map(|row| row.code).ok_or_else(|| UnknownCode(word.to_owned()))
     }
 }
 
@@ -42,7 +102,7 @@ mod tests {
     use super::*;
 
     /// The first sentence of the meaning, and the links of the rest, which `explain` cannot show.
-    fn summary(row: &Finding) -> String {
+    fn summary(row: &Row) -> String {
         let (first, rest) = row.meaning.split_at(row.meaning.find(". ").map_or(row.meaning.len(), |end| end + 1));
         let link = regex::Regex::new(r"\[[^\[\]]+\]\([^)]+\)").unwrap();
         let links: Vec<_> = link.find_iter(rest).chain(link.find_iter(row.remedy)).map(|link| link.as_str()).collect();
@@ -81,9 +141,11 @@ mod tests {
     }
 
     #[test]
-    fn codes_differ_in_more_than_their_case() {
+    fn each_code_is_found_by_its_name_in_any_case() {
         for row in all() {
-            assert_eq!(find_in_any_case(row.code).unwrap().meaning, row.meaning, "{}", row.code);
+            assert_eq!(find_in_any_case(row.name).unwrap().code, row.code);
+            assert_eq!(row.code.to_string().parse(), Ok(row.code));
         }
+        assert_eq!("Nonsense".parse::<Code>(), Err(UnknownCode("Nonsense".to_owned())));
     }
 }

@@ -62,7 +62,8 @@ pub(crate) mod model;
 pub(crate) mod source;
 pub(crate) mod verdicts;
 
-pub use advice::{Advice, Code, Loss};
+pub use crate::codes::Code;
+pub use advice::{Advice, Loss};
 pub use consumer::{Effect, Problem};
 pub use explain::locate::{Located, Side};
 pub use facade::{

@@ -15,7 +15,7 @@ use super::report::outcome;
 use super::report::state_event::state_event;
 use super::report::status_write::Importance;
 use crate::api::{Reason, SchemaConsumer, SchemaConsumerStatus, condition, find_condition};
-use crate::codes::{BLOCK_NOT_ALLOWED, FIELD_NOT_WRITTEN, PODS_NOT_SELECTED, REGISTRY_NOT_WRITTEN, SUBJECT_TRANSIENT};
+use crate::codes::Code;
 use crate::reconcile::common::deadline::is_waiting;
 use crate::reconcile::consumer::drive::{ConsumerState, drive};
 use crate::reconcile::consumer::fault::Fault;
@@ -150,22 +150,23 @@ fn transitions(observed: &Observed, before: &SchemaConsumerStatus, next: &Schema
 
     // Only a field that a new version has stopped writing is news to the consumer's team.
     if is_same_check && before.latest_version.is_some() {
-        events.extend(new_advice(FIELD_NOT_WRITTEN, before, next));
+        events.extend(new_advice(Code::FieldNotWritten, before, next));
     }
 
     let enforcement =
-        new_advice(BLOCK_NOT_ALLOWED, before, next).or_else(|| new_advice(REGISTRY_NOT_WRITTEN, before, next));
+        new_advice(Code::BlockNotAllowed, before, next).or_else(|| new_advice(Code::RegistryNotWritten, before, next));
     events.extend(enforcement);
-    events.extend(new_advice(SUBJECT_TRANSIENT, before, next));
-    events.extend(new_advice(PODS_NOT_SELECTED, before, next));
+    events.extend(new_advice(Code::SubjectTransient, before, next));
+    events.extend(new_advice(Code::PodsNotSelected, before, next));
     events
 }
 
 /// The warning for the first advice with this code that `before` does not have.
-fn new_advice(code: &'static str, before: &SchemaConsumerStatus, next: &SchemaConsumerStatus) -> Option<Transition> {
-    let is_known = |path: &Option<String>| before.advice.iter().any(|old| old.code == code && old.path == *path);
-    let advice = next.advice.iter().find(|advice| advice.code == code && !is_known(&advice.path))?;
-    Some(Transition { warning: true, reason: code, note: advice.message.clone() })
+fn new_advice(code: Code, before: &SchemaConsumerStatus, next: &SchemaConsumerStatus) -> Option<Transition> {
+    let is_known =
+        |path: &Option<String>| before.advice.iter().any(|old| old.code() == Some(code) && old.path == *path);
+    let advice = next.advice.iter().find(|advice| advice.code() == Some(code) && !is_known(&advice.path))?;
+    Some(Transition { warning: true, reason: code.as_str(), note: advice.message.clone() })
 }
 
 /// Whether both statuses are for the same spec and the same reader schema.

@@ -1,6 +1,7 @@
 //! `check` and `plan`: validates resources, and compares them with a registry or an earlier revision.
 
 use std::collections::HashSet;
+use std::path::PathBuf;
 use std::rc::Rc;
 
 use crate::compat::diff::listed;
@@ -11,14 +12,19 @@ use crate::gate::facts::unit::Command;
 use crate::gate::gather::sources::Sources;
 use crate::gate::input::needed;
 use crate::gate::input::options::Options;
-use crate::gate::input::read::read_input;
+use crate::gate::input::read::{CheckInput, read_input};
 use crate::gate::input::registered_forms::read_for_registry;
 use crate::gate::input::revisions::Checkout;
 use crate::gate::remote::Connect;
 use crate::gate::report::Report;
+use crate::gate::report::words;
 use crate::gate::{decide, gather};
 use crate::repository::error::CommandError;
+use crate::repository::formats::file_names::{is_candidate, is_yaml};
+use crate::repository::inventory::FileState;
 use crate::repository::paths;
+use crate::repository::project::FILE_NAME;
+use crate::repository::tree::Tree;
 
 /// Runs `check` or `plan`, and returns its report.
 pub fn run(options: &Options, connect: &dyn Connect) -> Result<Report, CommandError> {
@@ -40,8 +46,9 @@ pub fn run(options: &Options, connect: &dyn Connect) -> Result<Report, CommandEr
         report.is_ok_and(|report| report.invalid_texts().all(|invalid| invalid.location.file != file))
     };
     let input = input.map_err(|error| {
-        let message = error.to_string();
-        checkout.ask_for_merge(|file| message.starts_with(file) && is_valid_unmerged(file), &message).unwrap_or(error)
+        // A place in the file may follow its name.
+        let is_in = |file: &str| error.file().is_some_and(|place| place.starts_with(file));
+        checkout.ask_for_merge(|file| is_in(file) && is_valid_unmerged(file), &error.to_string()).unwrap_or(error)
     })?;
     if options.uses_fail_on_of_projects {
         fail_on::require_known_values(&input.projects)?;
@@ -57,19 +64,25 @@ pub fn run(options: &Options, connect: &dyn Connect) -> Result<Report, CommandEr
     let mut report = Report::of(decisions, unchecked, options.fail_on(&input.projects), options.verbose);
     for invalid in report.invalid_texts() {
         checkout
-            .ask_for_merge(|file| file == invalid.location.file && is_valid_unmerged(file), &invalid.message)
+            .ask_for_merge(|file| file == invalid.location.file && is_valid_unmerged(file), &words::message(invalid))
             .map_or(Ok(()), Err)?;
     }
     report.merged_files = checkout.files.merged_files().map(|file| paths::display(file)).collect();
     if options.against_git.is_some() {
         let is_idle = report.entries.iter().all(|entry| matches!(entry.action, Action::Unchanged | Action::Valid));
-        needed::require_read(&input.projects, &options.paths, input.changes.as_ref().filter(|_| is_idle))?;
+        needed::require_read(
+            checkout.files.unread(),
+            &input.projects,
+            &options.paths,
+            input.changes.as_ref().filter(|_| is_idle),
+        )?;
     }
 
     if report.entries.iter().any(|entry| entry.is_level_assumed) {
         report.notes.push("BACKWARD is assumed where no level is declared".to_owned());
     }
     report.notes.extend(input.notes.iter().cloned());
+    report.notes.extend(note_on_excluded(&input));
     if let Some(gaps) = &input.gaps
         && !gaps.unread_policies.is_empty()
     {
@@ -90,6 +103,25 @@ pub fn run(options: &Options, connect: &dyn Connect) -> Result<Report, CommandEr
     // The process is about to end, and freeing a large repository piece by piece takes a tenth of the command's time.
     std::mem::forget(input);
     Ok(report)
+}
+
+/// Names the changed schema files that `exclude` hides. `init` may only have guessed that they have no subject.
+fn note_on_excluded(input: &CheckInput) -> Option<String> {
+    let is_excluded = |file: &&PathBuf| {
+        let mut states = input.units.iter().filter_map(|unit| unit.head.inventory.state_of_file(file));
+        states.any(|state| *state == FileState::Excluded(FILE_NAME))
+    };
+    let may_be_schema = |file: &&PathBuf| is_candidate(file) && !is_yaml(file);
+    let changed = input.changes.as_ref()?.files().filter(may_be_schema).filter(is_excluded);
+    let names: Vec<_> = changed.map(|file| paths::display(file)).collect();
+    if names.is_empty() {
+        return None;
+    }
+    Some(format!(
+        "{} changed, but {FILE_NAME} excludes that, so it was not checked; if it is sent to Kafka, remove it from \
+         exclude, and list its directory under include",
+        listed(&names)
+    ))
 }
 
 fn decisions_on_units(sources: &Sources<'_>) -> Result<Vec<Decision>, CommandError> {

@@ -6,6 +6,10 @@ use std::path::PathBuf;
 use serde::Serialize;
 
 use crate::compat::diff::listed;
+use crate::findings::Phrase;
+use crate::findings::Sentence;
+use crate::findings::render;
+use crate::findings::sentence;
 
 /// Why a text of a release is not registered.
 #[derive(Clone, Debug, PartialEq, thiserror::Error)]
@@ -13,7 +17,7 @@ pub enum Omission {
     #[error("somebody has deleted it from the registry")]
     Deleted,
     #[error("it is rejected ({0})")]
-    Rejected(String),
+    Rejected(Rejection),
     #[error("its text of the shared type {0:?} is not registered")]
     SharedType(String),
     #[error("the present text would not pass after it")]
@@ -45,6 +49,22 @@ pub enum Omission {
     /// The run fails, and says why.
     #[error("this run does not write it")]
     Unwritten,
+}
+
+/// Why the registry would reject a text. Releases whose rejections read alike are listed together.
+#[derive(Clone, Debug)]
+pub struct Rejection(pub Sentence);
+
+impl std::fmt::Display for Rejection {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(&render::for_resource(&self.0))
+    }
+}
+
+impl PartialEq for Rejection {
+    fn eq(&self, other: &Rejection) -> bool {
+        self.to_string() == other.to_string()
+    }
 }
 
 /// A text that a release lacks.
@@ -177,18 +197,17 @@ impl ReleaseTable {
 
 impl Skipped<'_> {
     /// `stops_run` says whether `--fail-on` selects the warning, so that nothing is lost yet.
-    pub fn message(&self, which: &str, stops_run: bool) -> String {
+    pub fn message(&self, which: &str, stops_run: bool) -> Sentence {
         const MOVE: &str = "move its producers to a later release";
         const WITHDRAW: &str = "if it was never published, delete its tag";
         const GO_ON: &str = "run once without --fail-on ReleaseSkipped";
         let MissingText { reason, is_undone, .. } = self.text;
         let cause = match reason {
-            Omission::HeadIsLive if *is_undone => {
-                "it was reverted, and the present text is registered already".to_owned()
-            }
-            reason if *is_undone => format!("it was reverted, and {reason}"),
-            reason => reason.to_string(),
+            Omission::HeadIsLive if *is_undone => "the present text is registered already".into(),
+            Omission::Rejected(Rejection(why)) => sentence!("it is rejected ({why})", why),
+            reason => reason.to_sentence(),
         };
+        let reverted = if *is_undone { "it was reverted, and " } else { "" };
         let remedy = match reason {
             _ if *is_undone => format!("{WITHDRAW}; otherwise {MOVE}"),
             Omission::HeadIsLive if stops_run => format!("the file's next edit will register it; to go on, {GO_ON}"),
@@ -207,6 +226,6 @@ impl Skipped<'_> {
             }
             _ => format!("{WITHDRAW}; otherwise {MOVE}, and {GO_ON}"),
         };
-        format!("{which} of {} is left out, because {cause}; {remedy}", name_of(&self.tags))
+        sentence!("{which} of {} is left out, because {reverted}{cause}; {remedy}", name_of(&self.tags), cause)
     }
 }

@@ -8,7 +8,8 @@ use super::scope::PolicyScope;
 use super::version::{PriorVersions, Version};
 use super::violation::Problem;
 use crate::api::{Level, SchemaType};
-use crate::compat::advice::{self, Advice, Change, Code};
+use crate::codes::Code;
+use crate::compat::advice::{self, Advice, Advised, Change};
 use crate::compat::assess::{Detail, Request, Versions, assess};
 use crate::compat::explain::locate::{Located, Side, locate_all};
 use crate::compat::formats::{self, Parsed};
@@ -16,10 +17,13 @@ use crate::compat::hint::model::{Candidate, Terms};
 use crate::compat::model::budget::Budget;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::finding::{Failure, Finding};
+use crate::compat::model::finding_id::FindingId;
 use crate::compat::model::levels::directions;
 use crate::compat::model::profile::{CONFLUENT_7_9, DEFAULT_PROFILE, Policy, Profile};
 use crate::compat::source::path::offset_of_path;
 use crate::compat::verdicts;
+use crate::findings::Remedy;
+use crate::findings::sentence;
 use crate::schema::{self, Reading};
 
 /// The number of differences for which a verified fix is searched.
@@ -85,7 +89,7 @@ impl<'a> VersionComparison<'a> {
         }
         for older in self.past.older.iter().filter(|_| level.is_some_and(Level::is_transitive)) {
             let found = self.advice_since(older, adviser)?;
-            add_new(&mut all, found.into_iter().filter(|advice| advice.misread.is_some()));
+            add_new(&mut all, found.into_iter().filter(|advice| advice.misreads()));
         }
         let has_numbers = self.candidate.schema_type == SchemaType::Protobuf;
         for older in self.past.older.iter().filter(|_| has_numbers && codes.contains(&Code::NumberReused)) {
@@ -107,14 +111,10 @@ impl<'a> VersionComparison<'a> {
         Ok(Advice::without(adviser.on(&self.new, &old, version)?, &known))
     }
 
-    fn problem_of(&self, Advice { path, message, remedy, .. }: Advice) -> Problem {
+    fn problem_of(&self, advice: Advice) -> Problem {
+        let (id, Advice { path, message, remedy, .. }) = (advice.id(), advice);
         let offset = offset_of_path(self.candidate.schema_type, &self.candidate.text, &path);
-        let fix = match remedy {
-            Some(remedy) if remedy.contains(advice::ACKNOWLEDGE) => remedy.replace(advice::ACKNOWLEDGE, ASK),
-            // Some remedies are about the rollout, and leave the schema as it is.
-            remedy => format!("{}; to keep the change as it is, {ASK}", remedy.as_deref().unwrap_or(UNDO)),
-        };
-        Problem { path, offset, message, fix, ..Problem::default() }
+        Problem { path, offset, ..Problem::new(id, message, remedy.unwrap_or(Remedy::Undo).under_policy()) }
     }
 
     fn explain(&self, level: Level, old: &Version, found: &[(Direction, Finding)]) -> Vec<Problem> {
@@ -138,24 +138,24 @@ impl<'a> VersionComparison<'a> {
                 (other.direction, other.difference.rule, &other.difference.path)
                     == (*direction, finding.rule, &finding.path)
             });
-            let difference = formats::render_against(finding, *direction, &old.name);
+            let (difference, hint) = match same {
+                Some(same) => (same.message.clone(), same.hint.clone()),
+                None => (formats::render_against(finding, *direction, &old.name).into(), None),
+            };
+            let message = sentence!("the change is not {level} compatible: {difference}", difference);
             Problem {
                 path: finding.path.clone(),
                 offset: place.filter(|place| place.side == Side::New).map(|place| place.span.start),
-                message: format!(
-                    "the change is not {level} compatible: {}",
-                    same.map_or(&difference, |violation| &violation.message)
-                ),
-                fix: same.and_then(|violation| violation.hint.clone()).unwrap_or_else(|| UNDO.to_owned()),
-                ..Problem::default()
+                ..Problem::new(
+                    FindingId::of(&[&level, &FindingId::of_violation(finding, *direction)]),
+                    message,
+                    hint.unwrap_or(Remedy::Undo),
+                )
             }
         };
         found.iter().zip(places).map(problem).collect()
     }
 }
-
-const UNDO: &str = "undo that change, or use a new subject";
-const ASK: &str = "ask for an exception";
 
 /// Parses a version before the candidate. The error names it.
 fn parse_earlier(version: &Version) -> Result<Parsed, String> {
@@ -168,7 +168,7 @@ fn gives_a_new_name(advice: &Advice) -> bool {
 
 /// A number that the previous version did not use cannot have been renamed.
 fn as_reuse(advice: Advice) -> Advice {
-    let remedy = Some("the previous version does not use this number; reserve it, and take an unused one".to_owned());
+    let remedy = Some("the previous version does not use this number; reserve it, and take an unused one".into());
     Advice { code: Code::NumberReused, remedy, ..advice }
 }
 
@@ -209,8 +209,8 @@ impl Adviser {
         for level in forward.into_iter().chain([Level::None]) {
             let (profile, policy) = (DEFAULT_PROFILE, Policy::Strict);
             let change = Change { old, new, old_name: &version.name, level, profile, policy, is_key: self.is_key };
-            let found = advice::of_change(&change).advice;
-            if advice::may_be_truncated(&found) {
+            let Advised { advice: found, is_cut, .. } = advice::of_change(&change);
+            if is_cut || advice::may_be_truncated(&found) {
                 return Err("the change is too large; split it".to_owned());
             }
             let standing = if self.with_standing { advice::standing(&change) } else { Vec::new() };

@@ -5,21 +5,28 @@ use super::rules::{ENUM_DEFAULT_IN_IDL, how_to_close, is_enum_without_default, i
 use super::version::Version;
 use super::violation::{Problem, Rule};
 use crate::api::{Level, Requirement, SchemaType};
-use crate::codes::{ENUM_WITHOUT_DEFAULT, MODEL_LEFT_OPEN};
+use crate::codes::Code;
 use crate::compat::model::direction::Direction;
+use crate::compat::model::finding_id::FindingId;
 use crate::compat::model::levels::directions;
-
-pub const FIRST_VERSION_CODES: [&str; 2] = [ENUM_WITHOUT_DEFAULT, MODEL_LEFT_OPEN];
-
-const SET_LENIENT: &str = "on Confluent 8.0.3 or later, set compatibilityPolicy: LENIENT in a SubjectConfig";
+use crate::findings::LenientFor;
+use crate::findings::Remedy;
+use crate::findings::Warning;
 
 /// A choice that a level will not let a later version repair.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug)]
 pub struct FirstVersionAdvice {
-    pub code: &'static str,
+    pub code: Code,
     /// The rule of a policy that reports the same.
     pub rule: Rule,
     pub problem: Problem,
+}
+
+impl FirstVersionAdvice {
+    /// As status and the commands report it.
+    pub fn warning(&self) -> Warning {
+        self.problem.warning(self.code, self.problem.message.clone(), self.problem.fix.clone())
+    }
 }
 
 /// The advice for a first version whose successors must pass `levels`. One entry stands for all places in the schema.
@@ -39,7 +46,7 @@ pub fn first_version_advice(version: &Version, levels: &[Level]) -> Option<First
     };
     let (code, requirement, message, fix) = match version.schema_type {
         SchemaType::Avro => (
-            ENUM_WITHOUT_DEFAULT,
+            Code::EnumWithoutDefault,
             Requirement::EnumDefault,
             format!("{name} has no default, so {level} will reject every new symbol for readers of this version"),
             match version.is_from_idl {
@@ -48,7 +55,7 @@ pub fn first_version_advice(version: &Version, levels: &[Level]) -> Option<First
             },
         ),
         _ => (
-            MODEL_LEFT_OPEN,
+            Code::ModelLeftOpen,
             Requirement::ExplicitAdditionalProperties,
             format!("{name} allows undeclared properties, so {level} will reject every new typed property"),
             match checking(Direction::Forward) {
@@ -59,15 +66,14 @@ pub fn first_version_advice(version: &Version, levels: &[Level]) -> Option<First
             },
         ),
     };
+    let fix = match version.schema_type {
+        SchemaType::Json => Remedy::SetLenient(LenientFor::FirstVersion(fix.into())),
+        _ => Remedy::edit(format!("before the subject is used, {fix}")),
+    };
     let problem = Problem {
         path: first.path.clone(),
         offset: Some(first.offset),
-        message,
-        fix: match version.schema_type {
-            SchemaType::Json => format!("{SET_LENIENT}, or before the first version is registered, {fix}"),
-            _ => format!("before the subject is used, {fix}"),
-        },
-        ..Problem::default()
+        ..Problem::new(FindingId::of(&[&code]), message, fix)
     };
     Some(FirstVersionAdvice { code, rule: Rule::Require(requirement), problem })
 }

@@ -12,7 +12,8 @@ use super::tables;
 use super::version::{PriorVersions, Version};
 use super::violation::{Problem, Rule, Violation};
 use crate::api::{Enforcement, Level, SchemaPolicy};
-use crate::compat::advice::Code;
+use crate::codes::Code;
+use crate::compat::model::finding_id::FindingId;
 
 /// The limit on the violations of one rule in one change. Bounds memory.
 const MAX_OF_A_RULE: usize = 100;
@@ -23,7 +24,9 @@ pub fn judge(scope: &PolicyScope, candidate: &Version, past: &PriorVersions) -> 
     if !scope.rejections.is_empty() {
         let was_rejected = |violation: &Violation| scope.rejections.contains(&violation.as_status());
         let mut remaining = audit(scope, candidate, &PriorVersions::default());
-        remaining.retain(|violation| violation.blocks() && was_rejected(violation) && !all.contains(violation));
+        remaining.retain(|violation| {
+            violation.blocks() && was_rejected(violation) && all.iter().all(|known| known.key() != violation.key())
+        });
         all.splice(..0, remaining);
     }
     all
@@ -121,15 +124,7 @@ impl<'a> Judge<'a> {
             (!violation.blocks(), !violation.is_advice, violation.problem.offset.unwrap_or(usize::MAX))
         });
         let mut seen = HashSet::new();
-        all.retain(|Violation { policy, rule, problem, .. }| {
-            // One reason usually keeps several rules from being checked.
-            seen.insert((
-                policy.clone(),
-                (!problem.is_unchecked).then_some(*rule),
-                problem.path.clone(),
-                problem.message.clone(),
-            ))
-        });
+        all.retain(|violation| seen.insert(violation.key()));
         // What a policy rejects need not be repeated for `--fail-on`.
         let rejected: HashSet<_> =
             all.iter().filter(|one| one.blocks()).map(|one| (one.rule, one.problem.path.clone())).collect();
@@ -219,7 +214,7 @@ impl<'a> Judge<'a> {
         }
         let permitted: Vec<_> = permitted.iter().map(|schema_type| schema_type.spelling()).collect();
         let fix = format!("write the schema as {}", permitted.join(" or "));
-        Some(Problem { message: format!("the format {own} is not permitted"), fix, ..Problem::default() })
+        Some(Problem::new(FindingId::of(&[&own]), format!("the format {own} is not permitted"), fix))
     }
 
     fn comparison(&self) -> Result<&VersionComparison<'a>, String> {
@@ -276,10 +271,8 @@ impl<'a> Judge<'a> {
         Problem {
             path: item.path.clone(),
             offset: item.import.is_none().then_some(item.offset),
-            message,
-            fix,
             import: item.import.map(|at| self.candidate.imports[at].subject.clone()),
-            ..Problem::default()
+            ..Problem::new(rule.id(), message, fix)
         }
     }
 }

@@ -19,7 +19,7 @@ mod tests;
 mod version;
 mod violation;
 
-pub use first_version::{FIRST_VERSION_CODES, FirstVersionAdvice, first_version_advice};
+pub use first_version::{FirstVersionAdvice, first_version_advice};
 pub use judge::{audit, breaks_rule_on_text, judge, not_checked, rules_of};
 pub use review::PolicyReview;
 pub use scope::{PolicyOrigin, PolicyScope, PolicySet};

@@ -8,6 +8,7 @@ use super::tags::patterns_with;
 use super::version::Version;
 use super::violation::Rule;
 use crate::api::{NameStyle, RequiredTag, Requirement, SchemaPolicy, SchemaType};
+use crate::compat::model::finding_id::FindingId;
 
 pub const ENUM_DEFAULT_IN_IDL: &str = r#"add a symbol such as UNKNOWN, and end the enum with "} = UNKNOWN;""#;
 
@@ -41,6 +42,16 @@ impl<'a> TextRule<'a> {
             TextRule::Field(_) => Rule::Fields,
             TextRule::Tag(_) => Rule::Tags,
         }
+    }
+
+    /// Tells it from the same rule with another setting.
+    pub fn id(self) -> FindingId {
+        FindingId::of(&[&match self {
+            TextRule::Require(requirement) => requirement.as_str().to_owned(),
+            TextRule::FieldNames(style) => format!("{style:?}"),
+            TextRule::Field(name) => name.to_owned(),
+            TextRule::Tag(required) => required.tag.clone(),
+        }])
     }
 
     /// The items that break the rule.

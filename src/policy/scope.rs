@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use super::violation::Rule;
 use crate::api::{Enforcement, Level, SchemaPolicy, ViolatedRule};
-use crate::compat::advice::Code;
+use crate::codes::Code;
 use crate::matching::{ANY_NAME, Namespace, PLACEHOLDER, matches_subject, relative_to};
 use crate::schema::Subject;
 
@@ -141,9 +141,8 @@ fn depends_on_namespace(policy: &SchemaPolicy) -> bool {
 
 impl PolicySet {
     /// The set that computes the codes about tables among `fail_on`. None if it names none.
-    pub fn of_flag(fail_on: &[String]) -> Option<PolicySet> {
-        let is_about_tables = |code: &&String| code.parse().is_ok_and(Code::is_about_tables);
-        let fail_on: Vec<_> = fail_on.iter().filter(is_about_tables).cloned().collect();
+    pub fn of_flag(fail_on: impl Iterator<Item = Code>) -> Option<PolicySet> {
+        let fail_on: Vec<_> = fail_on.filter(|code| code.is_about_tables()).map(|code| code.to_string()).collect();
         if fail_on.is_empty() {
             return None;
         }

@@ -264,7 +264,7 @@ fn minimum_level(#[case] level: &str, #[case] candidate: Version, #[case] past: 
 fn fail_on(#[case] code: &str, #[case] previous: Version, #[case] candidate: Version, #[case] count: usize) {
     let found = judge(&scope(json!({"failOn": [code]})), &candidate, &after(previous));
     assert_eq!(found.len(), count, "{found:?}");
-    assert!(found.iter().all(|violation| !violation.fix().contains("acknowledge")), "{found:?}");
+    assert!(found.iter().all(|violation| !violation.fix().words().contains("acknowledge")), "{found:?}");
 }
 
 #[rstest]
@@ -415,13 +415,13 @@ fn message_names_the_policy_its_contact_the_field_and_the_fix() {
         &PriorVersions::default(),
     );
     let expected = r#"policy "p" (#x), rule fieldNames: field "Order.userID" is not snake_case; name it "user_id""#;
-    assert_eq!(found[0].to_string(), expected);
+    assert_eq!(found[0].warning().message().words(), expected);
     let found = judge(
         &scope(json!({"fieldNames": "snake_case"})),
         &schema(json!({"properties": {"$a": {}}})),
         &PriorVersions::default(),
     );
-    assert_eq!(found[0].problem.message, r#"property "$a" is not snake_case"#);
+    assert_eq!(found[0].problem.message.words(), r#"property "$a" is not snake_case"#);
 }
 
 #[rstest]
@@ -438,7 +438,7 @@ fn first_version_gets_advice_only_under_a_level_that_will_refuse(
     #[case] expected: Option<&str>,
 ) {
     assert_eq!(
-        first_version_advice(&candidate, &[level]).map(|first_version_advice| first_version_advice.code),
+        first_version_advice(&candidate, &[level]).map(|first_version_advice| first_version_advice.code.as_str()),
         expected
     );
 }

@@ -3,11 +3,18 @@
 use std::fmt;
 
 use crate::api::{Enforcement, Requirement, ViolatedRule};
-use crate::codes::POLICY_VIOLATION;
-use crate::compat::advice::Code;
+use crate::codes::Code;
+use crate::compat::model::finding_id::FindingId;
+use crate::findings::Remedy;
+use crate::findings::Sentence;
+use crate::findings::Warning;
+use crate::findings::sentence;
+use crate::schema::sanitize::{Limit, one_line};
 
 /// Keeps a status small.
 const MAX_PATH: usize = 200;
+/// Below the CRD's limit for the message of an advice.
+const MAX_MESSAGE: usize = 900;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Rule {
@@ -54,14 +61,16 @@ impl Rule {
 }
 
 /// One place at which a rule is broken, whichever policy has that rule.
-#[derive(Clone, Debug, Default, PartialEq)]
+#[derive(Clone, Debug)]
 pub struct Problem {
     /// The element, such as `shop.Order.total`. Empty for the whole schema.
     pub path: String,
     /// The byte offset in the judged text. None for an imported element.
     pub offset: Option<usize>,
-    pub message: String,
-    pub fix: String,
+    /// Tells it from other problems of the same rule at the same path.
+    pub id: FindingId,
+    pub message: Sentence,
+    pub fix: Remedy,
     /// The subject from which the element is imported.
     pub import: Option<String>,
     /// Whether the rule could not be checked. That counts as a violation.
@@ -71,18 +80,39 @@ pub struct Problem {
 }
 
 impl Problem {
-    pub fn unchecked(why: impl fmt::Display) -> Problem {
-        let fix = "correct that if it is in your files, or ask for an exception".to_owned();
+    /// A problem of the whole schema.
+    pub fn new(id: FindingId, message: impl Into<Sentence>, fix: impl Into<Remedy>) -> Problem {
+        let (message, fix) = (message.into(), fix.into());
         Problem {
-            message: format!("it cannot be checked, because {why}"),
+            path: String::new(),
+            offset: None,
+            id,
+            message,
             fix,
+            import: None,
+            is_unchecked: false,
+            is_undo: false,
+        }
+    }
+
+    pub(super) fn warning(&self, code: Code, cause: Sentence, fix: Remedy) -> Warning {
+        Warning::new(code, cause).with_remedy(fix).at(one_line(&self.path, Limit::Bytes(MAX_PATH))).within(MAX_MESSAGE)
+    }
+
+    pub fn unchecked(why: impl fmt::Display) -> Problem {
+        let message = sentence!("it cannot be checked, because {why}");
+        Problem {
             is_unchecked: true,
-            ..Problem::default()
+            ..Problem::new(
+                FindingId::of(&[&why]),
+                message,
+                "correct that if it is in your files, or ask for an exception",
+            )
         }
     }
 }
 
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug)]
 pub struct Violation {
     pub policy: String,
     pub contact: Option<String>,
@@ -103,17 +133,32 @@ impl Violation {
     }
 
     /// The code of its warning or error. That of an undo must not be one that `--fail-on` has asked for.
-    pub fn code(&self) -> &'static str {
-        if self.is_advice && !self.problem.is_undo { self.rule.name() } else { POLICY_VIOLATION }
+    pub fn code(&self) -> Code {
+        match self.rule {
+            Rule::FailOn(code) if self.is_advice && !self.problem.is_undo => code,
+            _ => Code::PolicyViolation,
+        }
     }
 
     /// The policy, its contact, the rule and what is wrong.
-    pub fn message(&self) -> String {
+    pub fn message(&self) -> Sentence {
         if self.is_advice {
             return self.problem.message.clone();
         }
         let contact = self.contact.as_ref().map(|contact| format!(" ({contact})")).unwrap_or_default();
-        format!("policy {:?}{contact}, rule {}: {}", self.policy, self.rule.name(), self.problem.message)
+        sentence!(
+            "policy {}{contact}, rule {}: {}",
+            format!("{:?}", self.policy),
+            self.rule.name(),
+            self.problem.message
+        )
+    }
+
+    /// The same for the same violation of a policy and of its former version. One reason usually keeps several rules
+    /// from being checked, so those count as one.
+    pub(super) fn key(&self) -> (String, Option<Rule>, String, FindingId) {
+        let Problem { path, id, is_unchecked, .. } = &self.problem;
+        (self.policy.clone(), (!is_unchecked).then_some(self.rule), path.clone(), *id)
     }
 
     pub fn as_status(&self) -> ViolatedRule {
@@ -125,22 +170,22 @@ impl Violation {
         }
     }
 
-    /// What to do.
-    pub fn fix(&self) -> String {
-        let mut parts = vec![self.problem.fix.clone()];
-        parts.extend(self.problem.import.as_ref().map(|subject| format!("it is imported from subject {subject:?}")));
+    /// What to do, and what else the author needs to know for that.
+    pub fn fix(&self) -> Remedy {
+        let mut notes = Vec::from_iter(
+            self.problem.import.as_ref().map(|subject| format!("it is imported from subject {subject:?}")),
+        );
         if self.is_of_former_policy {
-            parts.push("the base has this policy, so a change that lifts it counts only once it is merged".to_owned());
+            notes.push("the base has this policy, so a change that lifts it counts only once it is merged".to_owned());
         }
         if self.is_assumed {
-            parts.push("the namespace's labels are not known, so the policy's selector is assumed to match".to_owned());
+            notes.push("the namespace's labels are not known, so the policy's selector is assumed to match".to_owned());
         }
-        parts.join("; ")
+        notes.iter().fold(self.problem.fix.clone(), |fix, note| Remedy::Edit(sentence!("{fix}; {note}", fix)))
     }
-}
 
-impl fmt::Display for Violation {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}; {}", self.message(), self.fix())
+    /// As status and the commands report it.
+    pub fn warning(&self) -> Warning {
+        self.problem.warning(self.code(), self.message(), self.fix())
     }
 }

@@ -52,6 +52,8 @@ pub struct Env {
     pub planned_on: std::collections::HashMap<ObjectKey, i64>,
     /// The policies that the command line has found for each Schema. They replace those of the registry resources.
     pub given_policies: std::collections::HashMap<ObjectKey, GivenPolicies>,
+    /// In `apply`, the Schemas that have the text of an earlier release.
+    pub earlier_releases: std::collections::HashSet<ObjectKey>,
     /// In a dry run, the `spec.global` that another resource of the input would write for the users of a registry resource.
     pub planned_globals: std::collections::HashMap<ObjectKey, GlobalConfig>,
     /// In a dry run, where every registry resource only observes, those that are declared to write.
@@ -82,6 +84,7 @@ impl Env {
             has_volatile_statuses: false,
             planned_on: Default::default(),
             given_policies: Default::default(),
+            earlier_releases: Default::default(),
             planned_globals: Default::default(),
             planned_writers: Default::default(),
             repository_levels: Arc::default(),

@@ -1,16 +1,20 @@
 //! A registry error in the form that status reports.
 
 use crate::api::Reason;
+use crate::findings::Sentence;
+use crate::findings::Term;
+use crate::findings::render;
+use crate::findings::sentence;
 use crate::registry::RegistryError;
 
 pub type Result<T, E = RegistryFailure> = std::result::Result<T, E>;
 
 /// A registry's failure, ready to be reported.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug)]
 pub struct RegistryFailure {
     pub reason: Reason,
     /// One line that names the registry and the error.
-    pub message: String,
+    pub message: Sentence,
     /// Whether the error is transient.
     pub passes: bool,
     /// Whether it affects only one subject, and so is not reported on the registry resource.
@@ -19,18 +23,18 @@ pub struct RegistryFailure {
 
 impl RegistryFailure {
     /// An error of one resource that a user has to fix.
-    pub(crate) fn permanent(reason: Reason, message: String) -> RegistryFailure {
-        RegistryFailure { reason, message, passes: false, is_of_subject: true }
+    pub(crate) fn permanent(reason: Reason, message: impl Into<Sentence>) -> RegistryFailure {
+        RegistryFailure { reason, message: message.into(), passes: false, is_of_subject: true }
     }
 
     /// An error of one resource that is retried.
-    pub(crate) fn transient(reason: Reason, message: String) -> RegistryFailure {
-        RegistryFailure { reason, message, passes: true, is_of_subject: true }
+    pub(crate) fn transient(reason: Reason, message: impl Into<Sentence>) -> RegistryFailure {
+        RegistryFailure { reason, message: message.into(), passes: true, is_of_subject: true }
     }
 
     /// An error that affects every resource of a registry.
-    pub(crate) fn of_registry(reason: Reason, message: String, is_transient: bool) -> RegistryFailure {
-        RegistryFailure { reason, message, passes: is_transient, is_of_subject: false }
+    pub(crate) fn of_registry(reason: Reason, message: impl Into<Sentence>, is_transient: bool) -> RegistryFailure {
+        RegistryFailure { reason, message: message.into(), passes: is_transient, is_of_subject: false }
     }
 
     /// Whether a retry may succeed. The field keeps its released name.
@@ -57,9 +61,27 @@ impl RegistryFailure {
     pub fn of(registry: &str, error: &RegistryError) -> RegistryFailure {
         RegistryFailure {
             reason: error.reason(),
-            message: format!("registry {registry:?}: {error}"),
+            message: sentence!("{}: {error}", Term::registry(registry)),
             passes: error.is_transient(),
             is_of_subject: error.is_of_subject(),
         }
     }
 }
+
+/// For logs, and for errors that wrap it.
+impl std::fmt::Display for RegistryFailure {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(&render::for_resource(&self.message))
+    }
+}
+
+/// Two failures are the same if status would show no difference.
+impl PartialEq for RegistryFailure {
+    fn eq(&self, other: &RegistryFailure) -> bool {
+        let key =
+            |failure: &RegistryFailure| (failure.reason, failure.passes, failure.is_of_subject, failure.to_string());
+        key(self) == key(other)
+    }
+}
+
+impl Eq for RegistryFailure {}

@@ -1,8 +1,9 @@
 //! The settings of an installation that affect its resources. Pure.
 
 use super::{ObjectKey, RegistryFailure, Result};
-use crate::api::{AdviceStatus, Reason};
-use crate::codes::FINALIZER_NEEDS_ROLE;
+use crate::api::Reason;
+use crate::codes::Code;
+use crate::findings::Warning;
 
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Installation {
@@ -27,10 +28,10 @@ impl Installation {
     }
 
     /// The warning for a resource with a deletion policy.
-    pub fn finalizer_advice(self) -> Option<AdviceStatus> {
+    pub fn finalizer_advice(self) -> Option<Warning> {
         let message = "deleting this namespace also deletes the operator's Role, so the finalizer of deletionPolicy \
                        would keep it Terminating; delete this resource first, or set deletionPolicy: Retain";
-        let advice = AdviceStatus { code: FINALIZER_NEEDS_ROLE.to_owned(), message: message.to_owned(), path: None };
+        let advice = Warning::new(Code::FinalizerNeedsRole, message);
         self.is_namespaced.then_some(advice)
     }
 }

@@ -14,6 +14,7 @@ pub(crate) use super::env::GivenPolicies;
 pub(crate) use super::bindings::access::{Denied, denial};
 pub(crate) use super::bindings::entries::MatchedEntry;
 pub(crate) use super::bindings::floors::SettingsWrite;
+pub(crate) use super::bindings::levels::Declarer;
 pub(crate) use super::bindings::registries::{Access, RegistryResource, may_override};
 pub(crate) use super::bindings::subject_pattern::find_ambiguous;
 pub(crate) use super::common::force::ForceMark;
@@ -37,9 +38,10 @@ pub(crate) use super::history::for_policies::policy_version;
 pub(crate) use super::history::references::{self, NamedReference, Unresolved, borrowed};
 pub(crate) use super::history::{History, MAX_VERSIONS, next_group};
 pub(crate) use super::schema::contract::{self, Difference};
-pub(crate) use super::schema::evaluate::{ComparisonInput, UnusableText, unusable_text};
+pub(crate) use super::schema::evaluate::ComparisonInput;
 pub(crate) use super::schema::observe::equality::ContractMatch;
 pub(crate) use super::schema::references::pinned_version;
+pub(crate) use super::schema::unusable::{UnusableText, unusable_text};
 pub(crate) use super::schema::{Evaluation, Explained, references_of, with_references};
 
 // Whether producers find their schema.
@@ -51,12 +53,9 @@ pub(crate) use super::producer::running_builds::{
 };
 
 // The operator's advice.
-pub(crate) use super::common::messages::{CHECK_ACCESS, advice_status};
+pub(crate) use super::common::messages::{CHECK_ACCESS, shell_quote};
+pub(crate) use super::consumer::advice;
 pub(crate) use super::consumer::status::block_not_allowed;
-pub(crate) use super::consumer::{advice, impact_messages};
-pub(crate) use super::schema::overrides::{FOREIGN_LEVEL, under_logical_policy};
-pub(crate) use super::schema::report::advice::{
-    acknowledges, behind_effect, is_about_a_gap, is_about_lookups, is_accepted, plain,
-};
+pub(crate) use super::schema::overrides::{foreign_level, under_logical_policy};
+pub(crate) use super::schema::report::advice::{behind_effect, is_accepted};
 pub(crate) use super::schema::report::losses::MAX_ACKNOWLEDGED;
-pub(crate) use super::schema::report::policies::{first_version_entry, is_own_code, violation_advice};

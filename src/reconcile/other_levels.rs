@@ -6,6 +6,8 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 use super::ObjectKey;
+use super::bindings::levels::Declarer;
+use super::bindings::none_access::NoneAccess;
 use crate::api::{AppliedSettings, Level};
 use crate::matching::has_word;
 use crate::registry::settings::Settings;
@@ -56,6 +58,12 @@ pub struct RepositoryLevels {
     pub unreadable: Vec<UnreadableFile>,
     /// The settings that the same run resets first, by subject. None stands for the global scope.
     pub resets: HashMap<Option<String>, Settings>,
+    /// By registry resource, the declared global levels that the run does not write.
+    pub globals: HashMap<ObjectKey, Level>,
+    /// By subject, the declared levels that the run does not write, and that a change must pass all the same.
+    pub unwritten: HashMap<String, (Level, Declarer)>,
+    /// The subjects for which the access rules do not allow NONE.
+    pub none_access: HashMap<String, NoneAccess>,
 }
 
 impl RepositoryLevels {

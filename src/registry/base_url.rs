@@ -42,6 +42,15 @@ impl BaseUrl {
         self.0.host_str().is_some_and(super::products::is_cloud)
     }
 
+    pub(crate) fn is_loopback(&self) -> bool {
+        match self.0.host() {
+            Some(url::Host::Domain(name)) => name == "localhost",
+            Some(url::Host::Ipv4(address)) => address.is_loopback(),
+            Some(url::Host::Ipv6(address)) => address.is_loopback(),
+            None => false,
+        }
+    }
+
     /// Parses a URL. Keeps a path prefix such as `/apis/ccompat/v7`, and drops trailing slashes.
     pub fn parse(text: &str) -> Result<BaseUrl, BaseUrlError> {
         let mut url = Url::parse(text.trim()).map_err(|_| BaseUrlError::NotAUrl)?;

@@ -6,7 +6,7 @@ use super::base_url::segment;
 use super::calls::Route;
 use super::client::Client;
 use super::error::{Problem, RegistryError};
-use super::products::{Capabilities, Quirks};
+use super::products::Capabilities;
 use super::reply::Reply;
 use super::server_info::GlobalSettings;
 use super::subjects::successful;
@@ -33,13 +33,6 @@ impl LevelInForce {
     /// Whether the subject follows its parent scope. An own level that cannot be seen is only assumed if it is NONE.
     pub(crate) fn is_inherited(self) -> bool {
         self.own.is_none() || (self.source == LevelSource::Global && self.level != Level::None)
-    }
-}
-
-impl Quirks {
-    /// Whether a subject only inherits the product's own NONE.
-    pub(crate) fn is_unset(&self, in_force: LevelInForce) -> bool {
-        in_force.source == LevelSource::Global && self.is_unset_global(in_force.level)
     }
 }
 

@@ -68,6 +68,8 @@ pub enum CredentialsError {
     HeaderName(String),
     #[error("the value of header {0:?} contains a newline or another control character; remove it")]
     HeaderValue(String),
+    #[error("the value of header {0:?} has a character that is not ASCII, such as an accented letter; replace it")]
+    HeaderNotAscii(String),
     #[error("header {0:?} is listed twice or is set by the operator; remove it from spec.headers")]
     HeaderConflict(String),
     #[error("serviceAccountToken {0:?} is available only to the operator")]
@@ -221,7 +223,8 @@ impl<'a> Builder<'a> {
 
     fn header(&mut self, name: &str, value: &str) -> Result<(), CredentialsError> {
         let parsed = HeaderName::try_from(name).map_err(|_| CredentialsError::HeaderName(name.to_owned()))?;
-        let mut value = HeaderValue::try_from(value).map_err(|_| CredentialsError::HeaderValue(name.to_owned()))?;
+        let invalid = if value.is_ascii() { CredentialsError::HeaderValue } else { CredentialsError::HeaderNotAscii };
+        let mut value = HeaderValue::try_from(value).map_err(|_| invalid(name.to_owned()))?;
         value.set_sensitive(true);
         let sends_token = self.credentials.oauth.is_some() || self.credentials.bearer.is_some();
         let is_reserved = RESERVED_HEADERS.contains(&parsed.as_str()) || (parsed == AUTHORIZATION && sends_token);

@@ -4,6 +4,8 @@ use std::path::Path;
 
 use super::paths;
 use crate::api::Reason;
+use crate::findings::Sentence;
+use crate::findings::render;
 use crate::reconcile::failure::RegistryFailure;
 use crate::repository::formats::source::InputError;
 
@@ -18,19 +20,25 @@ pub enum CommandError {
     #[error("{}", describe_registry_error(.0))]
     Registry(RegistryFailure),
     /// Its message says whether the token endpoint rejected the client, or the registry rejected the token.
-    #[error("{}", .0.message)]
+    #[error("{0}")]
     OAuth2(RegistryFailure),
     /// The first request to the registry got no response.
     #[error("{0}")]
     Timeout(String),
     #[error("git: {0}")]
     Git(String),
+    /// Git has not delivered what a repository holds, so this must never pass for an answer.
+    #[error("git: {0}")]
+    GitFailed(String),
     #[error("cannot render environment {environment:?}: {why}")]
     Render { environment: String, why: String },
     #[error("--cluster: {0}")]
     Cluster(String),
     #[error("{0}")]
     Usage(String),
+    /// A finding that ends the command.
+    #[error("{}", render::for_resource(.0))]
+    Stopped(Sentence),
     #[error("cannot write the output: {0}")]
     Output(#[from] std::io::Error),
     #[error("{}", .0.iter().map(ToString::to_string).collect::<Vec<_>>().join("; "))]
@@ -43,6 +51,16 @@ impl CommandError {
         match self {
             CommandError::Several(all) => all.iter().flat_map(CommandError::message_lines).collect(),
             one => vec![one.to_string()],
+        }
+    }
+
+    /// The file that the first error is about, as it is displayed.
+    pub fn file(&self) -> Option<&str> {
+        match self {
+            CommandError::File { file, .. } => Some(file),
+            CommandError::Input(error) => error.file(),
+            CommandError::Several(all) => all.first()?.file(),
+            _ => None,
         }
     }
 
@@ -76,11 +94,9 @@ fn advice_for_missing(missing: &Path) -> &'static str {
 
 /// The message for a registry error. It names command-line flags where the operator's names Secrets and spec fields.
 fn describe_registry_error(failure: &RegistryFailure) -> String {
-    // The flags stand for a registry resource, whose name means nothing to the user.
-    let message = failure.message.replace(r#"registry "--registry""#, "the registry");
     match failure.reason {
         Reason::RegistryUnauthorized if !failure.is_of_subject => "the registry rejected the credentials, or needs some; check SCHEMA_REGISTRAR_USERNAME and SCHEMA_REGISTRAR_PASSWORD, --username and --password-file, --token-file or --oauth2-token-url, or the file of --command-config".to_owned(),
-        Reason::RegistryUnavailable if !failure.is_transient() => format!("{message} (on the command line: --ca-file, --cert-file and --key-file)"),
-        _ => message,
+        Reason::RegistryUnavailable if !failure.is_transient() => format!("{failure} (on the command line: --ca-file, --cert-file and --key-file)"),
+        _ => failure.to_string(),
     }
 }

@@ -66,3 +66,8 @@ pub fn highest_scoring<T, S: Ord>(mut items: Vec<T>, score: impl Fn(&T) -> S) ->
     }
     items
 }
+
+/// The path as git names it. One that does not exist has no links to follow.
+pub fn real(path: &Path) -> PathBuf {
+    dunce::canonicalize(path).unwrap_or_else(|_| absolute(path))
+}

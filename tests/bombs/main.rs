@@ -15,6 +15,7 @@ use schema_registrar::compat::steps::{
     Candidate, Change, Older, Past, Terms, Verdict, evaluate_candidate, frozen, of_change, render, suggest,
 };
 use schema_registrar::compat::{CONFLUENT_8_3, CONFLUENT_8_4, Engine, Parsed, Policy, Profile, SchemaText, Unreadable};
+use schema_registrar::findings::render::for_resource;
 use schema_registrar::schema::{CanonicalForm, Reading, Reference, Version};
 
 #[global_allocator]
@@ -112,7 +113,7 @@ impl Bomb {
         };
         let history = [(1, &*self.old), (2, &*self.new)].map(past);
         let advice = frozen(Level::FullTransitive, &history, profile, Policy::Strict);
-        advice.map_or_else(|| "not frozen".to_owned(), |advice| short(&advice.message))
+        advice.map_or_else(|| "not frozen".to_owned(), |advice| short(&for_resource(&advice.message)))
     }
 
     /// Counts the listed violations that have a hint.

@@ -85,7 +85,7 @@ impl Sandbox {
     }
 
     fn bash(&self) -> Command {
-        let mut bash = Command::new("bash");
+        let mut bash = tools::outside_ci("bash");
         // The user's startup files and variables could point the tools at a real cluster, registry or repository.
         bash.arg("--norc").current_dir(self.root.path().join("work"));
         for (name, _) in env::vars_os() {

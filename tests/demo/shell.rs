@@ -137,7 +137,7 @@ impl Shell {
         let mut words = line.split_whitespace();
         let program = words.next().unwrap_or_default();
         let mut command = if program == "schema-registrar" {
-            Command::new(operator::binary())
+            tools::outside_ci(operator::binary())
         } else {
             assert_eq!(program, "kubectl", "this shell runs no other program");
             Command::new(programs::kubernetes().kubectl)

@@ -2,6 +2,7 @@
 //!
 //! It does not depend on the product, so an edit of the product does not rebuild it.
 
+pub mod changes;
 pub mod fake;
 pub mod harness;
 pub mod tables;

@@ -133,7 +133,7 @@ impl Workload {
         format!(
             "apply --registry {} --timeout 120{}",
             self.registry.url(),
-            if is_empty { " --new-registry" } else { "" }
+            if is_empty { " --new-registry" } else { " --catch-up" }
         )
     }
 

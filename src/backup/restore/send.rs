@@ -17,7 +17,7 @@ use crate::registry::import::write::{Answer, Write};
 pub enum RestoreError {
     #[error(transparent)]
     Read(#[from] ReadError),
-    #[error("cannot {write}: {}", .failure.message)]
+    #[error("cannot {write}: {}", .failure)]
     Failed { write: String, failure: RegistryFailure },
     #[error("the registry refuses to {write}: {why}")]
     Refused { write: String, why: String },

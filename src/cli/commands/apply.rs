@@ -1,31 +1,27 @@
 //! The flags and the output of `apply`, and of its dry run.
 
-use std::path::Path;
 use std::time::Duration;
 
 use super::check::CheckArguments;
-use crate::cli::output;
 use crate::cli::output::render::{Format, render_report};
-use crate::gate::apply::Mode;
+use crate::cli::{command_line, output};
+use crate::gate::apply::{self, Mode, Outcome, Settings};
 use crate::gate::decide::verdict::Action;
+use crate::gate::default_base;
 use crate::gate::facts::unit::Command;
-use crate::gate::history::applied_ref::{AppliedRef, WriteRight};
-use crate::gate::history::trigger::Trigger;
-use crate::gate::history::{pull_request, tags};
-use crate::gate::input::options::Options;
+use crate::gate::history::applied_ref::AppliedRef;
+use crate::gate::history::job::Job;
 use crate::gate::plan::permissions::Permissions;
 use crate::gate::report::Report;
-use crate::gate::{apply, check};
+use crate::registry::BaseUrl;
 use crate::repository::error::CommandError;
-use crate::repository::paths;
-use crate::repository::tree::git;
 
 #[derive(clap::Args, Debug)]
 #[command(
     // A variable that was set for `plan` may name production.
     mut_arg("registry", |flag| flag.env(None).required(true).help("The base URL of the registry to write to. No variable sets it")),
-    mut_arg("against", |flag| flag.help("A directory or file with the manifests that were last applied. It stands in for git history")),
-    mut_arg("against_git", |flag| flag.help("The git revision that was last applied").long_help("The git revision that was last applied. Subjects that were added since count as new. Default, also if it is empty or all zeros: the parent of HEAD, or HEAD if a schema has uncommitted changes")),
+    mut_arg("against", |flag| flag.help("A directory or file with the manifests that were last applied. It stands in for git history, and cannot notice a rollback of the registry")),
+    mut_arg("against_git", |flag| flag.help("The git revision that was last applied").long_help("The git revision that was last applied. Subjects that were added since count as new. Unlike --applied-ref, it cannot notice a rollback of the registry. A value that is empty or all zeros counts as none")),
     mut_arg("allow_empty_base", |flag| flag.help("Accepts an --against that is empty")),
     mut_arg("cluster", |flag| flag.hide_short_help(true)),
     mut_arg("level", |flag| flag.hide(true)),
@@ -52,22 +48,23 @@ pub struct PlanArguments {
 
 const FLAGS_OF_APPLY: [&str; 7] = ["branch", "new_registry", "catch_up", "adopt", "disposable", "global", "wait"];
 
+/// A command that a message offers has its own values for these.
+const FLAGS_OF_ONE_RUN: [&str; 8] =
+    ["applied_ref", "against", "against_git", "catch_up", "new_registry", "adopt", "global", "output"];
+
 #[derive(clap::Args, Debug)]
 struct PipelineFlags {
     /// For a pipeline: the ref on origin that records the last applied commit.
     ///
     /// An example is refs/applied/production. The registry must have that commit's schemas. After a success the ref
     /// moves to HEAD, except for a late job, or a hotfix that is behind the recorded commit or has an earlier date.
-    /// Until the ref exists, --against-git stands in for it.
+    /// A first run that registers something also needs --against-git or --new-registry.
     #[arg(long, value_name = "REF", conflicts_with = "against")]
     pub applied_ref: Option<String>,
-    /// A further branch that may write; * is any text. Repeatable.
+    /// A further branch or tag that this registry follows; * is any text. Repeatable.
     ///
-    /// With --applied-ref on GitHub and GitLab, a run only checks unless it is for a tag, the default branch, a protected branch, or the
-    /// branch that has applied the recorded commit, while that is not merged. A pull request only checks there, and on
-    /// Azure Pipelines, Bitbucket, Buildkite, CircleCI, Jenkins and Travis. On Buildkite and CircleCI, the default
-    /// branch and these branches write even while they have one. With releases, a tag that is not merged must be a release.
-    #[arg(long, hide_short_help = true, value_name = "NAME")]
+    /// Only a commit that the remote has on its default branch, on one of these, or as a tag of releases is written.
+    #[arg(long, value_name = "NAME")]
     pub branch: Vec<String>,
     /// Confirms that no message carries an id that this registry has lost.
     ///
@@ -76,17 +73,17 @@ struct PipelineFlags {
     #[arg(long)]
     pub new_registry: bool,
     /// Continues from the newest commit whose subjects the registry has, for a job that cannot record what it applied.
-    /// It takes a registry that has lost its newer subjects for one that is behind, and only warns.
+    /// It cannot notice a rollback: it takes a registry that has lost data for one that is behind.
     #[arg(long, hide_short_help = true)]
     pub catch_up: bool,
     /// Adds to a subject whose latest version is not in git history.
     ///
-    /// Use it only on the newest commit.
+    /// It also registers an unchanged text again that was soft-deleted. Use it only on the newest commit.
     #[arg(long)]
     pub adopt: bool,
     /// For a laptop or a test.
     ///
-    /// Implies --new-registry and --adopt. A file whose text is any live version is in sync, and a loss only warns.
+    /// Implies --new-registry and --adopt, and writes uncommitted files too. A file whose text is any live version is in sync, and a loss only warns.
     #[arg(long)]
     pub disposable: bool,
     /// Also writes a registry resource's spec.global and spec.levels, or registrar.yaml's globalCompatibility.
@@ -109,6 +106,17 @@ impl PipelineFlags {
         }
     }
 
+    fn fetch_ref(&self, input: &CheckArguments) -> Result<Option<AppliedRef>, CommandError> {
+        let first_path = input.paths.first().cloned().unwrap_or_default();
+        self.applied_ref.as_ref().map(|name| AppliedRef::fetch(name, &first_path)).transpose()
+    }
+
+    fn settings<'a>(&'a self, applied_ref: Option<&'a AppliedRef>, mode: Mode) -> Settings<'a> {
+        let command = <ApplyArguments as clap::Args>::augment_args(clap::Command::new("apply"));
+        let lasting_flags = command_line::flags_except(&command, &FLAGS_OF_ONE_RUN);
+        Settings { permissions: self.permissions(), applied_ref, branches: &self.branch, lasting_flags, mode }
+    }
+
     fn wait(&self) -> Duration {
         Duration::from_secs(self.wait.into())
     }
@@ -117,19 +125,22 @@ impl PipelineFlags {
 /// The exit code of a `plan` that passes, and would write.
 const HAS_CHANGES: u8 = 3;
 
+const ONLY_CHECKS: &str = "this run is for a pull request, so it only checks; if this registry follows its branch, name \
+                           that with --branch";
+const IF_FOR_TESTS: &str = "; if this registry is only for tests, add --disposable";
+
 /// With `--applied-ref`, it is the dry run of `apply`. Otherwise it is the operator's.
 pub fn plan(PlanArguments { pipeline, input }: &PlanArguments) -> Result<u8, CommandError> {
-    let (report, code) = match &pipeline.applied_ref {
-        Some(name) => {
-            let applied_ref = AppliedRef::fetch(name, &input.paths.first().cloned().unwrap_or_default())?;
-            let connect = input.connection.for_dry_runs(pipeline.wait());
-            let options = input.options(Command::Apply);
-            let report = apply::run(options, pipeline.permissions(), Some(&applied_ref), &connect, Mode::DryRun)?;
+    let connect = input.connection.for_dry_runs(pipeline.wait());
+    let (report, code) = match pipeline.fetch_ref(input)? {
+        Some(applied_ref) => {
+            let settings = pipeline.settings(Some(&applied_ref), Mode::DryRun);
+            let (report, _) = finished(apply::run(input.options(Command::Apply), settings, &connect)?, input)?;
             let code = exit_code(&report);
             (report, code)
         }
         None => {
-            let report = check::run(&input.options(Command::Plan), &input.connection.for_dry_runs(Duration::ZERO))?;
+            let report = default_base::run(&input.options(Command::Plan), &connect)?;
             let code = report.exit_code();
             (report, code)
         }
@@ -139,44 +150,47 @@ pub fn plan(PlanArguments { pipeline, input }: &PlanArguments) -> Result<u8, Com
     report.error.map_or(Ok(code), Err)
 }
 
-pub fn run(ApplyArguments { pipeline: arguments, input }: &ApplyArguments) -> Result<u8, CommandError> {
-    let PipelineFlags { catch_up, disposable, .. } = *arguments;
-    let connect = input.connection.for_dry_runs(arguments.wait());
-    let mut options = input.options(Command::Apply);
-    let first_path = options.paths.first().cloned().unwrap_or_default();
-    let applied_ref = arguments.applied_ref.as_ref().map(|name| AppliedRef::fetch(name, &first_path)).transpose()?;
+pub fn run(ApplyArguments { pipeline, input }: &ApplyArguments) -> Result<u8, CommandError> {
+    let connect = input.connection.for_dry_runs(pipeline.wait());
+    let applied_ref = pipeline.fetch_ref(input)?;
+    let settings = pipeline.settings(applied_ref.as_ref(), Mode::Write);
+    let outcome = apply::run(input.options(Command::Apply), settings, &connect)?;
 
-    let trigger = Trigger::from_variables(|name| std::env::var(name).ok());
-    let right = match &applied_ref {
-        Some(applied_ref) => {
-            applied_ref.right_to_write(&trigger, &arguments.branch, || tags::patterns_for(&options))?
-        }
-        None if catch_up && !disposable => WriteRight::without_ref(&trigger, &arguments.branch),
-        None if disposable => WriteRight::Granted,
-        None => require_merge(&trigger, &arguments.branch, &first_path)?,
-    };
-    if let WriteRight::Denied(warning) = &right {
-        if let Some(applied_ref) = applied_ref {
-            options.against_git = applied_ref.default_revision();
-        }
-        let mut report = check::run(&Options { command: Command::Check, ..options }, &connect)?;
-        report.warnings.insert(0, warning.clone());
+    let is_pipeline = applied_ref.is_some() || pipeline.catch_up;
+    if matches!(outcome, Outcome::Draft(_)) && is_pipeline && Job::current().is_pull_request() {
+        let mut options = input.options(Command::Check);
+        // With a ref, that flag only stands in for the first run.
+        options.against_git.take_if(|_| applied_ref.is_some());
+        let mut report = default_base::run(&options, &connect)?;
+        report.warnings.insert(0, ONLY_CHECKS.to_owned());
         output::print(&render_report(&report, input.output)?)?;
         return Ok(report.exit_code());
     }
 
-    let mut report = apply::run(options, arguments.permissions(), applied_ref.as_ref(), &connect, Mode::Write)?;
-    if let WriteRight::Doubtful(warning) = right {
-        report.warnings.push(warning);
-    }
+    let (mut report, is_applied) = finished(outcome, input)?;
     let code = exit_code(&report);
     let advanced = match &applied_ref {
-        Some(applied_ref) if code == 0 => applied_ref.advance(&trigger),
+        Some(applied_ref) if is_applied => applied_ref.advance(),
         _ => Ok(None),
     };
     report.notes.extend(advanced.iter().flatten().cloned());
     print(&report, input.output)?;
     report.error.map_or(advanced.map(|_| code), Err)
+}
+
+/// The report, and whether the ref may move. Any other outcome is an error.
+fn finished(outcome: Outcome, input: &CheckArguments) -> Result<(Report, bool), CommandError> {
+    let is_local = |url: &String| BaseUrl::parse(url).is_ok_and(|url| url.is_loopback());
+    let for_tests = if input.connection.urls().iter().all(is_local) { IF_FOR_TESTS } else { "" };
+    Err(CommandError::Usage(match outcome {
+        Outcome::Finished { report, is_applied } => return Ok((*report, is_applied)),
+        Outcome::Draft(draft) => format!("nothing was written: {draft}{for_tests}"),
+        Outcome::UnknownStart => format!(
+            "nothing was written, because apply has to know what was applied before to notice a rollback of the \
+             registry{for_tests}; to record that on origin, in a ref that no other registry's job uses, run: {}",
+            command_line::with_flags("--applied-ref refs/applied/production")
+        ),
+    }))
 }
 
 fn print(report: &Report, format: Format) -> Result<(), CommandError> {
@@ -185,27 +199,6 @@ fn print(report: &Report, format: Format) -> Result<(), CommandError> {
         output::print(&render_report(report, format)?)?;
     }
     Ok(())
-}
-
-/// Fails in a pull request's job, unless it runs after the merge.
-fn require_merge(trigger: &Trigger, branches: &[String], path: &Path) -> Result<WriteRight, CommandError> {
-    // On CircleCI and Buildkite it names the branch that may write. Elsewhere it would be ignored.
-    if !branches.is_empty() && ["CIRCLE_BRANCH", "BUILDKITE_BRANCH"].iter().all(|name| std::env::var_os(name).is_none())
-    {
-        return Err(CommandError::Usage("--branch has no effect here; add --applied-ref, or remove it".to_owned()));
-    }
-    let is_merged = || git::repository_root(&paths::absolute(path)).is_ok_and(|top| pull_request::is_merged(&top));
-    if !matches!(WriteRight::without_ref(trigger, branches), WriteRight::Denied(_)) || is_merged() {
-        return Ok(WriteRight::Granted);
-    }
-    let for_branch = match trigger {
-        Trigger::PullRequestFrom(branch) => format!("; if the registry follows this branch, add --branch {branch:?}"),
-        _ => String::new(),
-    };
-    Err(CommandError::Usage(format!(
-        "this job is for a pull request that is not merged, so nothing was written; run check or plan here, and apply \
-         after the merge; if the registry is only for tests, add --disposable{for_branch}"
-    )))
 }
 
 /// A resource that was left unwritten is an error only if no rejection explains that.

@@ -9,6 +9,7 @@ use crate::cli::output::render::{Format, render_report};
 use crate::cli::{output, values};
 use crate::compat::model::profile::{DEFAULT_PROFILE, Profile};
 use crate::gate::default_base;
+use crate::gate::facts::fail_on::Selector;
 use crate::gate::facts::unit::Command;
 use crate::gate::input::options::Options;
 use crate::repository::error::CommandError;
@@ -25,7 +26,8 @@ pub struct CheckArguments {
     pub against: Option<PathBuf>,
     /// The git revision that the change will be merged into.
     ///
-    /// The files that the merge would give are judged.
+    /// The files that the merge would give are judged. Default: a pull request's target, or else the commit at which
+    /// this branch left the default one.
     #[arg(long, value_name = "REV", conflicts_with = "against")]
     pub against_git: Option<String>,
     /// Accepts a base that is empty, or that lacks a rendered file. Their Schemas count as new.
@@ -64,7 +66,7 @@ pub struct CheckArguments {
     /// Either error, advice for most warnings too, or the codes of some warnings. For check, they add to failOn of
     /// registrar.yaml, and to the warnings that fail it by default.
     #[arg(long, value_name = "WHAT", value_delimiter = ',', value_parser = values::parse_fail_on)]
-    pub fail_on: Vec<String>,
+    pub fail_on: Vec<Selector>,
     /// Also prints every file, warning and difference.
     #[arg(long, short)]
     pub verbose: bool,
@@ -100,7 +102,7 @@ impl CheckArguments {
 
 pub fn run(arguments: &CheckArguments) -> Result<u8, CommandError> {
     let report =
-        default_base::check(&arguments.options(Command::Check), &arguments.connection.for_dry_runs(Duration::ZERO))?;
+        default_base::run(&arguments.options(Command::Check), &arguments.connection.for_dry_runs(Duration::ZERO))?;
     output::print(&render_report(&report, arguments.output)?)?;
     Ok(report.exit_code())
 }

@@ -29,8 +29,8 @@ fn codes_by_section() -> [(&'static str, BTreeSet<&'static str>); 5] {
     let (warnings, advice) = codes::all().partition::<Vec<_>, _>(|row| row.reporter == Reporter::CommandLine);
     let on_page = |page| table_rows(page).iter().flat_map(Row::codes).collect();
     [
-        ("Advice", advice.iter().map(|row| row.code).collect()),
-        ("Warnings of the command line", warnings.iter().map(|row| row.code).collect()),
+        ("Advice", advice.iter().map(|row| row.name).collect()),
+        ("Warnings of the command line", warnings.iter().map(|row| row.name).collect()),
         ("Reasons", on_page(REASONS)),
         ("Compatibility rules", on_page(RULES)),
         ("Policies", on_page(POLICIES)),
@@ -126,7 +126,7 @@ mod tests {
     #[test]
     fn every_advice_code_and_policy_rule_is_explained() {
         for code in codes::all()
-            .map(|row| row.code)
+            .map(|row| row.name)
             .chain(crate::api::RULE_FIELDS.into_iter().filter(|field| *field != "require"))
             .chain(crate::api::Requirement::ALL.map(crate::api::Requirement::as_str))
         {

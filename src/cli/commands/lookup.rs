@@ -78,7 +78,11 @@ pub fn run(arguments: &LookupArguments) -> Result<u8, CommandError> {
 
 async fn look_up(arguments: &LookupArguments) -> Result<u8, CommandError> {
     let context = arguments.context.as_deref().filter(|name| !name.is_empty());
-    let Input { schemas, warnings } = input::read(&arguments.paths, arguments.subject.as_ref(), context)?;
+    let input = input::read(&arguments.paths, arguments.subject.as_ref(), context);
+    if let (Err(_), Some(directory)) = (&input, &arguments.ids_to) {
+        remove_all_ids(directory)?;
+    }
+    let Input { schemas, warnings } = input?;
     warnings.iter().for_each(|warning| output::print_warning(warning));
     if let Some(directory) = &arguments.ids_to {
         remove_ids(directory, &schemas, context)?;
@@ -164,6 +168,19 @@ fn remove_ids(directory: &Path, schemas: &[LocalSchema], context: Option<&str>) 
     for schema in schemas {
         let file = directory.join(id_file_name(&schema.subject, context)?);
         if file.is_file() {
+            std::fs::remove_file(&file).map_err(|error| CommandError::for_file(&file, error))?;
+        }
+    }
+    Ok(())
+}
+
+/// Input that cannot be read does not show its subjects. An id file is known by its content: digits, without a line break.
+fn remove_all_ids(directory: &Path) -> Result<(), CommandError> {
+    const MAX_DIGITS: u64 = 19;
+    for entry in directory.read_dir().into_iter().flatten().flatten() {
+        let file = entry.path();
+        let is_short = entry.metadata().is_ok_and(|found| found.is_file() && (1..=MAX_DIGITS).contains(&found.len()));
+        if is_short && std::fs::read(&file).is_ok_and(|content| content.iter().all(u8::is_ascii_digit)) {
             std::fs::remove_file(&file).map_err(|error| CommandError::for_file(&file, error))?;
         }
     }

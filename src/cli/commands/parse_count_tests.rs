@@ -106,7 +106,17 @@ impl Repository {
             let permissions = Permissions { new_registry: true, ..Permissions::default() };
             let report = match command {
                 "apply" => {
-                    apply::run(arguments.options(Command::Apply), permissions, None, &connect, apply::Mode::Write)
+                    let settings = apply::Settings {
+                        permissions,
+                        applied_ref: None,
+                        branches: &[],
+                        lasting_flags: Vec::new(),
+                        mode: apply::Mode::Write,
+                    };
+                    match apply::run(arguments.options(Command::Apply), settings, &connect).unwrap() {
+                        apply::Outcome::Finished { report, .. } => Ok(*report),
+                        _ => panic!("apply was refused"),
+                    }
                 }
                 _ => check::run(&arguments.options(Command::Check), &connect),
             };

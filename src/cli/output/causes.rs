@@ -3,13 +3,14 @@
 use std::collections::{BTreeMap, HashMap, HashSet};
 
 use crate::api::Reason;
-use crate::codes::{self, Audience};
-use crate::compat::advice::Code;
+use crate::codes::Audience;
+use crate::codes::Code;
 use crate::compat::diff::listed;
 use crate::gate::decide::diagnostic::{Diagnostic, Severity};
 use crate::gate::decide::verdict::Action;
 use crate::gate::report::Report;
 use crate::gate::report::entry::Entry;
+use crate::gate::report::words;
 use crate::repository::resources::kind::Kind;
 
 /// A finding to print, with the other findings that it stands for.
@@ -24,7 +25,7 @@ pub struct Causes<'a> {
     /// In the order of the report.
     pub printed: Vec<Cause<'a>>,
     /// The number of the remaining warnings, by audience and code.
-    counted: BTreeMap<Audience, BTreeMap<&'a str, usize>>,
+    counted: BTreeMap<Audience, BTreeMap<String, usize>>,
 }
 
 impl<'a> Causes<'a> {
@@ -33,20 +34,20 @@ impl<'a> Causes<'a> {
         let mut printed = Vec::new();
         let errors =
             || report.findings().map(|(_, finding)| finding).filter(|finding| finding.severity == Severity::Error);
-        let has_invalid_schema = errors().any(|error| error.code == Reason::InvalidSchema.as_str());
+        let has_invalid_schema = errors().any(|error| error.code == Reason::InvalidSchema);
         let places_of_errors: HashSet<_> = errors().map(|error| error.location.to_string()).collect();
         for (entry, finding) in report.findings() {
             // `generate` fails until that error is corrected.
-            let awaits_correction = has_invalid_schema && finding.code == codes::STALE_OUTPUT;
-            if (awaits_correction || finding.is_only_verbose) && !report.is_verbose {
+            let awaits_correction = has_invalid_schema && finding.code == Code::StaleOutput;
+            if (awaits_correction || finding.audience == Audience::Verbose) && !report.is_verbose {
                 continue;
             }
             match audience(report, entry, finding, &places_of_errors) {
-                Audience::RepeatsError | Audience::LatestVersionClients => {}
+                Audience::RepeatsError | Audience::LatestVersionClients | Audience::Verbose => {}
                 Audience::Author | Audience::Informational => {
                     printed.push(Cause { entry, finding, others: Vec::new() })
                 }
-                other => *counted.entry(other).or_default().entry(&*finding.code).or_default() += 1,
+                other => *counted.entry(other).or_default().entry(finding.code.to_string()).or_default() += 1,
             }
         }
         Causes { printed: if report.is_verbose { printed } else { grouped(printed, report) }, counted }
@@ -58,7 +59,7 @@ impl<'a> Causes<'a> {
 
     /// The one line for all warnings that are not printed.
     pub fn counting_note(&self) -> Option<String> {
-        let describe = |(audience, counts): (&Audience, &BTreeMap<&str, usize>)| {
+        let describe = |(audience, counts): (&Audience, &BTreeMap<String, usize>)| {
             let counts: Vec<_> = counts.iter().map(|(code, count)| format!("{count} {code}")).collect();
             let group = match audience {
                 Audience::JsonReaders => "for readers of Protobuf's JSON",
@@ -80,22 +81,18 @@ fn audience(
     if report.is_verbose || report.has_failing_findings(finding) {
         return Audience::Author;
     }
-    if finding.is_old {
+    if finding.audience == Audience::UntouchedFile {
         return Audience::UntouchedFile;
     }
     // A file has moved away from this rule, which is an error already.
-    if finding.code == codes::UNUSED_RULE && places_of_errors.contains(&finding.location.to_string()) {
+    if finding.code == Code::UnusedRule && places_of_errors.contains(&finding.location.to_string()) {
         return Audience::RepeatsError;
     }
-    // An author who sets json_name wants that name.
-    if finding.code == Code::Renamed.as_str() && finding.message.starts_with("the JSON name of") {
-        return Audience::JsonReaders;
-    }
     // The producers of an Avro union need use.latest.version.
-    if finding.code == Code::FieldsShift.as_str() && entry.is_some_and(|entry| entry.is_union) {
+    if finding.code == Code::FieldsShift && entry.is_some_and(|entry| entry.is_union) {
         return Audience::Author;
     }
-    codes::find(&finding.code).map_or(Audience::Author, |row| row.audience)
+    finding.audience
 }
 
 /// Keeps one finding of each cause, preferably in the file that has to be edited.
@@ -123,18 +120,20 @@ fn grouped<'a>(separate: Vec<Cause<'a>>, report: &Report) -> Vec<Cause<'a>> {
         let needs_own_fix = finding.severity == Severity::Error
             && entry.is_none_or(|entry| is_edited(entry) && entry.action != Action::Unknown);
         let place = needs_own_fix.then(|| finding.location.to_string());
+        let own_message = words::message(finding);
         // One setting of registrar.yaml gives each of its files the same message, apart from the subject.
         let message = match entry.filter(|entry| entry.is_plain).and_then(|entry| entry.subject.as_ref()) {
-            Some(subject) => finding.message.replace(&format!("subject {subject:?}"), ""),
-            None => finding.message.clone(),
+            Some(subject) => own_message.replace(&format!("subject {subject:?}"), ""),
+            None => own_message.clone(),
         };
-        let text = (finding.severity.as_str(), &finding.code, message, &finding.hint, place);
+        let text = (finding.severity.as_str(), &finding.code, message, words::hint(finding), place);
 
         let referenced = entry.iter().flat_map(|entry| &entry.referenced_subjects);
         let mut in_references: Vec<_> =
             referenced.clone().filter_map(|subject| by_subject.get(subject)).flatten().copied().collect();
         in_references.retain(|index| next.follows_from(&causes[*index].1));
-        let with_same_message = in_references.iter().find(|index| causes[**index].1.finding.message == finding.message);
+        let with_same_message =
+            in_references.iter().find(|index| words::message(causes[**index].1.finding) == own_message);
         // If another edited reference has no such finding, this one may be about that reference.
         let has_cause = |subject: &String| in_references.iter().any(|index| causes[*index].1.is_about(subject));
         let is_explained =
@@ -170,7 +169,7 @@ impl Cause<'_> {
     }
 
     fn is_from_comparison(&self) -> bool {
-        self.finding.is_violation || self.finding.code.parse::<Code>().is_ok()
+        self.finding.code.is_violation() || self.finding.code.is_engine_advice()
     }
 
     fn is_in_another_file(&self) -> bool {
@@ -190,16 +189,16 @@ impl Cause<'_> {
     fn follows_from(&self, referenced: &Cause<'_>) -> bool {
         let (Some(entry), Some(other_entry)) = (self.entry, referenced.entry) else { return false };
         let (finding, other) = (self.finding, referenced.finding);
-        if finding.code == Reason::DependencyNotReady.as_str() {
+        if finding.code == Reason::DependencyNotReady {
             return other.severity == Severity::Error;
         }
         // It cannot be parsed until the reference is.
-        if finding.code == Reason::InvalidSchema.as_str() {
+        if finding.code == Reason::InvalidSchema {
             return other.code == finding.code;
         }
         let is_same_break =
-            finding.is_violation && other.is_violation && entry.broken_level == other_entry.broken_level;
-        let is_same_advice = finding.code == other.code && !finding.is_violation && self.is_from_comparison();
+            finding.code.is_violation() && other.code.is_violation() && entry.broken_level == other_entry.broken_level;
+        let is_same_advice = finding.code == other.code && !finding.code.is_violation() && self.is_from_comparison();
         entry.has_same_text && (is_same_break || is_same_advice)
     }
 
@@ -220,9 +219,10 @@ impl Cause<'_> {
         };
         // Each edited file may need a fix of its own, so all of those are named.
         let has_edited = self.finding.severity == Severity::Warning
-            && self.others.iter().any(|(entry, finding)| {
-                entry.is_none_or(|entry| is_edited(entry) && finding.code.parse::<Code>().is_ok())
-            });
+            && self
+                .others
+                .iter()
+                .any(|(entry, finding)| entry.is_none_or(|entry| is_edited(entry) && finding.code.is_engine_advice()));
         let others = if has_edited { names.join(", ") } else { listed(&names) };
         match &names[..] {
             [] => None,

@@ -19,6 +19,7 @@ use crate::gate::decide::diagnostic::{Diagnostic, Severity};
 use crate::gate::decide::verdict::{Action, OverrideOffer};
 use crate::gate::report::Report;
 use crate::gate::report::entry::Entry;
+use crate::gate::report::words;
 use crate::repository::formats::pinpoint::Location;
 use crate::repository::formats::source::read_text;
 
@@ -101,17 +102,19 @@ impl Page<'_> {
 
     fn add_finding(&mut self, cause: &Cause<'_>, block: &Block<'_>) {
         let Cause { entry, finding, .. } = *cause;
-        let Diagnostic { severity, code, location, .. } = finding;
-        let message = message_line(&finding.message) + &message_line(&block.environments_of(cause));
+        let Diagnostic { severity, location, .. } = finding;
+        let code = &finding.code.to_string();
+        let message = message_line(&words::message(finding)) + &message_line(&block.environments_of(cause));
         let source = entry.and_then(|entry| self.source_of(finding, entry));
         let excerpt = source.as_ref().and_then(|source| source.excerpt_at(location.position, self.terminal.width));
         let level = if *severity == Severity::Error { Level::ERROR } else { Level::WARNING };
-        let acknowledgement = finding.acknowledgement.as_deref().filter(|_| self.report.has_failing_findings(finding));
+        let acknowledgement = words::acknowledgement(finding).filter(|_| self.report.has_failing_findings(finding));
+        let hint = words::hint(finding).or(acknowledgement);
         let shown = DisplayedDiagnostic {
             location: Some(location),
             excerpts: Vec::from_iter(excerpt),
             notes: Vec::from_iter(cause.note_on_others()),
-            hint: finding.hint.as_deref().or(acknowledgement),
+            hint: hint.as_deref(),
             fix: &finding.fix,
             ..DisplayedDiagnostic::new(level, code, &message)
         };
@@ -133,8 +136,7 @@ impl Page<'_> {
     fn source_of(&mut self, finding: &Diagnostic, entry: &Entry) -> Option<SourceFile> {
         let location = &finding.location;
         // A URL or a header may have one, and an invalid resource may be a misspelt registry resource.
-        let may_have_password =
-            entry.kind.as_str().ends_with("Registry") || finding.code == Reason::InvalidResource.as_str();
+        let may_have_password = entry.kind.as_str().ends_with("Registry") || finding.code == Reason::InvalidResource;
         let is_whole_file = *location == Location::start_of(&location.file);
         // Its location is in the base.
         let is_removed = entry.action == Action::Remove;

@@ -13,7 +13,8 @@ use crate::gate::decide::diagnostic::{Diagnostic, Severity};
 use crate::gate::decide::files::entry::FileEntry;
 use crate::gate::decide::verdict::Action;
 use crate::gate::report::entry::Entry;
-use crate::gate::report::json::ReportEntry;
+use crate::gate::report::json::{ReportEntry, ReportFile};
+use crate::gate::report::words;
 use crate::gate::report::{Report, finding_with_resource_name};
 
 const TOOL: &str = "schema-registrar";
@@ -25,7 +26,7 @@ pub fn render_json(report: &Report) -> String {
         "version": 1,
         "resources": Vec::from_iter(report.entries.iter().map(ReportEntry::of)),
         "removed": Vec::from_iter(report.removed.iter().map(ReportEntry::of)),
-        "files": report.files,
+        "files": Vec::from_iter(report.files.iter().map(ReportFile::new)),
         "totals": BTreeMap::from(report.action_totals()),
         "coverage": report.coverage,
         "notes": Vec::from_iter(report.warnings.iter().chain(&report.notes).chain(&report.closing_notes)),
@@ -41,9 +42,9 @@ pub fn render_json(report: &Report) -> String {
 }
 
 pub fn render_sarif(report: &Report, root: &RepositoryRoot) -> String {
-    let codes: BTreeSet<_> = report.findings().map(|(_, finding)| finding.code.as_str()).collect();
-    let rules: Vec<_> = codes.into_iter().map(sarif_rule).collect();
-    let artifact = |file: &FileEntry| json!({"location": artifact_location(&file.file, root), "description": sarif_message(&file.status_with_reason())});
+    let codes: BTreeSet<_> = report.findings().map(|(_, finding)| finding.code.to_string()).collect();
+    let rules: Vec<_> = codes.iter().map(|code| sarif_rule(code)).collect();
+    let artifact = |file: &FileEntry| json!({"location": artifact_location(&file.file, root), "description": sarif_message(&words::status_with_reason(file))});
     let run = json!({
         "tool": {"driver": {"name": TOOL, "version": env!("CARGO_PKG_VERSION"), "rules": rules}},
         "artifacts": report.related_files().map(artifact).collect::<Value>(),
@@ -86,7 +87,7 @@ fn sarif_result(entry: Option<&Entry>, finding: &Diagnostic, root: &RepositoryRo
         "region": {"startLine": location.position.line, "startColumn": location.position.column},
     });
     json!({
-        "ruleId": finding.code,
+        "ruleId": finding.code.to_string(),
         "level": if finding.severity == Severity::Error { "error" } else { "warning" },
         "message": sarif_message(&finding_with_resource_name(entry, finding)),
         "locations": [{"physicalLocation": physical_location}],
@@ -99,15 +100,16 @@ pub fn render_junit(report: &Report) -> std::io::Result<String> {
         let details: String = findings
             .iter()
             .map(|finding| {
-                message_line(&format!("{}: {}: {}", finding.location, finding.code, finding.message_with_hint())) + "\n"
+                message_line(&format!("{}: {}: {}", finding.location, finding.code, words::message_with_hint(finding)))
+                    + "\n"
             })
             .collect();
         let mut status = TestCaseStatus::success();
         if let Some(first) = findings.iter().find(|finding| report.has_failing_findings(finding)) {
             status = TestCaseStatus::non_success(kind);
             status
-                .set_type(message_line(&first.code))
-                .set_message(message_line(&first.message_with_hint()))
+                .set_type(message_line(&first.code.to_string()))
+                .set_message(message_line(&words::message_with_hint(first)))
                 .set_description(details.clone());
         }
         let mut case = TestCase::new(message_line(name), status);
@@ -126,7 +128,7 @@ pub fn render_junit(report: &Report) -> std::io::Result<String> {
     suite.set_system_out(
         report
             .related_files()
-            .map(|file| message_line(&format!("{}: {}", file.file, file.status_with_reason())) + "\n")
+            .map(|file| message_line(&format!("{}: {}", file.file, words::status_with_reason(file))) + "\n")
             .chain(report.coverage.map(|coverage| format!("{coverage}\n")))
             .collect::<String>(),
     );

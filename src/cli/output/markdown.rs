@@ -8,6 +8,7 @@ use crate::gate::decide::diagnostic::Diagnostic;
 use crate::gate::decide::verdict::OverrideOffer;
 use crate::gate::report::Report;
 use crate::gate::report::entry::Entry;
+use crate::gate::report::words;
 use crate::repository::resources::kind::Kind;
 
 /// The summary is the title, so the errors come first.
@@ -72,11 +73,12 @@ fn folded(title: &str, paragraphs: Vec<String>) -> Option<String> {
 
 fn finding(cause: &Cause<'_>, environments: &str) -> Vec<String> {
     let finding = cause.finding;
-    let Diagnostic { severity, code, location, message, .. } = finding;
+    let Diagnostic { severity, code, location, .. } = finding;
+    let message = words::message(finding);
     let described = text(&format!("{code} at {location}: {message}")) + &text(environments);
     let mut blocks = vec![format!("- **{}** {described}", severity.as_str())];
     blocks.extend(cause.note_on_others().map(|note| format!("  Note: {}", text(&note))));
-    blocks.extend(finding.hint.iter().map(|hint| format!("  **Fix:** {}", text(hint))));
+    blocks.extend(words::hint(finding).iter().map(|hint| format!("  **Fix:** {}", text(hint))));
     blocks.extend(diff(&finding.fix, "  "));
     blocks
 }

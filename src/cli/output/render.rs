@@ -60,7 +60,7 @@ fn github_annotations(report: &Report, root: &RepositoryRoot) -> Vec<String> {
             finding.severity.as_str(),
             at.line,
             at.column,
-            property(&finding.code)
+            property(&finding.code.to_string())
         )
     });
     let warnings = report.warnings.iter().map(|warning| format!("::warning::{}", data(warning)));

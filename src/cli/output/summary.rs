@@ -6,6 +6,7 @@ use crate::gate::decide::files::entry::{FileEntry, Status};
 use crate::gate::decide::notes::BASE_IS_ASSUMED;
 use crate::gate::release_table::ReleaseTable;
 use crate::gate::report::Report;
+use crate::gate::report::words;
 
 fn count_with_noun(count: usize, noun: &str) -> String {
     format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
@@ -57,7 +58,7 @@ pub fn file_lines(report: &Report) -> Vec<String> {
         return releases.collect();
     }
     let shown = if report.is_verbose { report.files.as_slice() } else { &[] };
-    let listed = shown.iter().map(|file| format!("{}: {}", file.file, file.status_with_reason()));
+    let listed = shown.iter().map(|file| format!("{}: {}", file.file, words::status_with_reason(file)));
     let has_hidden = !report.is_verbose && report.files.iter().any(|file| file.status == Status::Skipped);
     let more = if has_hidden { "; --verbose says why" } else { "" };
     listed

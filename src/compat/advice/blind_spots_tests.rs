@@ -308,7 +308,7 @@ fn json(old: &str, new: &str) -> Case {
 #[case::required_undeclared(
     r#"{"type":"object"}"#,
     r#"{"type":"object","required":["b"]}"#,
-    "IgnoredKeyword #/required/b"
+    "AcceptedThoughUnreadable #/required/b"
 )]
 #[case::read_only(
     r#"{"type":"object","properties":{"a":{"type":"string"}}}"#,
@@ -368,7 +368,7 @@ fn json(old: &str, new: &str) -> Case {
 #[case::new_required_unconstrained_property(
     r#"{"type":"object"}"#,
     r#"{"type":"object","properties":{"a":{}},"required":["a"]}"#,
-    "IgnoredKeyword #/required/a"
+    "AcceptedThoughUnreadable #/required/a"
 )]
 #[case::type_list_added_to_untyped_string(
     r#"{"minLength":1}"#,
@@ -430,7 +430,7 @@ fn risky_json_schema_change_is_accepted_with_advice(#[case] old: &str, #[case] n
 #[case::required_undeclared(
     r#"{"type":"object","required":["b"]}"#,
     r#"{"type":"object"}"#,
-    "IgnoredKeyword #/required/b"
+    "AcceptedThoughUnreadable #/required/b"
 )]
 #[case::pattern_properties(
     r#"{"type":"object","patternProperties":{"^x":{"type":"string"}}}"#,

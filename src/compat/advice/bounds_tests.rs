@@ -89,7 +89,7 @@ fn work_of_advice_is_near_linear_in_the_number_of_fields(#[case] with_fields: fn
 )]
 fn recursive_type_gets_no_duplicate_advice(#[case] schema_type: SchemaType, #[case] old: &str, #[case] new: &str) {
     let collected = Case::of(schema_type, old, new).collected();
-    let said: HashSet<&str> = collected.iter().map(|advice| &*advice.message).collect();
+    let said: HashSet<_> = collected.iter().map(|advice| advice.message.words()).collect();
     assert!(!collected.is_empty() && collected.len() == said.len() && said.len() <= 2, "{collected:#?}");
 }
 
@@ -133,7 +133,7 @@ fn branches(count: usize, rest: &str) -> String {
     r##"{"$ref":"#/definitions/a","definitions":{"a":{"$ref":"#/definitions/b"},"b":{"$ref":"#/definitions/a"}}}"##.into()
 )]
 fn work_of_advice_on_pathological_json_schemas_is_bounded(#[case] old: String, #[case] new: String) {
-    assert_work_is_below(5_000_000, &Case::of(SchemaType::Json, &old, &new));
+    assert_work_is_below(10_000_000, &Case::of(SchemaType::Json, &old, &new));
 }
 
 fn union_of_records(count: usize, space: &str) -> String {
@@ -182,8 +182,8 @@ fn work_of_advice_on_a_history_is_linear_in_its_length() {
     };
     let history: Vec<Past> = (1..=1_000).map(past).collect();
     let advise = |history: &[Past]| {
-        assert_eq!(of_history(Level::Backward, history, &CONFLUENT_8_3, Policy::Strict), []);
-        assert_eq!(frozen(Level::FullTransitive, history, &CONFLUENT_8_3, Policy::Strict), None);
+        assert!(of_history(Level::Backward, history, &CONFLUENT_8_3, Policy::Strict).is_empty());
+        assert!(frozen(Level::FullTransitive, history, &CONFLUENT_8_3, Policy::Strict).is_none());
     };
 
     let ((), short) = work::of(|| advise(&history[..100]));

@@ -1,9 +1,9 @@
 //! The registry checker's result for a change in both directions, and the advice derived from it.
 
-use super::code::Code;
 use super::messages;
 use super::model::{Advice, Change};
 use crate::api::Level;
+use crate::codes::Code;
 use crate::compat::decoding::breaks::Breaks;
 use crate::compat::explain::json;
 use crate::compat::formats::{self, Parsed};

@@ -1,9 +1,9 @@
 //! `Code::RegistriesDiffer`: compares the verdicts of two registries.
 
-use super::code::Code;
 use super::messages::advice;
 use super::model::Advice;
 use crate::api::Level;
+use crate::codes::Code;
 use crate::compat::formats::Unreadable;
 use crate::compat::model::levels::Verdict;
 
@@ -126,6 +126,6 @@ mod tests {
         #[case] message: &str,
     ) {
         let reported = divergence(Level::Full, ("here", &ours), ("there", &theirs));
-        assert_eq!(reported.map(|advice| advice.message).unwrap_or_default(), message);
+        assert_eq!(reported.map(|advice| advice.message.words()).unwrap_or_default(), message);
     }
 }

@@ -1,13 +1,13 @@
 //! Detects a frozen subject: one whose history lets no new version pass a transitive level. It has no false positives,
 //! but may miss cases.
 
-use super::code::Code;
 use super::common_writer;
 use super::conflict::Conflict;
 use super::messages::advice;
 use super::model::Advice;
 use super::pairs::Pairs;
 use crate::api::Level;
+use crate::codes::Code;
 use crate::compat::formats::Parsed;
 use crate::compat::model::element::Element;
 use crate::compat::model::finding::Finding;

@@ -1,10 +1,10 @@
 //! Advice on a subject's whole history.
 
-use super::code::Code;
 use super::messages::{advice, listed};
 use super::model::Advice;
 use super::pairs::Pairs;
 use crate::api::Level;
+use crate::codes::Code;
 use crate::compat::formats;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::impact::Coverage;

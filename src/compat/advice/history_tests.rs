@@ -2,11 +2,11 @@
 
 use rstest::rstest;
 
-use super::code::Code;
 use super::history::of_history;
 use super::notation::{Case, read};
 use super::{frozen, names_a_key};
 use crate::api::{Level, SchemaType};
+use crate::codes::Code;
 use crate::compat::model::profile::{CONFLUENT_8_3, Policy};
 use crate::compat::verdicts::Past;
 use crate::schema::Version;
@@ -60,8 +60,12 @@ fn history_with_two_schema_types_is_reported_as_unchecked() {
     past.push(Past { version: Version::new(2).unwrap(), schema: Ok(read(SchemaType::Json, "{}")) });
     let collected = of_history(Backward, &past, &CONFLUENT_8_3, Policy::Strict);
     assert_eq!(collected[0].code, Code::UncheckedHistory);
-    assert!(collected[0].message.ends_with("they have different schema types"), "{}", collected[0].message);
-    let reported = frozen(BackwardTransitive, &past, &CONFLUENT_8_3, Policy::Strict).unwrap().message;
+    assert!(
+        collected[0].message.words().ends_with("they have different schema types"),
+        "{}",
+        collected[0].message.words()
+    );
+    let reported = frozen(BackwardTransitive, &past, &CONFLUENT_8_3, Policy::Strict).unwrap().message.words();
     assert!(reported.ends_with("the schema type is AVRO in version 1 and JSON in version 2"), "{reported}");
 }
 
@@ -99,7 +103,7 @@ fn explains_why_no_new_version_can_satisfy_a_transitive_level(
     #[case] why: &str,
 ) {
     let reported = frozen(level, &history(schema_type, versions), &CONFLUENT_8_3, Policy::Strict);
-    let message = reported.map(|advice| advice.message).unwrap_or_default();
+    let message = reported.map(|advice| advice.message.words()).unwrap_or_default();
     assert_eq!(message.split_once(": ").map(|(_, why)| why).unwrap_or_default(), why, "{message}");
 }
 
@@ -162,5 +166,5 @@ fn even_a_doc_change_to_a_key_schema_gets_a_warning() {
 #[test]
 fn change_of_schema_type_gets_no_advice() {
     let case = Case { new: read(SchemaType::Json, "{}"), ..Case::of(SchemaType::Avro, A, A) };
-    assert_eq!(case.at(Level::None).collected(), []);
+    assert!(case.at(Level::None).collected().is_empty());
 }

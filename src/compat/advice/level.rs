@@ -1,9 +1,9 @@
 //! Informational ("standing") advice on a compatibility level.
 
-use super::code::Code;
 use super::messages::advice;
 use super::model::Advice;
 use crate::api::Level;
+use crate::codes::Code;
 
 /// Returns the informational advice for a level, which does not depend on any change.
 pub fn of_level(level: Level) -> Vec<Advice> {

@@ -1,14 +1,18 @@
 //! Helpers for advice messages.
 
-use super::code::Code;
 use super::model::Advice;
+use crate::codes::Code;
 use crate::compat::model::lists;
-
-/// The remedy for advice that rests on a guess. A policy replaces it, because an acknowledgement does not pass one.
-pub(crate) const ACKNOWLEDGE: &str = "acknowledge this advice";
+use crate::findings::Remedy;
+use crate::findings::Sentence;
 
 /// An advice with a remedy.
-pub(super) fn advice(code: Code, path: impl Into<String>, message: String, remedy: impl Into<String>) -> Advice {
+pub(super) fn advice(
+    code: Code,
+    path: impl Into<String>,
+    message: impl Into<Sentence>,
+    remedy: impl Into<Remedy>,
+) -> Advice {
     Advice::new(code, path.into(), message, Some(remedy.into()))
 }
 

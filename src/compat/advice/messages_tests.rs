@@ -60,6 +60,11 @@ fn example(code: Code) -> Vec<Advice> {
             avro(r#"{"name":"currency","type":"string"}"#, r#"{"name":"curr","type":"string","default":"EUR"}"#)
                 .collected()
         }
+        Code::FieldReplaced => {
+            let of = |name: &str| format!(r#"{{"name":"{name}","type":"string","default":""}}"#);
+            of_change(&avro(&of("note"), &of("comment")).change()).questions
+        }
+        Code::LossesUnknown => vec![losses_unknown("")],
         Code::NeedsAlias => {
             let new = r#"{"name":"curr","type":"string","aliases":["currency"]}"#;
             avro(r#"{"name":"currency","type":"string"}"#, new).standing()
@@ -92,7 +97,7 @@ fn example(code: Code) -> Vec<Advice> {
         Code::AcceptedThoughUnreadable => {
             protobuf("oneof how { int32 a = 1; string b = 2; }", "oneof way { int32 a = 1; int32 b = 2; }").collected()
         }
-        Code::PrecisionLost => avro(&typed(r#""long""#), &typed(r#""double""#)).standing(),
+        Code::PrecisionLost => avro(&typed(r#""long""#), &typed(r#""double""#)).collected(),
         Code::NumberNotReserved => protobuf("int32 id = 1; string note = 2;", "int32 id = 1;").collected(),
         Code::NumberReused => protobuf("int32 id = 1;", "int64 total = 1;").collected(),
         Code::NumberChanged => protobuf("int32 a = 1;", "int32 b = 1; int32 a = 3;").collected(),
@@ -157,26 +162,29 @@ fn example(code: Code) -> Vec<Advice> {
             Case::of(SchemaType::Protobuf, &text(""), &text("message Line {}")).collected()
         }
         Code::LatestClients => avro(A_B, A).collected(),
-        Code::BreaksTable | Code::ColumnWidened => Vec::new(),
         Code::SubjectFrozen => {
             frozen(Level::FullTransitive, &history(&[A, TEXT]), &CONFLUENT_8_3, Policy::Strict).into_iter().collect()
         }
+        _ => Vec::new(),
     }
 }
 
 /// The policies find the advice about tables.
 fn engine_codes() -> impl Iterator<Item = Code> {
-    Code::ALL.into_iter().filter(|code| !code.is_about_tables())
+    crate::codes::all().map(|row| row.code).filter(|code| code.is_from_engine() && !code.is_about_tables())
+}
+
+/// The message and the remedy.
+fn words(advice: &Advice) -> (String, String) {
+    (advice.message.words(), advice.remedy.as_ref().unwrap().words())
 }
 
 #[test]
 fn every_code_gives_the_example_and_the_remedy_of_its_row() {
     for code in engine_codes() {
-        let row = code.finding();
-        let advice = example(code).into_iter().find(|advice| advice.code == code);
-        let (path, message) = (expected_path(code).into(), row.example.unwrap().into());
-        let advice = advice.map(|advice| Advice { misread: None, id: None, ..advice });
-        assert_eq!(advice, Some(Advice::new(code, path, message, Some(row.remedy.into()))));
+        let (row, advice) = (code.row(), example(code).into_iter().find(|advice| advice.code == code).unwrap());
+        assert_eq!(advice.path, expected_path(code));
+        assert_eq!(words(&advice), (row.example.unwrap().to_owned(), row.remedy.to_owned()));
     }
 }
 
@@ -186,7 +194,7 @@ fn a_renamed_field_needs_an_alias_under_backward_and_its_old_name_under_full() {
     let remedy = |level| {
         let of = |name: &str| format!(r#"{{"name":"{name}","type":"int","default":0}}"#);
         let case = avro(&of("order_id"), &of("orderId"));
-        case.at(level).collected().into_iter().find(|one| one.code == Code::RenameWithoutAlias)?.remedy
+        case.at(level).collected().into_iter().find(|one| one.code == Code::RenameWithoutAlias).map(|one| words(&one).1)
     };
     let but = "or acknowledge this advice if the fields are unrelated";
     assert_eq!(remedy(Level::Backward), Some(format!("add alias \"order_id\" to field \"orderId\", {but}")));
@@ -202,7 +210,7 @@ fn a_renamed_field_of_a_renamed_record_needs_two_aliases() {
         )
     };
     let collected = Case::of(SchemaType::Avro, &of("a", "order_id"), &of("b", "orderId")).collected();
-    let remedy = collected.into_iter().find(|one| one.code == Code::RenameWithoutAlias).and_then(|one| one.remedy);
+    let remedy = collected.into_iter().find(|one| one.code == Code::RenameWithoutAlias).map(|one| words(&one).1);
     assert_eq!(
         remedy.as_deref(),
         Some(
@@ -217,7 +225,7 @@ fn the_remedy_for_a_renamed_and_retyped_field_also_restores_the_type() {
     let remedy = |level| {
         let old = r#"{"name":"amountCents","type":"long","default":0}"#;
         let collected = avro(old, r#"{"name":"amount_cents","type":"int","default":0}"#).at(level).collected();
-        collected.into_iter().find(|one| one.code == Code::RenameWithoutAlias)?.remedy
+        collected.into_iter().find(|one| one.code == Code::RenameWithoutAlias).map(|one| words(&one).1)
     };
     let but = "and restore the field's type, or acknowledge this advice if the fields are unrelated";
     assert_eq!(remedy(Level::Backward), Some(format!("add alias \"amountCents\" to field \"amount_cents\" {but}")));
@@ -243,7 +251,7 @@ fn a_risk_to_old_readers_is_reported_under_forward_but_not_backward(
 ) {
     let is_reported = |level| {
         let case = avro(old, new).at(level);
-        case.collected().iter().chain(&case.standing()).any(|advice| advice.message == message)
+        case.collected().iter().chain(&case.standing()).any(|advice| advice.message.words() == message)
     };
     assert_eq!([Level::Backward, Level::Forward].map(is_reported), [false, true]);
 }
@@ -266,7 +274,7 @@ fn a_rename_that_the_level_rejects_gets_no_advice_besides_the_violation() {
 #[test]
 fn a_removed_default_gets_no_advice_under_a_transitive_level() {
     let case = avro(r#"{"name":"a","type":"int","default":0}"#, r#"{"name":"a","type":"int"}"#);
-    assert_eq!(case.at(Level::BackwardTransitive).collected(), []);
+    assert!(case.at(Level::BackwardTransitive).collected().is_empty());
 }
 
 #[rstest]
@@ -274,7 +282,7 @@ fn a_removed_default_gets_no_advice_under_a_transitive_level() {
     r#""string""#,
     DECIMAL,
     r#"field "a" changed from string to bytes decimal(10, 2); the registry ignores logical types, but values written with version 3 change meaning"#,
-    r#"keep type string for field "a" and add a new field for bytes decimal(10, 2)"#
+    r#"keep type string for field "a" and add an optional field for bytes decimal(10, 2)"#
 )]
 #[case::higher_precision(
     DECIMAL,
@@ -314,8 +322,8 @@ fn each_kind_of_logical_type_change_has_its_own_message(
 ) {
     let of = |kind: &str| format!(r#"{{"name":"a","type":{kind}}}"#);
     let collected = avro(&of(old), &of(new)).collected();
-    let reported: Vec<_> = collected.iter().map(|advice| (&*advice.message, advice.remedy.as_deref())).collect();
-    assert_eq!(reported, [(message, Some(remedy))]);
+    let reported: Vec<_> = collected.iter().map(words).collect();
+    assert_eq!(reported, [(message.to_owned(), remedy.to_owned())]);
 }
 
 const DECIMAL: &str = r#"{"type":"bytes","logicalType":"decimal","precision":10,"scale":2}"#;
@@ -341,8 +349,8 @@ fn a_schema_that_some_avro_libraries_reject_or_misread_gets_advice(
     #[case] remedy: &str,
 ) {
     let collected = of_schema(&read(SchemaType::Avro, &record(fields)));
-    let reported: Vec<_> = collected.iter().map(|advice| (&*advice.message, advice.remedy.as_deref())).collect();
-    assert_eq!(reported, [(message, Some(remedy))]);
+    let reported: Vec<_> = collected.iter().map(words).collect();
+    assert_eq!(reported, [(message.to_owned(), remedy.to_owned())]);
 }
 
 /// Status truncates long lines, and the remedy comes last.
@@ -350,8 +358,8 @@ fn a_schema_that_some_avro_libraries_reject_or_misread_gets_advice(
 fn status_shows_the_whole_message_and_remedy_of_every_code() {
     for code in engine_codes() {
         let advice = example(code).into_iter().find(|advice| advice.code == code).unwrap();
-        let shown = crate::reconcile::common::messages::advice_status(&advice).message;
-        assert_eq!(shown, format!("{}; {}", advice.message, advice.remedy.unwrap()));
+        let (message, remedy) = words(&advice);
+        assert_eq!(advice.warning().message().words(), format!("{message}; {remedy}"));
     }
 }
 
@@ -449,13 +457,14 @@ fn protobuf_changes_get_messages_in_protobuf_terms(
 ) {
     let collected = case.collected();
     let advice = collected.iter().find(|advice| advice.code == code).expect("the advice is reported");
-    assert_eq!((&*advice.message, advice.remedy.as_deref()), (message, Some(remedy)));
+    assert_eq!(words(advice), (message.to_owned(), remedy.to_owned()));
 }
 
 /// The path of the advice for a code's example.
 fn expected_path(code: Code) -> &'static str {
     match code {
         Code::RenameWithoutAlias
+        | Code::FieldReplaced
         | Code::NeedsAlias
         | Code::DefaultChanged
         | Code::DefaultRemoved
@@ -506,7 +515,10 @@ fn many_fields_that_are_renamed_alike_get_one_warning(#[case] old: &str, #[case]
 
     collected.retain(|advice| advice.code == Code::RenameWithoutAlias);
     let [advice] = &collected[..] else { panic!("{collected:?}") };
-    assert!(advice.message.contains(&name(old, 0)) && advice.message.ends_with("11 more fields"), "{advice:?}");
+    assert!(
+        advice.message.words().contains(&name(old, 0)) && advice.message.words().ends_with("11 more fields"),
+        "{advice:?}"
+    );
 }
 
 #[test]
@@ -518,7 +530,7 @@ fn grown_enum_with_a_default_names_both_kinds_of_reader() {
 
     let advice = collected.iter().find(|advice| advice.code == Code::EnumGrew).unwrap();
     assert!(
-        advice.message.ends_with(r#"the default "A"; readers without a schema of their own get "B""#),
+        advice.message.words().ends_with(r#"the default "A"; readers without a schema of their own get "B""#),
         "{advice:?}"
     );
 }

@@ -9,8 +9,8 @@
 //! - [`standing`], [`of_level`]: informational advice, for the command line.
 //! - [`divergence`]: another registry's verdict, on request.
 
+mod additions;
 mod avro;
-mod code;
 mod collector;
 mod common_writer;
 mod comparison;
@@ -27,11 +27,15 @@ mod model;
 mod pairs;
 mod protobuf;
 mod references;
+mod values;
+
+use std::collections::HashSet;
 
 use super::formats::Parsed;
+use crate::codes::Code;
 use comparison::Compared;
 
-pub use code::Code;
+pub(crate) use additions::Additions;
 pub(crate) use collector::may_be_truncated;
 pub(crate) use comparison::key_schema_changed;
 pub use divergence::{Reply, divergence};
@@ -39,31 +43,40 @@ pub use frozen::frozen;
 pub use history::of_history;
 pub use level::of_level;
 pub use losses::Loss;
-pub(crate) use losses::{add_losses_since, losses_of};
-pub(crate) use messages::ACKNOWLEDGE;
-pub(crate) use model::{ANY_PATH, Misread};
+pub(crate) use losses::{add_losses_since, losses_unknown, misreadings, unreadable_data};
+pub(crate) use model::{ANY_PATH, Found, Misread};
 pub use model::{Advice, Advised, Change};
-pub(crate) use protobuf::{AddedNumbers, duplicate_member, review_added_numbers};
-pub(crate) use references::{UNION_REMEDY, shared_type_changed};
+pub(crate) use protobuf::{duplicate_member, review_added_numbers};
+pub(crate) use references::shared_type_changed;
 pub use references::{pinned_reference, reference_bump};
+pub(crate) use values::review_earlier_versions;
 
 /// Returns the advice and the upgrade order for a change.
 pub fn of_change(change: &Change<'_>) -> Advised {
     let mut compared = Compared::of(change);
-    let mut collected: Vec<Advice> = comparison::registry_fails(change, &compared).into_iter().collect();
-    collected.extend(comparison::registry_is_slow(change, &compared));
-    collected.extend(missed_breaks::accepted(change, &mut compared));
-    collected.extend(of_format(change, &mut compared, &collected));
-    collected.extend(comparison::latest_clients(change, &compared));
-    collected.extend(change.is_key.then(|| key_schema_changed(change.old_name)));
-    collected.retain(|advice| !advice.code.is_standing());
-    Advised { advice: collected, order: compared.upgrade_order() }
+    let mut found = Found::default();
+    found.advice.extend(comparison::registry_fails(change, &compared));
+    found.advice.extend(comparison::registry_is_slow(change, &compared));
+    found.add(missed_breaks::accepted(change, &mut compared));
+    found.add(of_format(change, &mut compared, &found.advice));
+    let of_values = values::of_change(change, &found.advice);
+    // A Protobuf name with another unit is more than the rename that `NumberReused` warns of.
+    let places: HashSet<_> = of_values.found.advice.iter().map(|advice| &advice.path).collect();
+    found
+        .advice
+        .retain(|advice| advice.code != Code::NumberReused || advice.misreads() || !places.contains(&advice.path));
+    found.add(of_values.found);
+    let Found { mut advice, is_cut } = found;
+    advice.extend(comparison::latest_clients(change, &compared));
+    advice.extend(change.is_key.then(|| key_schema_changed(change.old_name)));
+    advice.retain(|advice| !advice.code.is_standing());
+    Advised { advice, order: compared.upgrade_order(), questions: of_values.questions, is_cut }
 }
 
 /// Returns informational advice about two schemas and their level.
 pub fn standing(change: &Change<'_>) -> Vec<Advice> {
     let mut collected = match (change.new, change.old) {
-        (Parsed::Avro(new), Parsed::Avro(old)) => avro::of_change(change, new, old).0,
+        (Parsed::Avro(new), Parsed::Avro(old)) => avro::of_change(change, new, old).0.advice,
         (Parsed::Protobuf(new), Parsed::Protobuf(old)) => protobuf::standing(change, new, old),
         _ => Vec::new(),
     };
@@ -82,7 +95,7 @@ pub fn of_schema(schema: &Parsed) -> Vec<Advice> {
 }
 
 /// Runs the format-specific rules. The last argument is the advice given so far.
-fn of_format(change: &Change<'_>, compared: &mut Compared, reported: &[Advice]) -> Vec<Advice> {
+fn of_format(change: &Change<'_>, compared: &mut Compared, reported: &[Advice]) -> Found {
     match (change.new, change.old) {
         (Parsed::Avro(new), Parsed::Avro(old)) => {
             let (collected, breaks) = avro::of_change(change, new, old);
@@ -91,7 +104,7 @@ fn of_format(change: &Change<'_>, compared: &mut Compared, reported: &[Advice]) 
         }
         (Parsed::Protobuf(new), Parsed::Protobuf(old)) => protobuf::of_change(change, compared, new, old),
         (Parsed::Json(new), Parsed::Json(old)) => json::of_change(change, compared, new, old, reported),
-        _ => Vec::new(),
+        _ => Found::default(),
     }
 }
 

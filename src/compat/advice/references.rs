@@ -1,13 +1,10 @@
 //! Advice on references.
 
-use super::code::Code;
 use super::messages::{advice, listed};
 use super::model::Advice;
+use crate::codes::Code;
+use crate::findings::Remedy;
 use crate::schema::Version;
-
-/// The remedy of `SharedTypeChanged` for a schema that cannot give up its references.
-pub(crate) const UNION_REMEDY: &str = "a union and its events keep their references, so give such readers one deserializer \
-     for each schema id; then acknowledge this advice";
 
 /// Advice for a change in referenced schemas only. `changed` lists the reference names.
 pub fn reference_bump(changed: &[&str]) -> Option<Advice> {
@@ -32,7 +29,7 @@ pub(crate) fn shared_type_changed(changed: &[&str], old_name: &str, is_union: bo
          Node client, or its Go client before 2.16.1, fail or return wrong values",
         listed(&names)
     );
-    let remedy = if is_union { UNION_REMEDY } else { Code::SharedTypeChanged.finding().remedy };
+    let remedy = if is_union { Remedy::DeserializerPerId } else { Remedy::InlineSharedTypes };
     Some(advice(Code::SharedTypeChanged, "", message, remedy))
 }
 

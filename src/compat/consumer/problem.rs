@@ -3,6 +3,7 @@
 use super::cause::{Cause, Effect};
 use super::graph::Part;
 use super::messages;
+use crate::compat::model::direction::Direction;
 
 /// A problem that a reader has with a writer's data.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -46,13 +47,47 @@ impl Problem {
             )
     }
 
-    /// Whether the reader may fail on the data, or misread it. A promotion such as long to double does not count.
+    /// Whether the reader may fail on the data, or misread it. A promotion such as long to double does not count, nor
+    /// does another logical type: that is the loss which a revert undoes.
     pub(crate) fn may_prevent_reading(&self) -> bool {
         match self.cause {
-            Cause::Lossy { .. } => false,
+            Cause::Lossy { .. } | Cause::Meaning { .. } => false,
             Cause::TooComplex | Cause::Opaque { .. } | Cause::Keyword { .. } => true,
             _ => matches!(self.effect, Effect::Undecodable | Effect::Reinterpreted),
         }
+    }
+
+    /// Whether some record certainly fails, or is misread.
+    pub(crate) fn loses_data(&self) -> bool {
+        matches!(self.effect, Effect::Undecodable | Effect::Reinterpreted)
+    }
+
+    /// What the newer schema has at this place. It is the reader if the direction is backward.
+    pub(crate) fn state(&self, direction: Direction) -> String {
+        let newer =
+            |reader: &str, writer: &str| if direction == Direction::Backward { reader } else { writer }.to_owned();
+        let state = match &self.cause {
+            Cause::Type { reader, writer, .. } => newer(reader, &writer.join(",")),
+            Cause::Meaning { reader, writer }
+            | Cause::Lossy { reader, writer, .. }
+            | Cause::ValueName { reader, writer, .. }
+            | Cause::AliasCapture { reader, writer }
+            | Cause::RecordName { reader, writer, .. } => newer(reader, writer),
+            Cause::Values { values, .. } => format!("without {}", values.join(",")),
+            Cause::Keyword { keyword, value, .. } => format!("{keyword} {}", value.as_deref().unwrap_or_default()),
+            Cause::Missing { .. } | Cause::MayBeOmitted => "required".to_owned(),
+            Cause::Forbidden | Cause::KeysForbidden => "forbidden".to_owned(),
+            Cause::NoBranch { writer } | Cause::FieldName { writer, .. } => format!("without {writer}"),
+            Cause::Repeated { .. } => "singular".to_owned(),
+            Cause::Oneof { other } => format!("oneof {other}"),
+            Cause::ZeroOmitted { default } => format!("default {default}"),
+            _ => String::new(),
+        };
+        format!("={state}")
+    }
+
+    pub(crate) fn is_too_complex(&self) -> bool {
+        self.cause == Cause::TooComplex
     }
 
     /// What the producer can do, such as `keep the field`.

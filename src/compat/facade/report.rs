@@ -10,10 +10,11 @@ use crate::compat::model::direction::{Direction, UpgradeOrder};
 use crate::compat::model::rule::Rule;
 use crate::compat::model::{finding, levels};
 use crate::compat::verdicts::Answer;
+use crate::findings::render;
 use crate::schema::Version;
 
 /// The result of [`Engine::check`](super::Engine::check).
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Report {
     /// The verdict under the requested level.
@@ -77,8 +78,12 @@ pub struct Violation {
 
 impl Violation {
     fn new(Assessed { violation, message, hint, .. }: Assessed) -> Violation {
-        let finding = Finding { difference: violation.difference, direction: violation.direction, message };
-        Violation { version: violation.version, finding, hint }
+        let finding = Finding {
+            difference: violation.difference,
+            direction: violation.direction,
+            message: render::for_resource(&message),
+        };
+        Violation { version: violation.version, finding, hint: hint.as_ref().map(render::for_resource) }
     }
 }
 

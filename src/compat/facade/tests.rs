@@ -1,6 +1,6 @@
 use super::*;
 use crate::api::SchemaType;
-use crate::compat::advice::Code;
+use crate::codes::Code;
 use crate::compat::model::profile::{CONFLUENT_8_3, KARAPACE_6};
 
 const EMPTY: &str = r#"{"type":"record","name":"R","fields":[]}"#;
@@ -17,7 +17,8 @@ fn versions_may_be_given_in_any_order() {
     let mut versions = [(Version::FIRST, avro(EMPTY)), (Version::new(2).unwrap(), avro(OPTIONAL))];
     let ascending = engine.check(avro(REQUIRED), &versions, Level::Backward).unwrap();
     versions.reverse();
-    assert_eq!(engine.check(avro(REQUIRED), &versions, Level::Backward).unwrap(), ascending);
+    let descending = engine.check(avro(REQUIRED), &versions, Level::Backward).unwrap();
+    assert_eq!(format!("{descending:?}"), format!("{ascending:?}"));
     assert_eq!(ascending.verdict, Verdict::Compatible);
 }
 

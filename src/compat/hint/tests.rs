@@ -36,7 +36,11 @@ fn hints_at(schema_type: SchemaType, level: Level, versions: &[&str], new: &str)
     let candidate = Candidate { schema_type, text: new, references: &[] };
     let terms = Terms { level, profile: &CONFLUENT_8_3, policy: Policy::Strict };
     let hints = suggest(&candidate, &older, &violations, 20, &terms, &mut Budget::default());
-    hints.into_iter().map(|fix| fix.map_or_else(|| "-".to_owned(), |fix| fix.hint)).collect::<Vec<_>>().join("; ")
+    hints
+        .into_iter()
+        .map(|fix| fix.map_or_else(|| "-".to_owned(), |fix| fix.hint.words()))
+        .collect::<Vec<_>>()
+        .join("; ")
 }
 
 #[rstest]

@@ -14,13 +14,15 @@ use crate::compat::model::finding::Finding;
 use crate::compat::model::levels::{Violation, directions};
 use crate::compat::model::profile::Policy;
 use crate::compat::model::rule::json::{Listing, Part, Rule};
+use crate::findings::LenientFor;
+use crate::findings::Remedy;
 use crate::schema::{Reading, Version};
 
 /// A fix that introduces no new violation of the level.
 #[derive(Clone)]
 pub struct VerifiedFix {
     /// The description of the fix.
-    pub(crate) hint: String,
+    pub(crate) hint: Remedy,
     /// The edited schema.
     pub(crate) text: Arc<str>,
     outcome: Rc<FixOutcome>,
@@ -89,8 +91,8 @@ impl<'a, 'e> FixVerifier<'a, 'e> {
         let changes = self.generate_fixes(self.candidate.text, older, &violation.difference, violation.direction);
         let mut verified = Vec::new();
         for change in changes {
-            let change = self.fix_remaining_causes(change, violation);
-            verified.extend(self.verified(change));
+            let (hint, text) = self.fix_remaining_causes(change, violation);
+            verified.extend(self.verified(hint, text));
         }
         verified
     }
@@ -99,8 +101,6 @@ impl<'a, 'e> FixVerifier<'a, 'e> {
     ///
     /// It outranks the other fix, because a property that is declared without a type cannot get one later.
     pub(super) fn verified_lenient_policy(&mut self, violation: &Violation) -> Option<VerifiedFix> {
-        const SET_POLICY: &str =
-            "set compatibilityPolicy: LENIENT in a SubjectConfig, so that Confluent accepts new optional properties";
         let Violation { difference, direction, .. } = violation;
         let Candidate { schema_type, text, .. } = *self.candidate;
         if !is_allowed_by_lenient(schema_type, difference, *direction, self.terms) {
@@ -108,14 +108,14 @@ impl<'a, 'e> FixVerifier<'a, 'e> {
         }
         let older = self.older_of(violation)?;
         let lenient = Terms { policy: Policy::Lenient, ..*self.terms };
-        let unedited = Fix { hint: SET_POLICY.to_owned(), text: text.to_owned() };
         let made_optional = minimal_fixes(schema_type, text, older, difference, *direction, &lenient)
             .into_iter()
-            .map(|fix| Fix { hint: format!("{}, and {SET_POLICY}", fix.hint), ..fix });
-        let Fix { hint, text } = [unedited].into_iter().chain(made_optional).find(|fix| {
-            let remaining = self.read(&fix.text).and_then(|new| self.findings_under(&lenient, &new, older, *direction));
+            .map(|fix| (Some(fix.hint.into()), fix.text));
+        let (edit, text) = [(None, text.to_owned())].into_iter().chain(made_optional).find(|(_, text)| {
+            let remaining = self.read(text).and_then(|new| self.findings_under(&lenient, &new, older, *direction));
             remaining.is_some_and(|remaining| remaining.iter().all(|other| other.path != difference.path))
         })?;
+        let hint = Remedy::SetLenient(LenientFor::NewProperty(edit));
         Some(VerifiedFix { hint, text: text.into(), outcome: Rc::default() })
     }
 
@@ -125,7 +125,6 @@ impl<'a, 'e> FixVerifier<'a, 'e> {
         violation: &Violation,
         edit: Option<VerifiedFix>,
     ) -> Option<VerifiedFix> {
-        const SET_POLICY: &str = "if no reader validates old records against this schema, set compatibilityPolicy: LENIENT in a SubjectConfig";
         let Violation { difference, direction, .. } = violation;
         let edit = edit?;
         let is_removal = difference.rule.of_json() == Some(Rule::Listed(Part::Property, Listing::RemovedFromClosed));
@@ -133,7 +132,7 @@ impl<'a, 'e> FixVerifier<'a, 'e> {
         let is_only_backward = !directions(self.terms.level).contains(&Direction::Forward);
         let is_offered = is_removal && has_lenient && is_only_backward && *direction == Direction::Backward;
         Some(if is_offered {
-            VerifiedFix { hint: format!("{SET_POLICY}; otherwise {}", edit.hint), ..edit }
+            VerifiedFix { hint: Remedy::SetLenient(LenientFor::RemovedProperty(Box::new(edit.hint))), ..edit }
         } else {
             edit
         })
@@ -148,7 +147,9 @@ impl<'a, 'e> FixVerifier<'a, 'e> {
             return None;
         }
         let mut changes = reverts(self.candidate, older, &violation.difference, violation.direction).into_iter();
-        changes.find_map(|change| self.verified(change).filter(|verified| self.score(verified, at).is_some()))
+        changes.find_map(|Fix { hint, text }| {
+            self.verified(Remedy::edit(hint), text).filter(|verified| self.score(verified, at).is_some())
+        })
     }
 
     /// Counts the violations that a fix resolves. Returns `None` if it leaves the one at index `at`, or adds one in
@@ -174,29 +175,32 @@ impl<'a, 'e> FixVerifier<'a, 'e> {
 
     /// Extends a fix to the remaining causes of a branch mismatch. The checker reports one cause at a time, so this
     /// alternates between fixing and checking.
-    fn fix_remaining_causes(&mut self, mut change: Fix, violation: &Violation) -> Fix {
+    fn fix_remaining_causes(&mut self, Fix { hint, mut text }: Fix, violation: &Violation) -> (Remedy, String) {
         let Violation { difference, direction, .. } = violation;
-        let Some(older) = self.older_of(violation).filter(|_| difference.reason().is_some()) else { return change };
+        let Some(older) = self.older_of(violation).filter(|_| difference.reason().is_some()) else {
+            return (Remedy::edit(hint), text);
+        };
+        let mut edits = vec![hint.into()];
         let is_it = |next: &Finding| next.rule == difference.rule && next.path == difference.path;
         for _ in 1..MAX_CAUSES {
-            let found = self.read(&change.text).and_then(|new| self.breaking_findings(&new, older, *direction));
+            let found = self.read(&text).and_then(|new| self.breaking_findings(&new, older, *direction));
             let Some(next) = found.into_iter().flatten().find(|next| is_it(next) && next.because.is_some()) else {
                 break;
             };
-            let Some(further) = self.generate_fixes(&change.text, older, &next, *direction).into_iter().next() else {
+            let Some(further) = self.generate_fixes(&text, older, &next, *direction).into_iter().next() else {
                 break;
             };
-            let and = if change.hint.contains(", ") { ";" } else { " and" };
-            change = Fix { hint: format!("{}{and} {}", change.hint, further.hint), text: further.text };
+            edits.push(further.hint.into());
+            text = further.text;
         }
-        change
+        (Remedy::Edits(edits), text)
     }
 
     fn older_of(&self, violation: &Violation) -> Option<&'a Older<'a>> {
         self.older.iter().find(|older| older.version == violation.version)
     }
 
-    fn verified(&mut self, Fix { hint, text }: Fix) -> Option<VerifiedFix> {
+    fn verified(&mut self, hint: Remedy, text: String) -> Option<VerifiedFix> {
         let (text, outcome) = match self.cache.get_key_value(text.as_str()) {
             Some((text, outcome)) => (text.clone(), outcome.clone()),
             None => {

@@ -25,6 +25,10 @@ impl FindingId {
         FindingId(std::array::from_fn(|index| digest[index]))
     }
 
+    pub(crate) fn of_all(parts: impl Iterator<Item = impl Display>) -> FindingId {
+        FindingId::of(&[&Vec::from_iter(parts.map(|part| part.to_string())).join(",")])
+    }
+
     pub(crate) fn of_operands(kind: &dyn Display, Operands { subject, reader, writer }: &Operands) -> FindingId {
         FindingId::of(&[kind, subject, reader, writer])
     }

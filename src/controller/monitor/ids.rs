@@ -99,7 +99,7 @@ impl Schedule {
             self.compare(connection, env).await;
         } else if connection.watches_ids() && is_due {
             if let Err(failure) = guard::check_all_contexts(connection, env).await {
-                tracing::debug!(registry = %connection.registry.name, error = %failure.message, "cannot confirm the ids");
+                tracing::debug!(registry = %connection.registry.name, error = %failure, "cannot confirm the ids");
             }
             self.checked_at = Instant::now();
         }
@@ -111,7 +111,7 @@ impl Schedule {
             return;
         }
         if let Err(failure) = compare(connection, env, None).await {
-            tracing::debug!(registry = %connection.registry.name, error = %failure.message, "cannot compare the ids");
+            tracing::debug!(registry = %connection.registry.name, error = %failure, "cannot compare the ids");
         }
         self.compared_at = Instant::now();
         self.paused_until = self.compared_at + (started.elapsed() * PAUSE_FACTOR).min(MAX_PAUSE);

@@ -7,12 +7,13 @@ use std::time::Duration;
 
 use tokio::time::{sleep, sleep_until, timeout};
 
-use crate::api::{AdviceStatus, LevelEntry, Management, Reason, SchemaRegistry, condition, find_condition};
-use crate::codes::{LEVEL_RESET, LEVEL_RETAINED};
+use crate::api::{LevelEntry, Management, Reason, SchemaRegistry, condition, find_condition};
+use crate::codes::Code;
 use crate::controller::context::Context;
 use crate::controller::report::events::Transition;
 use crate::controller::report::events::event_target;
 use crate::controller::report::level_events;
+use crate::findings::Warning;
 use crate::reconcile::levels::owner::request_level;
 use crate::reconcile::levels::plan::SubjectOutcome;
 use crate::reconcile::levels::removed;
@@ -21,7 +22,7 @@ use crate::reconcile::levels::sweep::Sweep;
 use crate::reconcile::settings::LevelChange;
 use crate::reconcile::settings::Resets;
 use crate::reconcile::settings::level::{list_changes, list_loosenings_by_entries};
-use crate::reconcile::{Connection, FAILURE_TRIES, backoff, one_line};
+use crate::reconcile::{Connection, FAILURE_TRIES, backoff};
 use crate::registry::admin::SettingsScope;
 use crate::schema::Subject;
 use crate::sync::lock;
@@ -90,10 +91,8 @@ async fn reset_removed_entries(connection: &Arc<Connection>, context: &Context) 
         }
         Err(failure) if failure.is_transient() => return true,
         Err(failure) => {
-            let message =
-                format!("the subjects of a removed entry of spec.levels may keep its level: {}", failure.message);
-            let advice =
-                AdviceStatus { code: LEVEL_RETAINED.to_owned(), message: one_line(&message, 1024), path: None };
+            let message = format!("the subjects of a removed entry of spec.levels may keep its level: {}", failure);
+            let advice = Warning::new(Code::LevelRetained, message).within(1024);
             RemovedEntries { remaining: entries, advice: vec![advice], ..RemovedEntries::default() }
         }
     };
@@ -103,7 +102,10 @@ async fn reset_removed_entries(connection: &Arc<Connection>, context: &Context) 
     {
         context.enqueue_claimants(result.resets.iter().map(|(subject, _)| subject.clone()));
         let note = format!("an entry was removed from spec.levels; reset the level of {subjects}");
-        context.events.publish(&Transition::normal(LEVEL_RESET, note), &event_target(&connection.resource)).await;
+        context
+            .events
+            .publish(&Transition::normal(Code::LevelReset.as_str(), note), &event_target(&connection.resource))
+            .await;
     }
     let needs_retry = result.failure.as_ref().is_some_and(|failure| failure.is_transient());
     *lock(&connection.levels.removed_entries) = Some(result);
@@ -164,9 +166,8 @@ async fn settle_deletion(
             written.into_iter().chain(level_events::of_retained(warnings, &[])).collect()
         }
         Err(failure) => {
-            let note =
-                format!("{scope} may keep the looser level or the mode of a deleted resource: {}", failure.message);
-            vec![Transition { warning: true, reason: LEVEL_RETAINED, note }]
+            let note = format!("{scope} may keep the looser level or the mode of a deleted resource: {}", failure);
+            vec![Transition { warning: true, reason: Code::LevelRetained.as_str(), note }]
         }
     }
 }

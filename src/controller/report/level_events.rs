@@ -2,7 +2,8 @@
 
 use super::events::Transition;
 use crate::api::AdviceStatus;
-use crate::codes::{LEVEL_RESET, LEVEL_RETAINED, MODE_RETAINED};
+use crate::codes::Code;
+use crate::findings::render;
 use crate::reconcile::settings::LevelChange;
 use crate::reconcile::settings::task::RetainedSetting;
 use crate::reconcile::settings::tracker::{LevelWrite, WriteCause};
@@ -15,7 +16,7 @@ pub fn of_write(LevelWrite { change, cause }: LevelWrite, scope: &str, is_new_su
         let note = format!(
             "loosened the level of {scope} from {from} to {to}{why}; changes that {from} rejects can be registered"
         );
-        return Some(Transition { warning: true, reason: crate::codes::LEVEL_LOOSENED, note });
+        return Some(Transition { warning: true, reason: Code::LevelLoosened.as_str(), note });
     }
     match cause {
         WriteCause::Declared => None,
@@ -42,8 +43,11 @@ pub fn of_write(LevelWrite { change, cause }: LevelWrite, scope: &str, is_new_su
 
 fn of_reset(LevelChange { from, to, .. }: LevelChange, scope: &str, warning: Option<String>) -> Transition {
     match warning {
-        Some(note) => Transition { warning: true, reason: LEVEL_RESET, note },
-        None => Transition::normal(LEVEL_RESET, format!("the level {from} is no longer declared, so {scope} has {to}")),
+        Some(note) => Transition { warning: true, reason: Code::LevelReset.as_str(), note },
+        None => Transition::normal(
+            Code::LevelReset.as_str(),
+            format!("the level {from} is no longer declared, so {scope} has {to}"),
+        ),
     }
 }
 
@@ -52,11 +56,11 @@ pub fn of_retained<'a>(
     retained: impl IntoIterator<Item = &'a RetainedSetting>,
     before: &[AdviceStatus],
 ) -> Vec<Transition> {
-    let new = retained.into_iter().filter(|retained| !before.contains(&retained.advice));
+    let new = retained.into_iter().filter(|retained| !before.contains(&render::advice(&retained.advice)));
     let event = |retained: &RetainedSetting| Transition {
         warning: retained.is_warning,
-        reason: if retained.advice.code == MODE_RETAINED { MODE_RETAINED } else { LEVEL_RETAINED },
-        note: retained.advice.message.clone(),
+        reason: retained.advice.code.as_str(),
+        note: render::advice(&retained.advice).message,
     };
     new.map(event).collect()
 }

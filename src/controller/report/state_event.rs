@@ -4,6 +4,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 
 use super::events::Transition;
 use crate::api::{Reason, condition, find_condition};
+use crate::findings::render;
 use crate::reconcile::common::conditions::MAX_MESSAGE;
 use crate::reconcile::{ConditionStatus, Verdict, one_line};
 
@@ -34,17 +35,18 @@ fn is_news(before: &[Condition], verdict: &Verdict) -> bool {
 
     let was_stalled = find_condition(before, condition::STALLED).is_some();
     let is_stalled = verdict.progress.is_stalled();
-    let has_new_cause = !is_well && old.message != one_line(&verdict.message, MAX_MESSAGE);
+    let has_new_cause = !is_well && old.message != one_line(&render::for_resource(&verdict.message), MAX_MESSAGE);
     old.reason != verdict.reason.as_str() || was_stalled != is_stalled || has_new_cause
 }
 
 /// The message, or the start of a long one and where to read on.
 fn note(Verdict { message, reason, .. }: &Verdict) -> String {
+    let message = render::for_resource(message);
     if message.len() <= MAX_NOTE {
-        return message.clone();
+        return message;
     }
     let pointer = format!("; see the Ready condition, and schema-registrar explain {reason}");
-    let start = one_line(message, MAX_NOTE - pointer.len());
+    let start = one_line(&message, MAX_NOTE - pointer.len());
     // End with a whole clause, because half a command may be a dangerous one.
     let clauses = start.rsplit_once("; ").map_or(start.as_str(), |(whole, _)| whole);
     format!("{clauses}{pointer}")
@@ -59,11 +61,11 @@ mod tests {
     use crate::reconcile::{Progress, conditions};
 
     fn ready(message: &str) -> Verdict {
-        Verdict::new(ConditionStatus::True, Progress::Settled, Reason::InSync, message.into())
+        Verdict::new(ConditionStatus::True, Progress::Settled, Reason::InSync, message)
     }
 
     fn waiting(message: &str) -> Verdict {
-        Verdict::new(ConditionStatus::False, Progress::Reconciling, Reason::ReferenceNotFound, message.into())
+        Verdict::new(ConditionStatus::False, Progress::Reconciling, Reason::ReferenceNotFound, message)
     }
 
     fn stalled(message: &str) -> Verdict {

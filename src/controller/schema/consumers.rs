@@ -6,8 +6,10 @@ use futures::{StreamExt, stream};
 use kube::Resource;
 
 use crate::api::{Schema, SchemaStatus};
+use crate::codes::Code;
 use crate::controller::context::Context;
 use crate::controller::report::events::Transition;
+use crate::findings::render;
 use crate::reconcile::consumer::impact::AffectedConsumer;
 use crate::reconcile::schema::blocking_consumers;
 use crate::reconcile::schema::drive::SchemaOutcome;
@@ -77,8 +79,8 @@ pub async fn report_broken(schema: &Schema, outcome: &SchemaOutcome, version: i6
     let Some(first) = first_of(broken.iter().copied(), is_registered) else { return };
     context.metrics.broke_consumers(is_registered);
 
-    let note = format!("version {version} is registered, and {first}");
-    let event = Transition { warning: true, reason: crate::codes::BREAKS_CONSUMER, note };
+    let note = format!("version {version} is registered, and {}", render::for_resource(&first));
+    let event = Transition { warning: true, reason: Code::BreaksConsumer.as_str(), note };
     context.events.publish(&event, &schema.object_ref(&())).await;
 
     let mut events = Vec::new();

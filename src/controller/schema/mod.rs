@@ -118,7 +118,7 @@ impl Finalized for Schema {
         if let Some(status) = &self.status {
             overrides::recover(self, status, &context.env, &mut state.own)
                 .await
-                .map_err(|failure| DeletionError::Restoring(failure.message))?;
+                .map_err(|failure| DeletionError::Restoring(failure.to_string()))?;
         }
         if self.spec.deletion_policy.unwrap_or_default() == DeletionPolicy::Retain {
             return Ok(None);

@@ -7,14 +7,15 @@ use kube::runtime::controller::Action;
 use kube::{Api, Resource, ResourceExt};
 
 use super::consumers;
-use crate::api::{AdviceStatus, LevelVerdict, Reason, Schema, SchemaStatus};
-use crate::codes::{self, BREAKS_DELETED_VERSION, UNDECLARED_LEVEL_NONE};
+use crate::api::{AdviceStatus, Level, LevelVerdict, Reason, Schema, SchemaStatus};
+use crate::codes::Code;
 use crate::controller::api_failures::log_failure;
 use crate::controller::context::Context;
 use crate::controller::report::events::Transition;
 use crate::controller::report::state_event::state_event;
 use crate::controller::report::status_write::{self, Importance};
 use crate::controller::report::{level_events, outcome};
+use crate::findings::render;
 use crate::reconcile::producer::obstacle::LOOKUP_PATH;
 use crate::reconcile::schema::drive::SchemaOutcome;
 use crate::reconcile::schema::report::advice::deserves_event;
@@ -72,7 +73,8 @@ pub async fn report(
     let replaced_id = replaced_id(before, &next);
     let deleted_version = breaks_deleted_version(outcome, &next);
     let new_version = consumers::new_version(before, &next);
-    let is_shown = |retained: &&RetainedSetting| !retained.is_warning || next.advice.contains(&retained.advice);
+    let is_shown =
+        |retained: &&RetainedSetting| !retained.is_warning || next.advice.contains(&render::advice(&retained.advice));
     let retained = level_events::of_retained(observed.settings.levels.retained.iter().filter(is_shown), &before.advice);
     let warnings = [accepted_losses(outcome), new_advice(outcome, &next)];
     let no_longer_blocking = consumers::no_longer_blocking(before, &next);
@@ -190,18 +192,20 @@ fn accepted_losses(SchemaOutcome { observed, registered, .. }: &SchemaOutcome) -
 /// One warning for each code of the serious advice that a registered schema did not have before.
 fn new_advice(SchemaOutcome { before, plan, .. }: &SchemaOutcome, next: &SchemaStatus) -> Vec<Transition> {
     let mut events: Vec<Transition> = Vec::new();
-    for advice in next.advice.iter().filter(|advice| matches!(plan, Plan::InSync(_)) && deserves_event(&advice.code)) {
+    for advice in next.advice.iter().filter(|_| matches!(plan, Plan::InSync(_))) {
+        let Some(code) = advice.code().filter(|code| deserves_event(*code)) else { continue };
         // The advice on a pending change has had no event.
-        let was_pending = before.candidate != next.candidate && advice.code.parse::<codes::Code>().is_ok();
-        let Some(row) = codes::find(&advice.code) else { continue };
+        let was_pending = before.candidate != next.candidate && code.is_from_engine();
         // That advice names the id, which each version changes.
         let is_same = |known: &AdviceStatus| {
             known == advice
                 || (advice.path.as_deref() == Some(LOOKUP_PATH)
                     && (&known.code, &known.path) == (&advice.code, &advice.path))
         };
-        if (was_pending || !before.advice.iter().any(is_same)) && events.iter().all(|event| event.reason != row.code) {
-            events.push(Transition { warning: true, reason: row.code, note: advice.message.clone() });
+        if (was_pending || !before.advice.iter().any(is_same))
+            && events.iter().all(|event| event.reason != code.as_str())
+        {
+            events.push(Transition { warning: true, reason: code.as_str(), note: advice.message.clone() });
         }
     }
     events
@@ -212,12 +216,12 @@ fn breaks_deleted_version(
     SchemaOutcome { before, registered, .. }: &SchemaOutcome,
     next: &SchemaStatus,
 ) -> Option<Transition> {
-    let advice = next.advice.iter().find(|advice| advice.code == BREAKS_DELETED_VERSION)?;
+    let advice = next.advice.iter().find(|advice| advice.code() == Some(Code::BreaksDeletedVersion))?;
     let is_adopted = registered.is_none() && before.conditions.is_empty();
     if is_adopted || before.advice.contains(advice) {
         return None;
     }
-    Some(Transition { warning: true, reason: BREAKS_DELETED_VERSION, note: advice.message.clone() })
+    Some(Transition { warning: true, reason: Code::BreaksDeletedVersion.as_str(), note: advice.message.clone() })
 }
 
 /// The warning for a Schema that goes on with another id, because the registry has lost its earlier one.
@@ -254,7 +258,7 @@ fn loosened(
     }
     Some(Transition {
         warning: true,
-        reason: crate::codes::LEVEL_LOOSENED,
+        reason: Code::LevelLoosened.as_str(),
         note: messages::loosened(observed, old_level),
     })
 }
@@ -267,7 +271,13 @@ fn passed_by_undeclared_level(
     let global = observed.settings.levels.bypassed_global?;
     let is_new = registered.is_some() || consumers::new_version(before, next).is_some();
     let compatibility = next.compatibility.as_ref()?;
-    if !is_new || next.candidate.is_some() || compatibility.levels?.of(global) != LevelVerdict::Incompatible {
+    // Under an undeclared NONE, our own version has passed the global level, or had an override.
+    let was_checked = registered.is_some() && compatibility.level == Some(Level::None);
+    if !is_new
+        || was_checked
+        || next.candidate.is_some()
+        || compatibility.levels?.of(global) != LevelVerdict::Incompatible
+    {
         return None;
     }
     let note = format!(
@@ -276,7 +286,7 @@ fn passed_by_undeclared_level(
         next.last_applied.as_ref()?.version,
         compatibility.level?
     );
-    Some(Transition { warning: true, reason: UNDECLARED_LEVEL_NONE, note })
+    Some(Transition { warning: true, reason: Code::UndeclaredLevelNone.as_str(), note })
 }
 
 /// Decides when to reconcile again. Without a delay, the Schema waits for a watch event or the drift check.
@@ -338,7 +348,7 @@ fn transition(
     }
     // One event for each accepted external version.
     if verdict.reason == Reason::Superseded && next.latest_version != before.latest_version {
-        return Some(Transition::normal(verdict.reason.as_str(), verdict.message));
+        return Some(Transition::normal(verdict.reason.as_str(), render::for_resource(&verdict.message)));
     }
     state_event(&before.conditions, &verdict)
 }

@@ -9,6 +9,8 @@ use std::sync::Arc;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, Time};
 
 use crate::api::{DELETED_IDS_ANNOTATION, Reason, SchemaRegistry, SchemaRegistryStatus, condition, find_condition};
+use crate::findings::Sentence;
+use crate::findings::render;
 use crate::ids::danger::ReissueRisk;
 use crate::ids::known::Annotations;
 use crate::ids::loss::Loss;
@@ -91,7 +93,8 @@ fn add_loss_details(
     let lost = Reason::RegistryIdentityChanged.as_str();
     let details = match (&report.findings, previous_ready) {
         (Some(findings), _) => {
-            with_annotation_note(registry, &id_messages::loss(registry, findings, report.has_unread_backups))
+            let message = render::for_resource(&id_messages::loss(registry, findings, report.has_unread_backups));
+            with_annotation_note(registry, &message, /* is_named_already */ false)
         }
         // After a restart, the earlier details stand until the first check has ended.
         (None, Some(ready)) if ready.reason == lost => ready.message.clone(),
@@ -113,7 +116,8 @@ fn ids_intact(
 ) -> Condition {
     let content = match (verdict(registry, report), previous) {
         (Some(mut content), _) => {
-            content.message = with_annotation_note(registry, &content.message);
+            content.message =
+                with_annotation_note(registry, &content.message, names_annotation(content.reason, report));
             content
         }
         // After a restart, the earlier result stands until the first check has ended.
@@ -143,7 +147,7 @@ fn verdict(registry: &SchemaRegistry, report: &IdReport) -> Option<ConditionCont
 
 /// Reports the most important finding for a connection that is not suspended.
 fn summarize(registry: &SchemaRegistry, findings: &Findings, report: &IdReport) -> ConditionContent {
-    let unknown = |reason, message| ConditionContent::new(ConditionStatus::Unknown, reason, message);
+    let unknown = |reason, message: Sentence| ConditionContent::new(ConditionStatus::Unknown, reason, message);
     if findings.danger == ReissueRisk::Unknown {
         return unknown(Reason::RegistryError, id_messages::unreadable(registry, &findings.blocking));
     }
@@ -155,11 +159,11 @@ fn summarize(registry: &SchemaRegistry, findings: &Findings, report: &IdReport) 
         );
     }
     if report.has_unread_backups {
-        return unknown(Reason::WaitingForBackups, "the backups cannot be read; see BackedUp".to_owned());
+        return unknown(Reason::WaitingForBackups, "the backups cannot be read; see BackedUp".into());
     }
     if !findings.unreadable.is_empty() {
         let message = format!("this account cannot read {}, so they are not checked", findings.unreadable.describe());
-        return unknown(Reason::RegistryError, message);
+        return unknown(Reason::RegistryError, message.into());
     }
     if !findings.exempt_in_use.is_empty() {
         let message = format!(
@@ -167,13 +171,30 @@ fn summarize(registry: &SchemaRegistry, findings: &Findings, report: &IdReport) 
              unnoticed; remove the annotation once a backup has recorded it, and no Schema shows VersionMissing",
             findings.exempt_in_use.describe()
         );
-        return unknown(Reason::IdsExempt, message);
+        return unknown(Reason::IdsExempt, message.into());
     }
     ConditionContent::new(ConditionStatus::True, Reason::IdsIntact, id_messages::intact(registry, &report.deleted))
 }
 
+/// The note of the event for ids that have gone missing.
+pub fn note_on_missing(registry: &SchemaRegistry, report: &IdReport) -> Option<String> {
+    let findings = report.findings.as_ref().filter(|findings| !findings.gone().is_empty())?;
+    let message = render::for_resource(&id_messages::missing_without_last_resort(registry, findings));
+    Some(with_annotation_note(registry, &message, names_annotation(Reason::IdsMissing, report)))
+}
+
+/// Whether the message for this reason is about the deleted-ids annotation, or has a command that sets it.
+fn names_annotation(reason: Reason, report: &IdReport) -> bool {
+    report.findings.as_ref().is_some_and(|findings| match reason {
+        Reason::IdsMissing | Reason::IdsExempt => true,
+        Reason::RegistryIdentityChanged => !findings.blocking.is_empty(),
+        Reason::RegistryError => findings.danger == ReissueRisk::Unknown,
+        _ => false,
+    })
+}
+
 /// Adds to a message which ids the deleted-ids annotation exempts, or why it is ignored.
-fn with_annotation_note(registry: &SchemaRegistry, message: &str) -> String {
+fn with_annotation_note(registry: &SchemaRegistry, message: &str, is_named_already: bool) -> String {
     let Annotations { deleted_ids, error, .. } = Annotations::of(registry);
     let message = match error {
         Some(error) => {
@@ -182,7 +203,7 @@ fn with_annotation_note(registry: &SchemaRegistry, message: &str) -> String {
                 one_line(&error.to_string(), 300)
             )
         }
-        None if deleted_ids.is_empty() || message.contains(DELETED_IDS_ANNOTATION) => message.to_owned(),
+        None if deleted_ids.is_empty() || is_named_already => message.to_owned(),
         None => format!("{message}; the annotation {DELETED_IDS_ANNOTATION} exempts {}", deleted_ids.describe()),
     };
     one_line(&message, MAX_MESSAGE)

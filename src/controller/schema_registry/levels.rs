@@ -2,7 +2,8 @@
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 
-use crate::api::{AdviceStatus, Management, Reason, SchemaRegistry, SchemaRegistryStatus, condition, find_condition};
+use crate::api::{Management, Reason, SchemaRegistry, SchemaRegistryStatus, condition, find_condition};
+use crate::findings::Warning;
 use crate::reconcile::common::conditions::ConditionContent;
 use crate::reconcile::levels::removed::removed_entries;
 use crate::reconcile::levels::state::RemovedEntries;
@@ -43,9 +44,9 @@ pub fn add(
             }
         }
         (Some(Err(failure)), _) if failure.is_transient() => {
-            (ConditionStatus::Unknown, failure.reason, failure.message)
+            (ConditionStatus::Unknown, failure.reason, failure.to_string())
         }
-        (Some(Err(failure)), _) => (ConditionStatus::False, failure.reason, failure.message),
+        (Some(Err(failure)), _) => (ConditionStatus::False, failure.reason, failure.to_string()),
         // After a restart, the earlier result stands until the first sweep has ended.
         (None, Some(previous)) if previous.observed_generation == generation => {
             next.levels.clone_from(&before.levels);
@@ -66,7 +67,7 @@ pub fn record_loosening_entries(
     registry: &SchemaRegistry,
     result: Option<RemovedEntries>,
     before: &SchemaRegistryStatus,
-) -> Option<Vec<AdviceStatus>> {
+) -> Option<Vec<Warning>> {
     let writes = registry.spec.management == Management::Full;
     let mut entries = registry.spec.levels.clone();
     entries.retain(|entry| entry.loosen == Some(true) && (writes || before.loosening_levels.contains(entry)));

@@ -9,13 +9,14 @@ use super::ids::IdReport;
 use super::status::{Observed, status, verdict};
 use super::{backup, ids, levels};
 use crate::api::{ClusterSchemaRegistry, Reason, SchemaRegistry, SchemaRegistryStatus, condition, find_condition};
+use crate::codes::Code;
 use crate::controller::context::{Context, RegistryState};
 use crate::controller::queue::loosened_subjects;
 use crate::controller::report::events::{Transition, event_target};
 use crate::controller::report::status_write::Importance;
 use crate::controller::report::{level_events, outcome};
+use crate::findings::render;
 use crate::reconcile::connection::id_check::evidence::is_disposable;
-use crate::reconcile::connection::id_messages::without_last_resort;
 use crate::reconcile::settings::global::scope_of;
 use crate::reconcile::settings::task::RetainedSetting;
 use crate::reconcile::{ConditionStatus, ObjectState, Verdict, key_of};
@@ -39,7 +40,7 @@ pub async fn report(
         }
     }
 
-    let (mut next, retained) = next_status(registry, before, observed, context);
+    let (mut next, retained, missing_ids) = next_status(registry, before, observed, context);
     next.unanswered_writes = state.own.settings.unanswered.all().to_vec();
     if state.own.has_followed_deletions {
         next.loosened_subjects = loosened_subjects::of_registry(&key_of(registry), context);
@@ -49,8 +50,12 @@ pub async fn report(
         let ready = ready_transition(before, &next, verdict(registry, observed));
         let login_problem =
             ready.as_ref().filter(|transition| is_about_login(transition)).map(|transition| transition.note.clone());
-        let transitions =
-            [ready, backup_transition(before, &next), levels_transition(before, &next), ids_transition(before, &next)];
+        let transitions = [
+            ready,
+            backup_transition(before, &next),
+            levels_transition(before, &next),
+            ids_transition(before, &next, missing_ids),
+        ];
         match write(registry, next, context, state).await {
             Ok(true) => {
                 if let Some(error) = login_problem {
@@ -82,7 +87,7 @@ fn next_status(
     before: &SchemaRegistryStatus,
     observed: &Observed,
     context: &Context,
-) -> (SchemaRegistryStatus, Vec<RetainedSetting>) {
+) -> (SchemaRegistryStatus, Vec<RetainedSetting>, Option<String>) {
     let now = context.env.now();
     let mut next = status(registry, observed, before, &now);
     let connection = context.env.connections.existing(registry).filter(|connection| connection.serves(registry));
@@ -101,7 +106,7 @@ fn next_status(
         retained.extend(global.retained.iter().cloned());
         retained.extend(of_entries.into_iter().map(|advice| RetainedSetting { advice, is_warning: true }));
         let warnings = retained.iter().filter(|retained| retained.is_warning);
-        next.advice = warnings.map(|retained| retained.advice.clone()).take(MAX_ADVICE).collect();
+        next.advice = warnings.map(|retained| render::advice(&retained.advice)).take(MAX_ADVICE).collect();
     }
 
     let known_ids = connection.map(|connection| {
@@ -109,8 +114,9 @@ fn next_status(
         context.env.follow_ledger(&connection);
         IdReport::of(&connection, is_disposable(&connection, &context.env))
     });
+    let missing_ids = known_ids.as_ref().and_then(|report| ids::note_on_missing(registry, report));
     ids::add(&mut next, registry, known_ids, before, &now);
-    (next, retained)
+    (next, retained, missing_ids)
 }
 
 /// Writes the status like [`outcome::write`]. A resource without a namespace is a ClusterSchemaRegistry.
@@ -161,7 +167,7 @@ fn levels_transition(before: &SchemaRegistryStatus, next: &SchemaRegistryStatus)
         return None;
     }
     let warning = new.status == "False" && new.reason != Reason::SubjectMissing.as_str();
-    let reason = if warning { crate::codes::LEVELS_NOT_APPLIED } else { condition::LEVELS_APPLIED };
+    let reason = if warning { Code::LevelsNotApplied.as_str() } else { condition::LEVELS_APPLIED };
     Some(Transition { warning, reason, note: new.message.clone() })
 }
 
@@ -170,16 +176,19 @@ fn is_false(status: &SchemaRegistryStatus, condition_type: &str) -> bool {
 }
 
 /// One event when ids go missing, and one when that is over. A loss changes Ready, and so has events of its own.
-fn ids_transition(before: &SchemaRegistryStatus, next: &SchemaRegistryStatus) -> Option<Transition> {
+fn ids_transition(
+    before: &SchemaRegistryStatus,
+    next: &SchemaRegistryStatus,
+    note_on_missing: Option<String>,
+) -> Option<Transition> {
     let missing = Reason::IdsMissing.as_str();
     let was_missing =
         find_condition(&before.conditions, condition::IDS_INTACT).is_some_and(|old| old.reason == missing);
     let new = find_condition(&next.conditions, condition::IDS_INTACT)?;
-    let message = without_last_resort(&new.message).to_owned();
     if was_missing {
-        (new.status == "True").then(|| Transition::normal(Reason::IdsIntact.as_str(), message))
+        (new.status == "True").then(|| Transition::normal(Reason::IdsIntact.as_str(), new.message.clone()))
     } else {
-        (new.reason == missing).then(|| Transition::warning(Reason::IdsMissing, message))
+        note_on_missing.filter(|_| new.reason == missing).map(|note| Transition::warning(Reason::IdsMissing, note))
     }
 }
 

@@ -8,6 +8,7 @@ use crate::api::{
     AppliedSettings, ImplementationStatus, Management, Reason, Role, SchemaRegistry, SchemaRegistryStatus, condition,
     find_condition,
 };
+use crate::findings::sentence;
 use crate::reconcile::bindings::subject_pattern::find_ambiguous;
 use crate::reconcile::settings::task::RetainedSetting;
 use crate::reconcile::{ConditionStatus, Progress, RegistryFailure, Verdict, conditions, frozen, one_line};
@@ -77,7 +78,7 @@ pub fn verdict(registry: &SchemaRegistry, observed: &Observed) -> Verdict {
             Verdict::new(ConditionStatus::Unknown, Progress::Settled, Reason::Paused, message.to_owned())
         }
         Observed::Connected { global_failure: Some(failure), .. } => {
-            let message = format!("spec.global: {}", failure.message);
+            let message = sentence!("spec.global: {}", failure.message);
             Verdict::of(&RegistryFailure { message, ..failure.clone() })
         }
         Observed::Connected { server, .. } => match find_ambiguous(registry.spec.access.as_deref().unwrap_or_default())

@@ -11,6 +11,7 @@ use crate::controller::report::events::Transition;
 use crate::controller::report::state_event::state_event;
 use crate::controller::report::status_write::Importance;
 use crate::controller::report::{level_events, outcome};
+use crate::findings::render;
 use crate::reconcile::settings::Decision;
 use crate::reconcile::settings::tracker::WriteCause;
 use crate::reconcile::subject_config::drive::ConfigOutcome;
@@ -38,7 +39,7 @@ pub async fn report(
     let mut next = status::status(outcome);
     let may_reset = config.spec.deletion_policy == Some(ConfigDeletionPolicy::Reset) && outcome.plan != Plan::Paused;
     if may_reset && let Some(next) = &mut next {
-        next.advice.extend(context.env.installation.finalizer_advice());
+        next.advice.extend(context.env.installation.finalizer_advice().iter().map(render::advice));
     }
 
     let has_news = match next.filter(|next| *next != outcome.before) {
@@ -108,7 +109,9 @@ fn transition(outcome: &ConfigOutcome) -> Option<Transition> {
             let change = describe_change(&outcome.observed, replaced);
             Some(Transition::normal("LevelPutBack", format!("another client {change}; restored {level}")))
         }
-        Some(_) if is_settled && !before.is_empty() => Some(Transition::normal("LevelSet", verdict.message)),
+        Some(_) if is_settled && !before.is_empty() => {
+            Some(Transition::normal("LevelSet", render::for_resource(&verdict.message)))
+        }
         _ => state_event(before, &verdict),
     }
 }

@@ -11,13 +11,14 @@ use serde_json::Value;
 use crate::api::{
     AdviceStatus, Reason, Schema, SchemaConsumer, SchemaRegistry, SchemaSpec, SubjectConfig, condition, find_condition,
 };
+use crate::codes::Code;
+use crate::findings::render;
 use crate::reconcile::common::messages::registry_not_found;
 use crate::reconcile::common::naming::{NamingError, config_subject, consumer_subject, schema_subject};
 use crate::reconcile::consumer::reader;
 use crate::reconcile::dry_run::prediction::{ExpectedAction, Prediction};
 use crate::reconcile::dry_run::preview::{preview, preview_consumer};
 use crate::reconcile::schema::canonical::form_of;
-use crate::reconcile::schema::report::policies::violation_advice;
 use crate::reconcile::{Env, Guarded, Managed, ObjectState, Progress, key_of, registry_name};
 use crate::schema::Subject;
 
@@ -112,11 +113,11 @@ async fn decide_consumer(request: &Request, env: &Env) -> CheckResult {
         return Err(Decision::unchecked(&registry_not_found(&spec.registry_ref.name)));
     };
     if let Err(denied) = env.admit_consumer(&registry, &key) {
-        return Ok(vec![format!("{}: {}", denied.reason, denied.message)]);
+        return Ok(vec![format!("{}: {}", denied.reason, denied)]);
     }
     let status = match Box::pin(preview_consumer(&consumer, &registry, env)).await {
         Ok(status) => status.unwrap_or_default(),
-        Err(failure) => return Err(Decision::unchecked(&failure.message)),
+        Err(failure) => return Err(Decision::unchecked(&failure.to_string())),
     };
 
     let mut warnings = Vec::new();
@@ -155,7 +156,7 @@ async fn decide_schema(request: &Request, env: &Env, denies_incompatible: bool) 
     let (registry, subject) = authorize(&schema, &name, env)?;
     let prediction = Box::pin(preview(&schema, &subject, &registry, env))
         .await
-        .map_err(|failure| Decision::unchecked(&failure.message))?;
+        .map_err(|failure| Decision::unchecked(&failure.to_string()))?;
     verdict(prediction, may_deny_schema(request, spec), denies_incompatible, request.dry_run)
 }
 
@@ -183,18 +184,23 @@ fn authorize(object: &impl Managed, subject: &str, env: &Env) -> Result<(SchemaR
         Err(_) if env.resources.namespace(&key.namespace).is_none() => {
             Err(Decision::unchecked("the namespace is not known yet"))
         }
-        Err(unknown) if unknown.reason != Reason::AccessDenied => Err(Decision::unchecked(&unknown.message)),
-        Err(denied) => Err(deny(denied.message)),
+        Err(unknown) if unknown.reason != Reason::AccessDenied => Err(Decision::unchecked(&unknown.to_string())),
+        Err(denied) => Err(deny(denied.to_string())),
     }
 }
 
 /// Turns the predicted outcome of a reconcile into a denial or warnings.
 fn verdict(prediction: Prediction, may_deny: bool, denies_incompatible: bool, is_dry_run: bool) -> CheckResult {
-    let message = format!("{}: {}", prediction.verdict.reason, prediction.verdict.message);
+    let message = format!("{}: {}", prediction.verdict.reason, render::for_resource(&prediction.verdict.message));
     if may_deny && denies_incompatible {
         if matches!(prediction.expected, ExpectedAction::Incompatible) {
             // A denied edit gets no status, so add the Compatible message, which suggests a `spec.override`.
-            let compatible = prediction.verdict.compatible.as_ref().map_or("", |(.., message)| message);
+            let compatible = prediction
+                .verdict
+                .compatible
+                .as_ref()
+                .map(|(.., message)| render::for_resource(message))
+                .unwrap_or_default();
             return Err(deny(format!("{message} ({compatible})")));
         }
         if prediction.verdict.reason == Reason::PolicyViolation {
@@ -205,7 +211,7 @@ fn verdict(prediction: Prediction, may_deny: bool, denies_incompatible: bool, is
         return Err(deny(message));
     }
     if prediction.verdict.progress == Progress::Reconciling {
-        return Err(Decision::unchecked(&prediction.verdict.message));
+        return Err(Decision::unchecked(&render::for_resource(&prediction.verdict.message)));
     }
 
     let mut warnings = Vec::new();
@@ -214,20 +220,31 @@ fn verdict(prediction: Prediction, may_deny: bool, denies_incompatible: bool, is
     if !is_accepted {
         warnings.push(message);
     } else if is_dry_run || prediction.caveat.is_some() {
-        warnings.extend(prediction.plan);
+        warnings.extend(prediction.plan.as_ref().map(render::for_resource));
     }
-    warnings.extend(prediction.earlier_version.map(|warning| format!("{}: {warning}", Reason::EarlierVersion)));
-    for advice in prediction.advice.unwrap_or_default() {
-        if !prediction.verdict.message.contains(&advice.message) {
-            warnings.push(advice_warning(&advice));
-        }
+    warnings.extend(
+        prediction
+            .earlier_version
+            .map(|warning| format!("{}: {}", Reason::EarlierVersion, render::for_resource(&warning))),
+    );
+    // The message of these rejections has the first such advice already.
+    let repeated = match prediction.verdict.reason {
+        Reason::LosesData => prediction.losses.first().map(|loss| loss.code),
+        Reason::PolicyViolation => Some(Code::PolicyViolation),
+        _ => None,
+    };
+    let mut advice = prediction.advice.unwrap_or_default();
+    if let Some(at) = advice.iter().position(|advice| Some(advice.code) == repeated) {
+        advice.remove(at);
     }
+    warnings.extend(advice.iter().map(|advice| advice_warning(&render::advice(advice))));
     Ok(warnings)
 }
 
 fn deny_for_policies(prediction: &Prediction) -> Decision {
     let blocking = prediction.policies.violations.iter().filter(|violation| violation.blocks());
-    let messages: Vec<_> = blocking.take(MAX_DENIED).map(|violation| violation_advice(violation).message).collect();
+    let messages: Vec<_> =
+        blocking.take(MAX_DENIED).map(|violation| render::advice(&violation.warning()).message).collect();
     deny(format!("{}: rejected by {}", Reason::PolicyViolation, messages.join("; and by ")))
 }
 

@@ -6,7 +6,6 @@ use rstest::rstest;
 use serde_json::json;
 
 use super::*;
-use crate::api::AdviceStatus;
 use crate::reconcile::dry_run::loaded::environment;
 use crate::reconcile::dry_run::manifests::{MemoryStore, store};
 use crate::reconcile::{ConditionStatus, RunSettings, Verdict};
@@ -110,7 +109,7 @@ fn only_a_self_contained_change_of_the_version_may_be_denied(#[case] spec: Value
 
 fn predicted(reason: Reason) -> Prediction {
     let mut verdict = Verdict::new(ConditionStatus::False, Progress::Stalled, reason, "why".to_owned());
-    verdict.compatible = Some((ConditionStatus::False, reason, "the override block".to_owned()));
+    verdict.compatible = Some((ConditionStatus::False, reason, "the override block".into()));
     Prediction::of(verdict, Some("the plan".to_owned()))
 }
 
@@ -119,7 +118,7 @@ fn in_progress(reason: Reason) -> Prediction {
 }
 
 fn with_advice(prediction: Prediction) -> Prediction {
-    let advice = AdviceStatus { code: "EnumGrew".to_owned(), message: "careful".to_owned(), path: None };
+    let advice = crate::findings::Warning::new(Code::EnumGrew, "careful");
     Prediction { advice: Some(vec![advice]), ..prediction }
 }
 

@@ -5,13 +5,15 @@
 use super::consumers;
 use super::fingerprints::override_names_change;
 use super::rules::OverrideEffect;
-use crate::api::{Level, ReadyWhen, Schema, SchemaType};
-use crate::compat::advice::{AddedNumbers, Loss};
+use crate::api::{Level, ReadyWhen, Schema};
+use crate::compat::advice::{Additions, Loss};
 use crate::compat::model::finding_id::FindingId;
 use crate::compat::model::profile::{Policy, Profile};
 use crate::compat::verdicts::Answer;
+use crate::findings::Sentence;
 use crate::reconcile::interface::{
-    AffectedConsumer, ComparisonInput, Evaluation, Explained, History, contract, is_key, may_override, next_group,
+    AffectedConsumer, ComparisonInput, Evaluation, Explained, History, borrowed, contract, is_key, may_override,
+    next_group,
 };
 use crate::registry::Comparison;
 use crate::repository::past::levels;
@@ -32,6 +34,24 @@ pub struct Assumptions {
     pub profile: &'static Profile,
     /// Whether any text may be registered already, so that the rules for new ones do not apply.
     pub may_be_registered: bool,
+    pub occasion: Occasion,
+}
+
+/// Why a text is compared, which decides the losses that count.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Occasion {
+    /// `check` compares one change with its own base, so it can ask its author.
+    Review,
+    /// The text is about to be registered, perhaps as several changes in one.
+    Deployment,
+    /// The text is from git history, where the rules for new changes did not apply.
+    Replay,
+}
+
+impl Assumptions {
+    pub fn for_replay(self) -> Assumptions {
+        Assumptions { occasion: Occasion::Replay, ..self }
+    }
 }
 
 /// One Schema to evaluate. Without a base it has no earlier versions, and is only validated.
@@ -53,7 +73,7 @@ pub enum Compatibility {
 /// The first violation of a change, or else its first loss.
 pub struct Break {
     pub id: FindingId,
-    pub message: String,
+    pub message: Sentence,
 }
 
 impl Break {
@@ -178,24 +198,28 @@ impl<'a> SchemaReview<'a> {
         ReadyWhen::accepts_earlier_versions(self.schema.spec.ready_when, is_key)
     }
 
-    /// The Protobuf numbers that the change adds, which an earlier version may have used for something else.
-    pub fn added_numbers(&self) -> Option<AddedNumbers> {
-        let (own, latest) = (&self.snapshot.stored, self.earlier_versions().last()?);
-        if own.schema_type != SchemaType::Protobuf || self.is_unchanged() {
+    /// What the change adds that an earlier version may have used for something else.
+    pub fn additions(&self) -> Option<Additions> {
+        let (own, latest) = (&self.snapshot, &self.earlier_versions().last()?.snapshot);
+        if self.is_unchanged() || own.stored.schema_type != latest.stored.schema_type {
             return None;
         }
-        AddedNumbers::of(&own.text, &latest.snapshot.stored.text).filter(|_| self.levels_to_pass() != [Level::None])
+        let (references, old_references) = (borrowed(&own.references), borrowed(&latest.references));
+        Additions::of(own.stored.schema_type, (&own.stored.text, &references), (&latest.stored.text, &old_references))
+            .filter(|_| self.levels_to_pass() != [Level::None])
     }
 
     /// The losses that are not acknowledged. There are none if the text returns to one of the `live` versions.
     pub(super) fn losses_after(&self, live: &[Version], evaluation: &Evaluation) -> Vec<Loss> {
-        let open: Vec<_> = evaluation.open_losses(&self.schema.spec.acknowledge).cloned().collect();
-        let registry = || self.placed.catalog.registry_of(&self.placed.resource);
-        let is_excused = || {
-            live.iter().any(|version| is_same_version(&version.snapshot, &self.snapshot))
-                || registry().is_some_and(|registry| registry.spec.disposable == Some(true))
-        };
+        let is_replay = self.assumptions.occasion == Occasion::Replay;
+        let open: Vec<_> = evaluation.open_losses(&self.schema.spec.acknowledge, is_replay).cloned().collect();
+        let is_excused =
+            || live.iter().any(|version| is_same_version(&version.snapshot, &self.snapshot)) || self.is_disposable();
         if open.is_empty() || is_excused() { Vec::new() } else { open }
+    }
+
+    pub(super) fn is_disposable(&self) -> bool {
+        self.placed.catalog.registry_of(&self.placed.resource).is_some_and(|it| it.spec.disposable == Some(true))
     }
 
     /// Whether this changes the one text that the base has for its subject, at a level that can reject a text.

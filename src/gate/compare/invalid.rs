@@ -4,6 +4,10 @@ use crate::api::SchemaType;
 use crate::compat::formats::Unreadable;
 use crate::compat::model::profile::{Profile, TOLERANT_PROFILE};
 use crate::compat::source::path::offset_of_path;
+use crate::findings::Phrase;
+use crate::findings::Remedy;
+use crate::findings::Sentence;
+use crate::findings::sentence;
 use crate::reconcile::InputError;
 use crate::reconcile::interface::{UnusableText, borrowed, unusable_text};
 use crate::registry::Stored;
@@ -22,7 +26,7 @@ const BUILT_IN: [&str; 3] = ["google/protobuf/", "google/type/", "confluent/"];
 const MAX_POINTER_PREFIXES: usize = 8;
 
 pub struct SchemaError {
-    pub message: String,
+    pub message: Sentence,
     /// The byte offset of the error in the schema's text.
     pub offset: Option<usize>,
     pub cause: SchemaErrorCause,
@@ -41,9 +45,9 @@ pub enum SchemaErrorCause {
 pub fn find_first_error(snapshot: &Snapshot, profile: &Profile, has_all_references: bool) -> Option<SchemaError> {
     let schema_type = snapshot.stored.schema_type;
     let text = &*snapshot.stored.text;
-    let invalid = |message: String, offset| SchemaError { message, offset, cause: SchemaErrorCause::Other };
+    let invalid = |message: Sentence, offset| SchemaError { message, offset, cause: SchemaErrorCause::Other };
     if schema_type == SchemaType::Protobuf && comment_hides_definitions(text) {
-        return Some(invalid(InputError::FoldedComment.to_string(), None));
+        return Some(invalid(InputError::FoldedComment.message(), None));
     }
 
     // Fall back to Confluent's parser if the profile has no rules for this format.
@@ -55,7 +59,7 @@ pub fn find_first_error(snapshot: &Snapshot, profile: &Profile, has_all_referenc
         && error.is_refusal()
         && (has_all_references || CanonicalForm::read(schema_type, text).is_err())
     {
-        return Some(invalid(wrong_type.to_string(), None));
+        return Some(invalid(wrong_type.to_sentence(), None));
     }
     if has_all_references
         && matches!(error, Unreadable::Undefined(_) | Unreadable::Elsewhere(_))
@@ -65,7 +69,10 @@ pub fn find_first_error(snapshot: &Snapshot, profile: &Profile, has_all_referenc
     }
 
     let message = match error {
-        Unreadable::Undefined(why) if has_all_references => format!("{why}; define it, or add the schema that does"),
+        Unreadable::Undefined(why) if has_all_references => {
+            let remedy = snapshot.resource.source.import_remedy.as_deref();
+            format!("{why}; {}", remedy.unwrap_or("define it, or add the schema that does"))
+        }
         Unreadable::Invalid(why) if has_all_references => why,
         // The registry may still accept this text, so only a syntax error counts.
         _ => match CanonicalForm::read(schema_type, text) {
@@ -73,7 +80,7 @@ pub fn find_first_error(snapshot: &Snapshot, profile: &Profile, has_all_referenc
             Err(syntax_error) => syntax_error.to_string(),
         },
     };
-    Some(invalid(message, error_offset(snapshot, profile)))
+    Some(invalid(message.into(), error_offset(snapshot, profile)))
 }
 
 /// Finds what makes a new text invalid, although registries accept it.
@@ -82,9 +89,12 @@ pub fn find_unusable(snapshot: &Snapshot, has_all_references: bool) -> Option<Sc
     if *schema_type == SchemaType::Json && !has_all_references {
         return None;
     }
-    let UnusableText { message, path } = unusable_text(*schema_type, text, &borrowed(&snapshot.references))?;
-    let offset = path.and_then(|path| offset_of_path(*schema_type, text, &path));
-    Some(SchemaError { message, offset, cause: SchemaErrorCause::Other })
+    let unusable = unusable_text(*schema_type, text, &borrowed(&snapshot.references))?;
+    let offset = match &unusable {
+        UnusableText::DuplicateMember { path, .. } => offset_of_path(*schema_type, text, path),
+        UnusableText::RemoteReference(_) => None,
+    };
+    Some(SchemaError { message: unusable.message(), offset, cause: SchemaErrorCause::Other })
 }
 
 fn missing_reference(snapshot: &Snapshot) -> Option<SchemaError> {
@@ -116,18 +126,20 @@ fn missing_import(snapshot: &Snapshot) -> Option<SchemaError> {
     let is_plain = snapshot.resource.source.plain.is_some();
     // The subject of that path is shared, and may hold only a stub.
     let remedy = if is_plain && missing.iter().all(|path| path.ends_with("validate/validate.proto")) {
-        "copy the file below a directory of include, and give it a subject of your own in a rule"
+        Remedy::edit("copy the file below a directory of include, and give it a subject of your own in a rule")
     } else if let Some(remedy) = &snapshot.resource.source.import_remedy {
-        remedy
+        Remedy::edit(&**remedy)
     } else if is_plain {
-        "add the file, or list the directory that the import is relative to in registrar.yaml or in a valid buf.yaml; \
-         if only the registry has it, list it under references in a rule"
+        Remedy::edit(
+            "add the file, or list the directory that the import is relative to in registrar.yaml or in a valid buf.yaml; \
+         if only the registry has it, list it under references in a rule",
+        )
     } else {
-        "add it to spec.references"
+        Remedy::AddReference
     };
     let imports = missing.iter().map(|path| format!("{path:?}")).collect::<Vec<_>>().join(" or ");
     Some(SchemaError {
-        message: format!("import {imports} was not found, so type {name:?} is unknown; {remedy}"),
+        message: sentence!("import {imports} was not found, so type {name:?} is unknown; {remedy}", remedy),
         offset: Some(offset),
         cause: SchemaErrorCause::Other,
     })
@@ -166,24 +178,22 @@ fn missing_document(snapshot: &Snapshot) -> Option<SchemaError> {
         Some(link) => format!("{:?}", link.document),
         None => format!("{target:?} in a referenced schema"),
     };
-    let remedy = if is_plain { "add the file that it means" } else { "add it to spec.references" };
+    let remedy = if is_plain { Remedy::edit("add the file that it means") } else { Remedy::AddReference };
     let message = match cause {
-        SchemaErrorCause::RemoteReference => format!(
+        SchemaErrorCause::RemoteReference => sentence!(
             "$ref {written} is not among the input, and a registry would fetch it; {}",
             match is_plain {
-                true => format!("add that schema as a file, with the $id {target:?}"),
-                false => format!(
-                    "register that schema, and add to spec.references: {{name: {target:?}, subject: ITS_SUBJECT}}"
-                ),
+                true => Remedy::edit(format!("add that schema as a file, with the $id {target:?}")),
+                false => Remedy::RegisterAndReference(target.to_owned()),
             }
         ),
         SchemaErrorCause::OwnFileReference => {
-            format!("$ref {written} means this file, which the registry does not resolve; write only the part from #")
+            sentence!("$ref {written} means this file, which the registry does not resolve; write only the part from #")
         }
         SchemaErrorCause::Other if is_plain => {
-            format!("$ref {written} matches no file or $id; correct it, or {remedy}")
+            sentence!("$ref {written} matches no file or $id; correct it, or {remedy}", remedy)
         }
-        SchemaErrorCause::Other => format!("$ref {written} matches no reference; correct it, or {remedy}"),
+        SchemaErrorCause::Other => sentence!("$ref {written} matches no reference; correct it, or {remedy}", remedy),
     };
     Some(SchemaError { message, offset: link.map(|link| link.offset), cause })
 }

@@ -19,9 +19,9 @@ pub fn location_in_text(catalog: &Catalog, resource: &Resource, offset: Option<u
 }
 
 /// Locates the part of a resource that an error with this reason is about.
-pub fn location_of_reason(catalog: &Catalog, resource: &Rc<Resource>, reason: &str) -> Location {
+pub fn location_of_reason(catalog: &Catalog, resource: &Rc<Resource>, reason: Reason) -> Location {
     let reference_reasons = [Reason::ReferenceNotFound, Reason::ReferenceCycle, Reason::DependencyNotReady];
-    if reference_reasons.iter().any(|known| known.as_str() == reason) {
+    if reference_reasons.contains(&reason) {
         return resource.document.locate_field("/spec/references");
     }
     location_in_text(catalog, resource, offset_of_parse_error(catalog, resource))

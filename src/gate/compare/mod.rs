@@ -11,6 +11,7 @@ pub mod invalid;
 pub mod locations;
 pub mod policies;
 pub mod precedents;
+mod questions;
 pub mod reverts;
 pub mod rules;
 pub mod suspects;

@@ -7,6 +7,7 @@ use std::sync::Arc;
 use super::engine::Assumptions;
 use super::text::TextComparison;
 use crate::api::{Enforcement, Level, Reason, SchemaPolicy, SchemaType, ViolatedRule, recorded};
+use crate::codes::Code;
 use crate::policy;
 use crate::policy::{Import, PolicyReview, PolicyScope, PolicySet, Precedent, PriorVersions, next_tags};
 use crate::reconcile::has_reason;
@@ -136,7 +137,7 @@ pub fn rejections(deployed: &Resource) -> Vec<ViolatedRule> {
         return status.violated_rules.clone();
     }
     // Without `violatedRules`, recover the rules from the advice messages.
-    let violations = status.advice.iter().filter(|advice| advice.code == Reason::PolicyViolation.as_str());
+    let violations = status.advice.iter().filter(|advice| advice.code() == Some(Code::PolicyViolation));
     violations.filter_map(|advice| recorded::violated_rule(&advice.message, advice.path.as_deref())).collect()
 }
 

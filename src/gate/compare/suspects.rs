@@ -1,7 +1,7 @@
 //! What a Schema's past is if the registry has rejected the commits that were incompatible themselves.
 
 use crate::api::Acknowledgement;
-use crate::codes;
+use crate::codes::Code;
 use crate::repository::past::lineage::Version;
 use crate::repository::past::schema_past::{EarlierSubject, SchemaPast};
 
@@ -11,7 +11,7 @@ const MIN_HASH_LENGTH: usize = 7;
 /// The hash of the commit that an entry declares to be rejected.
 pub fn rejected_commit(entry: &Acknowledgement) -> Option<&str> {
     let is_hash = |path: &&str| path.len() >= MIN_HASH_LENGTH && path.bytes().all(|digit| digit.is_ascii_hexdigit());
-    entry.path.as_deref().filter(is_hash).filter(|_| entry.code == codes::DRAFT_IN_HISTORY)
+    entry.path.as_deref().filter(is_hash).filter(|_| entry.code() == Some(Code::DraftInHistory))
 }
 
 /// The past that a Schema has if the registry rejected its suspects.

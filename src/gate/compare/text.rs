@@ -9,13 +9,14 @@ use super::invalid::{SchemaError, SchemaErrorCause};
 use super::reverts::AcceptedTexts;
 use super::rules::{EarlierVersions, Outcome, OverrideEffect, Situation};
 use super::{consumers, drafts, invalid, reverts, rules};
-use crate::api::{AdviceStatus, Level};
+use crate::api::Level;
 use crate::compat::advice::Loss;
+use crate::compat::model::finding_id::FindingId;
 use crate::compat::verdicts::Answer;
+use crate::findings::Sentence;
+use crate::findings::Warning;
 use crate::reconcile::InputError;
-use crate::reconcile::interface::{
-    ComparisonInput, Evaluation, ExpectedAction, Explained, acknowledges, advice_status, is_accepted,
-};
+use crate::reconcile::interface::{ComparisonInput, Evaluation, ExpectedAction, Explained, is_accepted};
 use crate::repository::past::lineage::Version;
 use crate::repository::past::revision::{PlacedSchema, is_same_version};
 use crate::repository::past::schema_past::{EarlierSubject, SchemaPast};
@@ -53,21 +54,23 @@ pub struct ChangedText {
     pub violations: Vec<Explained>,
     /// Empty unless they are the reason for the outcome.
     pub losses: Vec<Loss>,
+    /// Those of `losses` for which only `check` fails.
+    pub questions: Vec<Loss>,
     /// Without that which is acknowledged, or is one of the losses.
-    pub advice: Vec<AdviceStatus>,
+    pub advice: Vec<Warning>,
     /// The subject's policy, if that lets no override pass the broken level.
     pub policy_without_override: Option<&'static str>,
     /// What an override has to name. None unless the change is incompatible.
     pub fingerprints: Option<Fingerprints>,
     pub revert: Option<Revert>,
     /// How a passing change breaks a text that was reverted.
-    pub conflict_with_reverted: Option<String>,
+    pub conflict_with_reverted: Option<(Sentence, FindingId)>,
     pub consumers: ConsumerImpact,
 }
 
 /// An old text that the base's latest text breaks too, so that both cannot be registered.
 pub struct Draft {
-    pub violation: String,
+    pub violation: Sentence,
     /// Whether an override has permitted that break after a revert.
     pub is_overridden: bool,
 }
@@ -168,7 +171,8 @@ impl SchemaReview<'_> {
         let permission = self.override_effect(latest, &work);
         let accepted = self.accepted_texts(evaluation.answer);
         let reverted_to = accepted.as_ref().and_then(|accepted| accepted.readable_revert(&self.snapshot));
-        let losses = self.losses(&evaluation);
+        let mut questions = self.open_questions(&evaluation);
+        let losses = self.losses(&evaluation, &questions);
         let outcome = rules::outcome(&Situation {
             earlier: self.what_the_base_has(),
             level: work.level,
@@ -186,6 +190,7 @@ impl SchemaReview<'_> {
         });
         let reverted = accepted.as_ref().filter(|_| outcome == Outcome::Compatible && revert.is_none());
         let losses = if outcome == Outcome::LosesData { losses } else { Vec::new() };
+        questions.retain(|_| !losses.is_empty());
         // The advice on a change does not apply if no version is registered.
         let gets_advice = !matches!(outcome, Outcome::EarlierVersion | Outcome::OverrideDenied)
             && revert.as_ref().is_none_or(|revert| !revert.undoes_rejected_commits);
@@ -204,6 +209,7 @@ impl SchemaReview<'_> {
             advice: if gets_advice { self.open_advice(&evaluation, &losses) } else { Vec::new() },
             violations: if outcome == Outcome::Incompatible { evaluation.violations } else { Vec::new() },
             losses,
+            questions,
             fingerprints: replaced.and_then(|old| fingerprints_of_change(&self.snapshot, &old.snapshot, &work)),
             policy_without_override,
             revert,
@@ -253,8 +259,8 @@ impl SchemaReview<'_> {
     }
 
     /// Like [`losses_after`](Self::losses_after) for the texts in git history, not all of which were registered.
-    fn losses(&self, evaluation: &Evaluation) -> Vec<Loss> {
-        let open = self.losses_after(&[], evaluation);
+    fn losses(&self, evaluation: &Evaluation, questions: &[Loss]) -> Vec<Loss> {
+        let open = [&self.losses_after(&[], evaluation), questions].concat();
         if !open.is_empty() && self.is_in_history() && self.replay_history().has(&self.snapshot) {
             Vec::new()
         } else {
@@ -262,13 +268,15 @@ impl SchemaReview<'_> {
         }
     }
 
-    fn open_advice(&self, evaluation: &Evaluation, losses: &[Loss]) -> Vec<AdviceStatus> {
+    fn open_advice(&self, evaluation: &Evaluation, losses: &[Loss]) -> Vec<Warning> {
         let acknowledged = &self.schema.spec.acknowledge;
         let open = evaluation
             .advice
             .iter()
             .filter(|advice| !is_accepted(advice, acknowledged) && !losses.iter().any(|loss| loss.is_from(advice)));
-        open.map(advice_status).filter(|advice| !acknowledged.iter().any(|known| acknowledges(known, advice))).collect()
+        let is_revert = losses.is_empty() && !evaluation.losses.is_empty() && self.is_in_history();
+        let open = open.map(|advice| if is_revert { advice.clone().on_a_revert().warning() } else { advice.warning() });
+        open.filter(|advice| !advice.is_acknowledged_by(acknowledged)).collect()
     }
 
     fn consumer_impact(
@@ -316,21 +324,27 @@ impl SchemaReview<'_> {
     fn replay_history(&self) -> AcceptedTexts {
         AcceptedTexts::of(self.earlier_versions(), &self.snapshot, |version, before| {
             // A later commit may have changed the override, the level or the consumer that kept the text out.
-            version.revisions().any(|placed| passes_after(placed, &version.snapshot, before, self.assumptions))
+            version
+                .revisions()
+                .any(|placed| passes_after(placed, &version.snapshot, before, self.assumptions.for_replay()))
         })
     }
 
-    /// The first violation against a reverted text, or the first loss that the revert did not have itself.
-    fn conflict_with_reverted(&self, reverted: &Version) -> Option<String> {
+    /// The first violation against a reverted text, or the first loss that the revert did not have itself. The id
+    /// stands for all of them.
+    fn conflict_with_reverted(&self, reverted: &Version) -> Option<(Sentence, FindingId)> {
         let versions = std::slice::from_ref(reverted);
         let evaluation = self.evaluate_levels(versions, self.levels_to_pass()).evaluation;
         if evaluation.answer == Answer::Incompatible {
-            return evaluation.violations.into_iter().next().map(|violation| violation.message);
+            let id = FindingId::of_all(evaluation.violations.iter().filter_map(|violation| violation.id));
+            return evaluation.violations.into_iter().next().map(|violation| (violation.message, id));
         }
         let (_, of_revert) =
             compare(self.placed, &self.earlier_versions().last()?.snapshot, reverted, self.assumptions)?;
-        let mut losses = self.losses_after(versions, &evaluation).into_iter();
-        losses.find(|loss| !loss.is_among(of_revert.losses.iter())).map(|loss| loss.message)
+        let mut losses = self.losses_after(versions, &evaluation);
+        losses.retain(|loss| !loss.is_among(of_revert.losses.iter()));
+        let id = FindingId::of_all(losses.iter().map(|loss| &loss.path));
+        losses.into_iter().next().map(|loss| (loss.message, id))
     }
 
     /// Finds the [drafts] that a rejected change breaks. Also returns the other versions.
@@ -359,7 +373,7 @@ impl SchemaReview<'_> {
     }
 
     /// The first violation against `old`, if `base` has all of them too.
-    fn violation_shared_with(&self, base: &SchemaReview<'_>, old: &Version, level: Level) -> Option<String> {
+    fn violation_shared_with(&self, base: &SchemaReview<'_>, old: &Version, level: Level) -> Option<Sentence> {
         let violations = |review: &SchemaReview<'_>| {
             review.evaluate_levels(std::slice::from_ref(old), vec![level]).evaluation.violations
         };

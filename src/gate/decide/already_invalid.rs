@@ -1,12 +1,13 @@
 //! Finds the errors that a change did not cause, so that one bad file does not fail every pull request.
 
-use std::collections::{BTreeSet, HashMap, HashSet};
+use std::collections::{HashMap, HashSet};
 use std::rc::Rc;
 
 use super::assess;
 use super::assessment::Assessment;
 use super::case::Case;
 use crate::api::Reason;
+use crate::gate::decide::diagnostic::FindingCode;
 use crate::gate::facts::resource::ResourceFacts;
 use crate::gate::facts::unit::{BaseRevision, Facts};
 use crate::repository::formats::validate::Validator;
@@ -33,7 +34,7 @@ pub fn find(cases: &[Case<'_>]) -> HashSet<ResourceId> {
         };
         let new = case.resource();
         // Access rules concern a deployed resource, so an unchanged schema file can be denied for the first time.
-        let is_denied = error_codes(case.assessed).contains(Reason::AccessDenied.as_str());
+        let is_denied = error_codes(case.assessed).contains(&FindingCode::from(Reason::AccessDenied));
         if !(is_denied && is_first_deployed((new, unit.head), (old, base)))
             && have_same_documents(&case.facts.catalog.dependency_closure(new), &catalog.dependency_closure(old))
         {
@@ -49,8 +50,8 @@ pub fn find(cases: &[Case<'_>]) -> HashSet<ResourceId> {
     unchanged.into_iter().zip(assess::all(&before)).filter(fails_alike).map(|(case, _)| case.resource().id).collect()
 }
 
-fn error_codes(assessed: &Assessment) -> BTreeSet<&str> {
-    assessed.all_findings().filter(|finding| finding.is_error()).map(|error| &*error.code).collect()
+fn error_codes(assessed: &Assessment) -> HashSet<&FindingCode> {
+    assessed.all_findings().filter(|finding| finding.is_error()).map(|error| &error.code).collect()
 }
 
 /// Whether the change adds the manifest or the registrar.yaml that deploys a resource.

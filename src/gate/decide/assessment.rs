@@ -3,14 +3,17 @@
 use super::diagnostic::Diagnostic;
 use super::verdict::{Action, WantedExample};
 use crate::api::{BrokenConsumer, Level};
+use crate::findings::Remedy;
+use crate::findings::Sentence;
 use crate::gate::compare::fingerprints::Fingerprints;
+use crate::gate::decide::diagnostic::FindingCode;
 use crate::gate::facts::resource::Loosening;
 use crate::reconcile::interface::LookupProblem;
 
 #[derive(Default)]
 pub struct Assessment {
     pub action: Action,
-    pub summary: String,
+    pub summary: Sentence,
     /// The findings of validation.
     pub problems: Vec<Diagnostic>,
     /// The findings of the comparison.
@@ -46,8 +49,8 @@ pub struct Assessment {
 
 /// What follows if the registry has rejected a commit of the base.
 pub enum Correction {
-    /// The change would then pass. This hint says how to acknowledge that commit.
-    Passes(String),
+    /// The change would then pass. These remedies say how to acknowledge that commit.
+    Passes(Vec<Remedy>),
     /// The change would then have these violations.
     Breaks(Vec<Diagnostic>),
 }
@@ -57,7 +60,8 @@ impl Assessment {
         self.problems.iter().chain(&self.findings)
     }
 
-    pub fn has_finding(&self, code: &str) -> bool {
+    pub fn has_finding(&self, code: impl Into<FindingCode>) -> bool {
+        let code = code.into();
         self.all_findings().any(|finding| finding.code == code)
     }
 
@@ -72,7 +76,7 @@ impl Assessment {
     }
 
     /// The hint for a commit that may be acknowledged, unless a loss of this change has to be acknowledged first.
-    pub fn offered_correction(&self) -> Option<&String> {
+    pub fn offered_correction(&self) -> Option<&[Remedy]> {
         match &self.correction {
             Some(Correction::Passes(hint)) if !self.loses_data() => Some(hint),
             _ => None,

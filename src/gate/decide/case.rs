@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use super::assessment::Assessment;
 use super::verdict::{Action, AppliedState};
+use crate::findings::Sentence;
 use crate::gate::compare::engine::SchemaReview;
 use crate::gate::compare::locations::location_in_text;
 use crate::gate::facts::resource::{Loosening, ResourceFacts};
@@ -29,8 +30,8 @@ pub enum Exception {
     Written(Box<Written>),
     /// The file has moved away from the rule with these `files`, which gave it this subject.
     LeftItsRule { files: String, subject: String },
-    /// It would put back a looser level that newer commits have given up.
-    OutdatedLevel,
+    /// Git history speaks against writing it.
+    Hindered,
     /// A consumer would not be Ready, but this change is not to be stopped for that.
     ExpectedUnready,
     /// The operator never sees this file.
@@ -44,7 +45,7 @@ pub enum Exception {
 /// What `apply` has done about a resource.
 pub struct Written {
     pub action: Action,
-    pub summary: String,
+    pub summary: Sentence,
     pub applied: Option<AppliedState>,
     /// Whether the diff of the plan still describes it.
     pub keeps_diff: bool,
@@ -68,7 +69,7 @@ impl<'a> Case<'a> {
         match self.exception {
             None => self.assessed.action,
             Some(Exception::Written(written)) => written.action,
-            Some(Exception::LeftItsRule { .. } | Exception::OutdatedLevel) => Action::Rejected,
+            Some(Exception::LeftItsRule { .. } | Exception::Hindered) => Action::Rejected,
             Some(Exception::ExpectedUnready | Exception::Undeclared) => Action::Valid,
             Some(Exception::AlreadyInvalid) => Action::Unchanged,
             Some(Exception::UnreadRules(_)) => Action::Unknown,
@@ -83,22 +84,22 @@ impl<'a> Case<'a> {
         }
     }
 
-    pub fn summary(&self) -> &'a str {
+    pub fn summary(&self) -> Sentence {
         match self.exception {
-            None | Some(Exception::ExpectedUnready) => &self.assessed.summary,
-            Some(Exception::Written(written)) => &written.summary,
-            Some(Exception::LeftItsRule { .. }) => "moved away from its rule",
-            Some(Exception::OutdatedLevel) => "",
-            Some(Exception::Undeclared) => "no resource declares it",
-            Some(Exception::AlreadyInvalid) => "unchanged, and not valid in the base either",
-            Some(Exception::UnreadRules(_)) => "not checked",
+            None | Some(Exception::ExpectedUnready) => self.assessed.summary.clone(),
+            Some(Exception::Written(written)) => written.summary.clone(),
+            Some(Exception::LeftItsRule { .. }) => "moved away from its rule".into(),
+            Some(Exception::Hindered) => Sentence::default(),
+            Some(Exception::Undeclared) => "no resource declares it".into(),
+            Some(Exception::AlreadyInvalid) => "unchanged, and not valid in the base either".into(),
+            Some(Exception::UnreadRules(_)) => "not checked".into(),
         }
     }
 
     pub fn loosenings(&self) -> &'a [Loosening] {
         match self.exception {
             Some(Exception::Written(written)) => &written.loosenings,
-            Some(Exception::OutdatedLevel) => &[],
+            Some(Exception::Hindered) => &[],
             _ => &self.assessed.loosenings,
         }
     }

@@ -1,63 +1,59 @@
 //! A finding: an error or a warning about a place in a file. Only `decide` can create one.
 
-use serde::Serialize;
+use std::fmt;
 
+use crate::api::Reason;
+use crate::codes::{Audience, Code, Weight};
 use crate::compat::model::finding_id::FindingId;
+use crate::findings::{Phrase, Reader, Remedy, Sentence, Warning};
+use crate::gate::facts::fail_on::Selector;
 use crate::repository::formats::pinpoint::Location;
 
-#[derive(Clone, Copy, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Severity {
     Error,
     Warning,
 }
 
+/// What kind of finding it is.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum FindingCode {
+    /// A row of the table of codes.
+    Listed(Code),
+    /// Why the operator would not be Ready.
+    Reason(Reason),
+    /// A violation of the compatibility level, with the registry's name of the rule if there is one.
+    Violation(Option<String>),
+}
+
 /// An error or a warning, with its place in a file.
-#[derive(Clone, Serialize)]
+#[derive(Clone)]
 pub struct Diagnostic {
     pub severity: Severity,
-    /// A rule, an advice code or a reason.
-    pub code: String,
-    pub message: String,
-    pub hint: Option<String>,
-    /// The hint as lines of a diff, if it is short.
-    #[serde(skip)]
+    pub code: FindingCode,
+    pub message: Sentence,
+    /// In the order in which to try them.
+    pub remedies: Vec<Remedy>,
+    /// The first remedy as lines of a diff, if it is short.
     pub fix: Vec<String>,
+    /// A digest of the text to which that remedy leads.
+    pub(super) fixed_text: Option<FindingId>,
     /// How to accept this advice, for the case that it fails the command.
-    #[serde(skip)]
-    pub acknowledgement: Option<String>,
+    pub acknowledgement: Option<Remedy>,
     pub location: Location,
-    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub environments: Vec<String>,
-    /// Whether it is a warning that this change did not cause.
-    #[serde(skip)]
-    pub is_old: bool,
-    /// Whether it may not apply to this user, so that `--fail-on` selects it only by its code.
-    #[serde(skip)]
-    pub(super) is_tentative: bool,
-    /// Whether `--fail-on` does not select it even by its code.
-    #[serde(skip)]
-    pub(super) never_fails: bool,
-    /// Whether the default output does not even count it.
-    #[serde(skip)]
-    pub is_only_verbose: bool,
-    /// Whether it is a violation of the compatibility level.
-    #[serde(skip)]
-    pub is_violation: bool,
+    pub reader: Reader,
+    /// Its code's audience, unless this one concerns others.
+    pub audience: Audience,
+    /// Its code's weight, unless this one is more or less certain.
+    pub(super) weight: Weight,
     /// The path by which an acknowledgement names it, if it is a loss of data.
-    #[serde(skip)]
     pub loss: Option<String>,
     /// Which violation or loss it is, if the engine has found it.
-    #[serde(skip)]
     pub(super) id: Option<FindingId>,
     /// The path by which an acknowledgement names it, if it is a break in a part of the input that got no verdict.
-    #[serde(skip)]
     pub found_break: Option<FindingId>,
-    /// Whether it fails `check` by default, although other warnings with its code do not.
-    #[serde(skip)]
-    pub(super) is_known_fault: bool,
     /// Whether it fails `check` by default, or `failOn` in its registrar.yaml selects it.
-    #[serde(skip)]
     pub(super) fails_project: bool,
 }
 
@@ -67,41 +63,110 @@ impl Severity {
     }
 }
 
+impl FindingCode {
+    pub fn listed(&self) -> Option<Code> {
+        if let FindingCode::Listed(code) = self { Some(*code) } else { None }
+    }
+
+    pub fn is_violation(&self) -> bool {
+        matches!(self, FindingCode::Violation(_))
+    }
+
+    /// Whether it is the engine's advice about a schema or a change.
+    pub fn is_engine_advice(&self) -> bool {
+        self.listed().is_some_and(Code::is_from_engine)
+    }
+}
+
+impl From<Code> for FindingCode {
+    fn from(code: Code) -> FindingCode {
+        FindingCode::Listed(code)
+    }
+}
+
+impl From<Reason> for FindingCode {
+    fn from(reason: Reason) -> FindingCode {
+        match reason {
+            // These two are reasons and codes alike.
+            Reason::EarlierVersion => Code::EarlierVersion.into(),
+            Reason::PolicyViolation => Code::PolicyViolation.into(),
+            reason => FindingCode::Reason(reason),
+        }
+    }
+}
+
+impl PartialEq<Code> for FindingCode {
+    fn eq(&self, code: &Code) -> bool {
+        self.listed() == Some(*code)
+    }
+}
+
+impl PartialEq<Reason> for FindingCode {
+    fn eq(&self, reason: &Reason) -> bool {
+        let code = FindingCode::from(*reason);
+        *self == code
+    }
+}
+
+impl fmt::Display for FindingCode {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            FindingCode::Listed(code) => code.as_str(),
+            FindingCode::Reason(reason) => reason.as_str(),
+            FindingCode::Violation(rule) => rule.as_deref().unwrap_or(Reason::Incompatible.as_str()),
+        })
+    }
+}
+
 impl Diagnostic {
-    pub(super) fn error(code: impl ToString, message: impl ToString, location: Location) -> Diagnostic {
+    pub(super) fn error(code: impl Into<FindingCode>, message: impl Phrase, location: Location) -> Diagnostic {
         Diagnostic { severity: Severity::Error, ..Diagnostic::warning(code, message, location) }
     }
 
-    pub(super) fn warning(code: impl ToString, message: impl ToString, location: Location) -> Diagnostic {
+    pub(super) fn warning(code: impl Into<FindingCode>, message: impl Phrase, location: Location) -> Diagnostic {
+        let code = code.into();
+        let row = code.listed().map(Code::row);
         Diagnostic {
             severity: Severity::Warning,
-            code: code.to_string(),
-            message: message.to_string(),
-            hint: None,
+            code,
+            message: message.to_sentence(),
+            remedies: Vec::new(),
             fix: Vec::new(),
+            fixed_text: None,
             acknowledgement: None,
             location,
             environments: Vec::new(),
-            is_old: false,
-            is_tentative: false,
-            never_fails: false,
-            is_only_verbose: false,
-            is_violation: false,
+            reader: Reader::Resource,
+            audience: row.map_or(Audience::Author, |row| row.audience),
+            weight: row.map_or(Weight::Warns, |row| row.weight),
             loss: None,
             id: None,
             found_break: None,
-            is_known_fault: false,
             fails_project: false,
         }
     }
 
-    /// A warning that may not apply to this user.
-    pub(super) fn tentative(code: &str, message: impl ToString, location: Location) -> Diagnostic {
-        Diagnostic { is_tentative: true, ..Diagnostic::warning(code, message, location) }
+    /// A warning of the engine or the operator.
+    pub(super) fn from_warning(warning: &Warning, location: Location) -> Diagnostic {
+        Diagnostic { audience: warning.audience, ..Diagnostic::warning(warning.code, warning.message(), location) }
     }
 
-    pub(super) fn with_hint(self, hint: String) -> Diagnostic {
-        Diagnostic { hint: Some(hint), ..self }
+    pub(super) fn with_remedies(self, remedies: impl IntoIterator<Item = Remedy>) -> Diagnostic {
+        Diagnostic { remedies: remedies.into_iter().collect(), ..self }
+    }
+
+    /// Marks a warning that may not apply to this user, although others with its code do.
+    pub(super) fn tentative_if(self, is_tentative: bool) -> Diagnostic {
+        if is_tentative { Diagnostic { weight: Weight::Tentative, ..self } } else { self }
+    }
+
+    /// Marks a warning that this change did not cause. The default output only counts those.
+    pub(super) fn old_if(self, is_old: bool) -> Diagnostic {
+        if is_old && !self.is_old() { Diagnostic { audience: Audience::UntouchedFile, ..self } } else { self }
+    }
+
+    pub(super) fn is_old(&self) -> bool {
+        matches!(self.audience, Audience::UntouchedFile | Audience::Verbose)
     }
 
     pub fn is_error(&self) -> bool {
@@ -114,9 +179,13 @@ impl Diagnostic {
     }
 
     /// Whether it fails the command: it is an error, or `failOn` or a value of `--fail-on` selects it.
-    pub fn fails(&self, fail_on: &[String]) -> bool {
-        let selects = |value: &String| (value == "advice" && !self.is_tentative) || *value == self.code;
-        self.is_error() || self.fails_project || (!self.never_fails && fail_on.iter().any(selects))
+    pub fn fails(&self, fail_on: &[Selector]) -> bool {
+        let selects = |selector: &Selector| match selector {
+            Selector::Errors => false,
+            Selector::Advice => matches!(self.weight, Weight::Fails | Weight::Warns),
+            Selector::Code(code) => self.code == *code && self.weight != Weight::NeverFails,
+        };
+        self.is_error() || self.fails_project || fail_on.iter().any(selects)
     }
 
     /// A suffix that names its environments, unless they are the `known` ones.
@@ -124,11 +193,8 @@ impl Diagnostic {
         if self.environments == known { String::new() } else { environments_suffix(&self.environments) }
     }
 
-    pub fn message_with_hint(&self) -> String {
-        match &self.hint {
-            Some(hint) => format!("{}; {hint}", self.message),
-            None => self.message.clone(),
-        }
+    pub fn message_with_remedies(&self) -> Sentence {
+        self.remedies.iter().fold(self.message.clone(), |message, remedy| message + "; " + remedy)
     }
 }
 

@@ -10,8 +10,8 @@ use super::unread;
 use super::verdict::Action;
 use super::{already_invalid, moved_files, written};
 use crate::api::Reason;
-use crate::codes;
-use crate::gate::facts::pipeline::{NewerState, OutdatedLevel};
+use crate::codes::Code;
+use crate::gate::facts::pipeline::Hindrance;
 use crate::gate::facts::unit::Command;
 use crate::reconcile::interface::LevelChange;
 use crate::repository::formats::validate::Validator;
@@ -20,9 +20,9 @@ use crate::repository::resources::resource::{ResourceId, Role};
 type Rule = fn(&Case<'_>, &Others) -> Option<Exception>;
 
 pub const RULES: [Rule; 7] = [
+    |case, _| case.facts.history.hindrance.is_some().then_some(Exception::Hindered),
     |case, _| written::of(case).map(|written| Exception::Written(Box::new(written))),
     |case, _| moved_files::left_rule(case),
-    outdated_level,
     expected_unready,
     undeclared,
     |case, others| others.already_invalid.contains(&case.resource().id).then_some(Exception::AlreadyInvalid),
@@ -56,10 +56,6 @@ pub fn of_all(cases: &[Case<'_>]) -> Vec<Option<Exception>> {
     cases.iter().map(|case| RULES.iter().find_map(|rule| rule(case, &others))).collect()
 }
 
-fn outdated_level(case: &Case<'_>, _: &Others) -> Option<Exception> {
-    (case.action() == Action::Update && case.facts.history.outdated_level.is_some()).then_some(Exception::OutdatedLevel)
-}
-
 /// A consumer does not fail a change that leaves it alone, or whose Schema reports the break: its enforcement then
 /// decides. It causes no write, so it never stops `apply` by itself.
 fn expected_unready(case: &Case<'_>, others: &Others) -> Option<Exception> {
@@ -90,30 +86,44 @@ fn unread_rules(case: &Case<'_>, others: &Others) -> Option<Exception> {
 pub fn error(case: &Case<'_>) -> Option<Diagnostic> {
     match case.exception? {
         Exception::LeftItsRule { files, subject } => moved_files::error(case.placed()?, files, subject),
-        Exception::OutdatedLevel => Some(error_of_outdated_level(case, case.facts.history.outdated_level.as_ref()?)),
+        Exception::Hindered => Some(error_of_hindrance(case, case.facts.history.hindrance.as_ref()?)),
         Exception::UnreadRules(error) => {
             let message = format!("a file that may have rules for this subject cannot be read; correct {error}");
-            Some(Diagnostic::error(codes::NOT_CHECKED, message, case.at("/spec/subject")))
+            Some(Diagnostic::error(Code::NotChecked, message, case.at("/spec/subject")))
         }
         Exception::Written(_) | Exception::ExpectedUnready | Exception::Undeclared | Exception::AlreadyInvalid => None,
     }
 }
 
-fn error_of_outdated_level(case: &Case<'_>, outdated: &OutdatedLevel) -> Diagnostic {
-    let (subject, LevelChange { from, to, .. }) = &outdated.loosening;
-    let what = subject.as_ref().map_or("the global level".to_owned(), |subject| format!("the level of {subject:?}"));
-    let problem = match &outdated.newer {
-        NewerState::Commit(name) | NewerState::Hotfix(name) => {
-            format!("this checkout is behind {name}, and would loosen {what}")
+fn error_of_hindrance(case: &Case<'_>, hindrance: &Hindrance) -> Diagnostic {
+    let of_level = |message: String| Diagnostic::error(Reason::NotLatest, message, case.at("/spec/compatibility"));
+    match hindrance {
+        Hindrance::ForeignVersion(LevelChange { from, to, .. }) => of_level(format!(
+            "the subject's latest version is not in this checkout, which would loosen its level from {from} to {to}; \
+             apply the newest commit, or add --adopt to loosen it all the same"
+        )),
+        Hindrance::UnknownLaterCommits { change: LevelChange { from, to, .. }, why } => of_level(format!(
+            "this would loosen the level from {from} to {to}, which a later commit may have undone, and {why}"
+        )),
+        Hindrance::DeletedText { version, remedy } => {
+            let message = format!("this text was deleted in the registry as version {version}; {remedy}");
+            Diagnostic::error(Reason::VersionMissing, message, case.at_text())
         }
-        NewerState::ForeignVersion => {
-            "the subject's latest version is not in this checkout, which would loosen its level".to_owned()
+    }
+}
+
+/// The resources that fail without keeping `apply` from writing the others, because none of those needs them.
+pub fn failing_alone(cases: &[Case<'_>]) -> HashSet<ResourceId> {
+    let is_limited =
+        |case: &&Case<'_>| case.facts.history.hindrance.as_ref().is_some_and(Hindrance::concerns_only_its_subject);
+    let mut alone: HashSet<_> = cases.iter().filter(is_limited).map(|case| case.resource().id).collect();
+    if alone.is_empty() {
+        return alone;
+    }
+    for case in cases.iter().filter(|case| case.writes_a_version()) {
+        for needed in case.facts.catalog.dependency_closure(case.resource()) {
+            alone.remove(&needed.id);
         }
-    };
-    let remedy = match outdated.newer {
-        NewerState::Hotfix(_) => "merge or cherry-pick that commit",
-        NewerState::Commit(_) | NewerState::ForeignVersion => "apply the newest commit",
-    };
-    let message = format!("{problem} from {from} to {to}; {remedy}, or add --adopt to loosen it all the same");
-    Diagnostic::error(Reason::NotLatest, message, case.at("/spec/compatibility"))
+    }
+    alone
 }

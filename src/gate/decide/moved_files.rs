@@ -7,7 +7,8 @@ use super::diagnostic::Diagnostic;
 use super::producers::is_referenced;
 use super::verdict::Action;
 use crate::api::Reason;
-use crate::codes;
+use crate::codes::Code;
+use crate::findings::Remedy;
 use crate::reconcile::interface::is_import_path;
 use crate::repository::past::revision::{PlacedSchema, Revision};
 use crate::repository::paths;
@@ -30,7 +31,8 @@ fn rule_left<'a>(old: &'a PlacedSchema, new: &'a PlacedSchema, head: &Revision) 
     let (before, now) = (&old.resource.source, &new.resource.source);
     let project = now.project.as_ref().filter(|_| head.schemas_of_subject(&old.subject).next().is_none())?;
     let rule = project.rule_left_by(now.plain.as_ref()?, before.project.as_ref()?, before.plain.as_ref()?)?;
-    let is_acknowledged = project.acknowledgements_of(&new.subject).any(|known| known.code == codes::SUBJECT_CHANGED);
+    let is_acknowledged =
+        project.acknowledgements_of(&new.subject).any(|known| known.code() == Some(Code::SubjectChanged));
     (!is_moved_import(old, new) && !is_acknowledged).then_some(rule)
 }
 
@@ -55,6 +57,6 @@ pub fn error(new: &PlacedSchema, rule: &str, old_subject: &str) -> Option<Diagno
     );
     Some(
         Diagnostic::error(Reason::InvalidSubject, message, project.places().of(Place::Rule(rule.to_owned())))
-            .with_hint(hint),
+            .with_remedies([Remedy::edit(hint)]),
     )
 }

@@ -7,7 +7,7 @@ use super::case::Case;
 use super::diagnostic::Diagnostic;
 use super::refusals::{ChangeProblem, Refusal};
 use super::{refusals, unnamed};
-use crate::codes::APPLY_WOULD_REFUSE;
+use crate::codes::Code;
 use crate::gate::facts::selection::Selection;
 use crate::gate::facts::unit::Facts;
 use crate::repository::past::revision::Revision;
@@ -60,7 +60,7 @@ fn of_changes(found: &[Refusal], base: Option<&Revision>) -> Vec<(ResourceId, Di
             _ => false,
         };
         let (message, location) = problem.warning(resource);
-        Some((resource.id, Diagnostic { is_old, ..Diagnostic::warning(APPLY_WOULD_REFUSE, message, location) }))
+        Some((resource.id, Diagnostic::warning(Code::ApplyWouldRefuse, message, location).old_if(is_old)))
     };
     found.iter().filter_map(warning).collect()
 }
@@ -86,7 +86,8 @@ fn of_input(
             && !of_base.iter().any(|old| matches!(old, Refusal::Input(old) if old == problem))
         {
             let message = format!("apply would refuse this change: {problem}");
-            warnings.push((first.resource().id, Diagnostic::warning(APPLY_WOULD_REFUSE, message, first.at("/spec"))));
+            warnings
+                .push((first.resource().id, Diagnostic::warning(Code::ApplyWouldRefuse, message, first.at("/spec"))));
         }
     }
     warnings

@@ -15,7 +15,8 @@ use super::unnamed;
 use super::unnamed::{ReferenceNames, SubjectProblem};
 use super::verdict::{Action, Edit, Verdict};
 use crate::api::{Level, ManagedKind, Management, Mode, Role as RegistryRole, SchemaRegistry};
-use crate::codes;
+use crate::codes::Code;
+use crate::findings::{Sentence, sentence};
 use crate::gate::facts::pipeline::Pipeline;
 use crate::gate::facts::selection::Selection;
 use crate::gate::facts::unchecked::UnrenderedFile;
@@ -85,18 +86,39 @@ pub enum ChangeProblem {
 }
 
 /// The run is unsafe at this registry. Only `apply` and `plan` know that.
-#[derive(Debug, thiserror::Error)]
+#[derive(Debug)]
 pub enum RunProblem {
-    #[error("{file}: {title} is needed and differs from the registry, but {why}; apply it too")]
     NeededResource { file: String, title: String, why: String },
-    #[error("{file}: {title} may concern the applied subjects, but is invalid: {error}")]
-    InvalidResource { file: String, title: String, error: String },
-    #[error("releases may be skipped, because {0}")]
+    InvalidResource { file: String, title: String, error: Sentence },
     UnknownReleases(String),
-    #[error("{file}: {message}")]
-    UncheckedPart { file: String, message: String },
-    #[error("{0}")]
+    UncheckedPart { file: String, message: Sentence },
     DataLoss(String),
+    UnknownStart { applied_ref: String, subject: String },
+}
+
+impl RunProblem {
+    pub fn releases_may_be_skipped(why: &str) -> String {
+        format!("releases may be skipped, because {why}")
+    }
+
+    pub fn message(&self) -> Sentence {
+        match self {
+            RunProblem::NeededResource { file, title, why } => {
+                sentence!("{file}: {title} is needed and differs from the registry, but {why}; apply it too")
+            }
+            RunProblem::InvalidResource { file, title, error } => {
+                sentence!("{file}: {title} may concern the applied subjects, but is invalid: {error}", error)
+            }
+            RunProblem::UnknownReleases(why) => RunProblem::releases_may_be_skipped(why).into(),
+            RunProblem::UncheckedPart { file, message } => sentence!("{file}: {message}", message),
+            RunProblem::DataLoss(why) => sentence!("{why}"),
+            RunProblem::UnknownStart { applied_ref, subject } => sentence!(
+                "{applied_ref} does not exist yet, and the registry lacks this commit's text of {subject:?}; for this \
+                 first run, name the last applied commit with --against-git, or add --new-registry if the registry has \
+                 lost no data"
+            ),
+        }
+    }
 }
 
 /// What is known before any verdict.
@@ -120,7 +142,7 @@ pub(super) fn of_cases(unit: &Facts<'_>, selection: Option<&Selection>, cases: &
 /// The refusals whose facts cost further requests, and so are gathered only for a run that would write. `unchecked` has
 /// the findings about the parts of the input without a verdict. `data_loss` says why the registry may have lost a subject.
 pub fn before_writing(unchecked: &[Diagnostic], data_loss: Option<String>) -> Vec<Refusal> {
-    let skipped = unchecked.iter().filter(|finding| finding.code == codes::FILE_SKIPPED);
+    let skipped = unchecked.iter().filter(|finding| finding.code == Code::FileSkipped);
     let parts = skipped.map(|finding| RunProblem::UncheckedPart {
         file: finding.location.file.clone(),
         message: finding.message.clone(),
@@ -130,11 +152,11 @@ pub fn before_writing(unchecked: &[Diagnostic], data_loss: Option<String>) -> Ve
 
 impl Refusal {
     /// The line with which `apply` ends instead of its report. None if the report shows the cause.
-    pub fn line(&self) -> Option<String> {
+    pub fn line(&self) -> Option<Sentence> {
         match self {
-            Refusal::Input(problem) => Some(problem.to_string()),
-            Refusal::Change(resource, problem) => Some(format!("{}: {problem}", resource.document.file_name())),
-            Refusal::Run(problem) => Some(problem.to_string()),
+            Refusal::Input(problem) => Some(sentence!("{problem}")),
+            Refusal::Change(resource, problem) => Some(sentence!("{}: {problem}", resource.document.file_name())),
+            Refusal::Run(problem) => Some(problem.message()),
             Refusal::FailedReport => None,
         }
     }

@@ -5,7 +5,9 @@ use std::collections::HashMap;
 use super::case::Case;
 use super::diagnostic::Diagnostic;
 use super::verdict::Action;
-use crate::codes;
+use crate::codes::Code;
+use crate::codes::Weight;
+use crate::gate::facts::fail_on::Selector;
 use crate::gate::facts::pipeline::{IgnoredTag, Stage};
 use crate::gate::facts::unit::Facts;
 use crate::repository::project::Place;
@@ -29,7 +31,7 @@ pub fn warnings(unit: &Facts<'_>, cases: &[Case<'_>]) -> (HashMap<ResourceId, Ve
         return Default::default();
     };
     let inventory = &unit.head.inventory;
-    let stops_run = unit.fail_on.flags.iter().any(|value| value == codes::RELEASE_SKIPPED);
+    let stops_run = unit.fail_on.flags.contains(&Selector::Code(Code::ReleaseSkipped));
     for skipped in releases.table.skipped() {
         let text = skipped.text;
         let Some(project) = inventory.projects.all().iter().find(|project| project.file == text.project) else {
@@ -44,7 +46,7 @@ pub fn warnings(unit: &Facts<'_>, cases: &[Case<'_>]) -> (HashMap<ResourceId, Ve
         let subjects = text.subject.as_deref().into_iter().chain(shown_subject);
         if subjects
             .flat_map(|subject| project.acknowledgements_of(subject))
-            .any(|known| known.code == codes::RELEASE_SKIPPED)
+            .any(|known| known.code() == Some(Code::ReleaseSkipped))
         {
             continue;
         }
@@ -54,9 +56,9 @@ pub fn warnings(unit: &Facts<'_>, cases: &[Case<'_>]) -> (HashMap<ResourceId, Ve
             (Some(subject), Some(shown)) if subject == shown => "the text".to_owned(),
             _ => "another schema".to_owned(),
         };
-        let warning = |location| Diagnostic {
-            never_fails: text.is_undone,
-            ..Diagnostic::tentative(codes::RELEASE_SKIPPED, skipped.message(&which, stops_run), location)
+        let warning = |location| {
+            let warning = Diagnostic::warning(Code::ReleaseSkipped, skipped.message(&which, stops_run), location);
+            if text.is_undone { Diagnostic { weight: Weight::NeverFails, ..warning } } else { warning }
         };
         match shown_on {
             Some(case) => on_schemas.entry(case.resource().id).or_default().push(warning(case.at("/spec"))),
@@ -73,5 +75,5 @@ fn ignored_tag(IgnoredTag { name, pattern, matching_pattern, location }: &Ignore
         None => "a dash after the version marks a pre-release, so use + in the tag of a release".to_owned(),
     };
     let message = format!("the tag {name} does not count as a release under {pattern:?}; {remedy}");
-    Diagnostic::warning(codes::UNUSED_RULE, message, location.clone())
+    Diagnostic::warning(Code::UnusedRule, message, location.clone())
 }

@@ -5,7 +5,7 @@ use super::finishing::Finishing;
 use super::resets::Resets;
 use super::verdict::{Action, Verdict};
 use crate::api::DeletionPolicy;
-use crate::codes;
+use crate::codes::Code;
 use crate::gate::facts::removals::Removal;
 use crate::gate::facts::unit::Facts;
 use crate::reconcile::interface::MatchedEntry;
@@ -28,7 +28,12 @@ pub fn verdicts(unit: &Facts<'_>, resets: &Resets<'_>, finishing: &Finishing<'_>
         let of_resets =
             if resets.has_own_verdict(resource) { Vec::new() } else { resets.on(resource.id).warnings(resource) };
         let findings = finishing.of_resource(resource, subject.as_deref(), of_subject.flatten().chain(of_resets));
-        Verdict { action: Action::Remove, summary, findings, ..Verdict::about(resource, subject.as_ref()) }
+        Verdict {
+            action: Action::Remove,
+            summary: summary.into(),
+            findings,
+            ..Verdict::about(resource, subject.as_ref())
+        }
     };
     unit.removals.iter().filter(|removal| !removal.is_renamed).map(verdict).collect()
 }
@@ -43,7 +48,7 @@ fn deleted_subject(old: &Resource, subject: &str) -> Option<Diagnostic> {
     let message = format!(
         "when this Schema is pruned, subject {subject:?} will be deleted ({policy:?}); to keep it, set deletionPolicy: Retain in an earlier commit"
     );
-    Some(Diagnostic::warning(codes::SUBJECT_DELETED, message, old.document.locate_field("/spec/deletionPolicy")))
+    Some(Diagnostic::warning(Code::SubjectDeleted, message, old.document.locate_field("/spec/deletionPolicy")))
 }
 
 /// An entry of `spec.levels` with `loosen` replaces the level of a removed resource.
@@ -60,5 +65,5 @@ fn loosening_successor(old: &Resource, subject: &str, head: &Revision) -> Option
         "without this resource, an entry of spec.levels loosens the level of {subject:?} from {from} to {to}; to keep \
          {from}, declare it in a SubjectConfig"
     );
-    Some(Diagnostic::warning(codes::LEVEL_LOOSENED, message, old.document.locate_field("/spec/compatibility")))
+    Some(Diagnostic::warning(Code::LevelLoosened, message, old.document.locate_field("/spec/compatibility")))
 }

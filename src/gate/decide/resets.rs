@@ -6,9 +6,11 @@ use std::rc::Rc;
 use super::case::Case;
 use super::diagnostic::Diagnostic;
 use super::finishing::Finishing;
+use super::reader;
 use super::verdict::{Action, AppliedState, Verdict};
-use super::wording;
-use crate::codes;
+use crate::codes::Code;
+use crate::findings::Phrase;
+use crate::findings::Sentence;
 use crate::gate::facts::pipeline::Stage;
 use crate::gate::facts::settings::{Reset, ResetEffect};
 use crate::gate::facts::unit::Facts;
@@ -82,14 +84,11 @@ impl<'a> Resets<'a> {
             let resets = self.on(resource.id);
             let subject = self.unit.head.sets[0].catalog.subject_of(resource).and_then(Result::ok);
             let (action, summary, applied) = resets.result(Action::Valid, None).unwrap_or_default();
-            let warnings = resets.warnings(resource).into_iter();
-            let warnings = warnings.map(|warning| Diagnostic {
-                message: wording::for_reader(self.unit, resource, &warning.message),
-                ..warning
-            });
+            let reader = reader::of_resource(self.unit, resource);
+            let warnings = resets.warnings(resource).into_iter().map(|warning| Diagnostic { reader, ..warning });
             let verdict = Verdict {
                 action,
-                summary: summary.to_owned(),
+                summary,
                 changes: resets.changes(),
                 writes: resets.changes(),
                 findings: finishing.of_resource(resource, subject.as_deref(), warnings),
@@ -112,14 +111,10 @@ impl ResetsOn<'_> {
         for Reset { setting, effect } in self.all {
             let hint = if setting.needs_global_flag { ", or run apply with --global" } else { "" };
             // In the plan, `--fail-on` would keep the looser level in force.
-            let doubt =
-                effect.doubt_about_level.iter().filter(|_| self.is_written).map(|doubt| (codes::LEVEL_RESET, doubt));
-            for (code, message) in effect.advice.iter().map(|advice| (&*advice.code, &advice.message)).chain(doubt) {
-                warnings.push(Diagnostic::warning(
-                    code,
-                    format!("{message}{hint}"),
-                    resource.document.locate_field("/spec"),
-                ));
+            let doubt = effect.doubt_about_level.iter().filter(|_| self.is_written);
+            let doubt = doubt.map(|doubt| (Code::LevelReset, doubt.to_sentence()));
+            for (code, message) in effect.advice.iter().map(|advice| (advice.code, advice.message())).chain(doubt) {
+                warnings.push(Diagnostic::warning(code, message + hint, resource.document.locate_field("/spec")));
             }
         }
         warnings
@@ -130,16 +125,20 @@ impl ResetsOn<'_> {
         self,
         action: Action,
         applied: Option<AppliedState>,
-    ) -> Option<(Action, &'static str, Option<AppliedState>)> {
+    ) -> Option<(Action, Sentence, Option<AppliedState>)> {
         if !matches!(action, Action::Valid | Action::Unchanged)
             || self.all.iter().all(|reset| reset.effect.changes.is_empty())
         {
             return None;
         }
         if !self.is_written {
-            return Some((Action::Update, "would reset what is no longer declared", applied));
+            return Some((Action::Update, "would reset what is no longer declared".into(), applied));
         }
         let (version, id) = applied.map_or((None, None), |applied| (applied.version, applied.id));
-        Some((Action::Update, "reset what is no longer declared", Some(AppliedState { written: true, version, id })))
+        Some((
+            Action::Update,
+            "reset what is no longer declared".into(),
+            Some(AppliedState { written: true, version, id }),
+        ))
     }
 }

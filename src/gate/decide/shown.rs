@@ -10,6 +10,8 @@ use super::case::{Case, Exception};
 use super::verdict::Action;
 use crate::api::Reason;
 use crate::compat::model::profile::TOLERANT_PROFILE;
+use crate::findings::Sentence;
+use crate::findings::sentence;
 use crate::gate::facts::unit::Facts;
 use crate::repository::inventory::Inventory;
 use crate::repository::past::revision::Revision;
@@ -34,7 +36,7 @@ pub fn is_unneeded_part(case: &Case<'_>) -> bool {
     let is_written = case.unit.write_of(case.facts).is_some();
     let has_own_subject = matches!(case.assessed.action, Action::Update | Action::Unchanged)
         || case.assessed.is_incompatible
-        || case.assessed.has_finding(Reason::InvalidSubject.as_str())
+        || case.assessed.has_finding(Reason::InvalidSubject)
         || matches!(case.exception, Some(Exception::LeftItsRule { .. }));
     case.resource().source.is_only_inlined() && !has_own_subject && !is_written
 }
@@ -44,7 +46,7 @@ pub enum Omitted {
     /// Another resource has the same result.
     Redundant,
     /// Its file was not a usable schema in the base either. It has the first error, if there is one.
-    Unusable(Option<String>),
+    Unusable(Option<Sentence>),
 }
 
 /// The texts of the Schemas that are not incidental, each with the versions that those have in the base.
@@ -89,7 +91,9 @@ pub fn why_omitted(case: &Case<'_>, has_findings: bool, declared: &DeclaredTexts
         && (is_incidental || is_unchanged_translation(case.resource(), unit.head, unit.files_before()));
     (may_be_skipped && !in_base.is_some_and(is_valid)).then(|| {
         let error = assessed.all_findings().find(|finding| finding.is_error());
-        Omitted::Unusable(error.map(|error| format!("it cannot be used as a schema: {}", error.message_with_hint())))
+        Omitted::Unusable(
+            error.map(|error| sentence!("it cannot be used as a schema: {}", error.message_with_remedies())),
+        )
     })
 }
 

@@ -5,9 +5,12 @@ use std::path::Path;
 use super::diagnostic::Diagnostic;
 use super::unit::{Decision, decide};
 use super::verdict::{Action, Verdict};
-use crate::api::Reason;
-use crate::codes;
+use crate::codes::Code;
+use crate::codes::Weight;
 use crate::compat::model::finding_id::FindingId;
+use crate::findings::Sentence;
+use crate::findings::sentence;
+use crate::gate::decide::diagnostic::FindingCode;
 use crate::gate::facts::unchecked::{
     AffectedSchemas, FoundBreak, POSSIBLE_ENVIRONMENT_ADVICE, UncheckedInput, UncheckedPart,
 };
@@ -18,7 +21,7 @@ use crate::repository::resources::kind::Kind;
 use crate::repository::resources::resource::Resource;
 
 /// The warnings that count as problems, because the change loses a level or a subject.
-const LOSSES: [&str; 3] = [codes::LEVEL_LOOSENED, codes::SUBJECT_DELETED, codes::SUBJECT_CHANGED];
+const LOSSES: [Code; 3] = [Code::LevelLoosened, Code::SubjectDeleted, Code::SubjectChanged];
 
 /// The most specific findings come last, because a later one replaces an earlier `FileSkipped` for the same place.
 pub fn findings(input: &UncheckedInput<'_>, judged: &[Decision]) -> Vec<Diagnostic> {
@@ -39,17 +42,17 @@ pub fn findings(input: &UncheckedInput<'_>, judged: &[Decision]) -> Vec<Diagnost
     findings
 }
 
-fn finding(UncheckedPart { location, why, found_break }: &UncheckedPart) -> Diagnostic {
-    let warning = |message: &str| Diagnostic::warning(codes::FILE_SKIPPED, message, location.clone());
+fn finding(UncheckedPart { location, why, found_break, has_schema_text }: &UncheckedPart) -> Diagnostic {
+    let warning = |message: &Sentence| Diagnostic::warning(Code::FileSkipped, message, location.clone());
     match found_break {
+        None if *has_schema_text => Diagnostic { weight: Weight::Fails, ..warning(why) },
         None => warning(why),
         Some(FoundBreak::Possible(id)) => warning(why).with_break(*id),
         Some(FoundBreak::Reverted) => {
-            warning(&format!("{why}; this is a revert, which passes if the earlier text is registered"))
+            warning(&sentence!("{why}; this is a revert, which passes if the earlier text is registered", why))
         }
         Some(FoundBreak::OfSchema(Explained { rule, hint, .. })) => {
-            let code = rule.as_deref().unwrap_or(Reason::Incompatible.as_str());
-            Diagnostic { hint: hint.clone(), ..Diagnostic::error(code, why, location.clone()) }
+            Diagnostic::error(FindingCode::Violation(rule.clone()), why, location.clone()).with_remedies(hint.clone())
         }
     }
 }
@@ -75,7 +78,7 @@ fn topic_of(subject: &str) -> &str {
 
 fn unrendered_patches(kustomization: &Resource) -> Diagnostic {
     let message = "Flux applies these patches, but they are not checked; use --render and a path in this repository, or list this file under exclude in registrar.yaml";
-    Diagnostic::warning(codes::FILE_SKIPPED, message, kustomization.document.locate_field("/spec/patches"))
+    Diagnostic::warning(Code::FileSkipped, message, kustomization.document.locate_field("/spec/patches"))
 }
 
 /// The folder of such manifests looks like an environment of its own, because it has a kustomization.
@@ -86,7 +89,7 @@ fn dropped_output(resource: &Resource, manifest: &Path) -> Diagnostic {
         paths::display(paths::parent(manifest)),
         resource.document.file_name()
     );
-    Diagnostic::warning(codes::NOT_DEPLOYED, message, Location::start_of(&paths::display(manifest)))
+    Diagnostic::warning(Code::NotDeployed, message, Location::start_of(&paths::display(manifest)))
 }
 
 /// Warns of the first problem of an environment that may not be deployed, unless the `judged` ones share it. `file`
@@ -95,13 +98,13 @@ fn possible_environment(own: &Decision, file: &Path, judged: &[Decision]) -> Opt
     let (verdict, problem) = own
         .all()
         .find_map(|verdict| Some((verdict, first_problem(verdict).filter(|_| !is_reported_in(judged, verdict))?)))?;
-    let summary = if verdict.summary.is_empty() { String::new() } else { format!(" ({})", verdict.summary) };
-    let why = format!(
-        "environment {:?} is not checked; {POSSIBLE_ENVIRONMENT_ADVICE}; {} {:?} has a problem there{summary}: {}",
-        own.environment.as_deref().unwrap_or_default(),
-        verdict.kind,
-        verdict.name,
-        problem.message
+    let summary = if verdict.summary.is_empty() { Sentence::default() } else { sentence!(" ({})", verdict.summary) };
+    let (environment, Verdict { kind, name, .. }) = (own.environment.as_deref().unwrap_or_default(), verdict);
+    let why = sentence!(
+        "environment {environment:?} is not checked; {POSSIBLE_ENVIRONMENT_ADVICE}; {kind} {name:?} has a problem \
+         there{summary}: {}",
+        problem.message,
+        summary
     );
     // The engine has no id for the hold of a consumer, so the change itself names that.
     let id = problem.id.unwrap_or_else(|| FindingId::of(&[&problem.code, &verdict.name, &verdict.changes.join("\n")]));
@@ -112,7 +115,7 @@ fn possible_environment(own: &Decision, file: &Path, judged: &[Decision]) -> Opt
 fn first_problem(verdict: &Verdict) -> Option<&Diagnostic> {
     match verdict.action {
         Action::Rejected | Action::Unknown => verdict.findings.first(),
-        _ => verdict.findings.iter().find(|finding| LOSSES.contains(&finding.code.as_str())),
+        _ => verdict.findings.iter().find(|finding| LOSSES.iter().any(|code| finding.code == *code)),
     }
 }
 

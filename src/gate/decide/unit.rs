@@ -13,9 +13,9 @@ use super::refusals::Refusal;
 use super::resets::{Resets, ResetsOn};
 use super::shown::{DeclaredTexts, Omitted};
 use super::verdict::{Action, Verdict};
-use super::{
-    assess, exceptions, files, findings, notes, offer, producers, refusals, releases, removed, shown, wording,
-};
+use super::{assess, exceptions, files, findings, notes, offer, producers, reader, refusals, releases, removed, shown};
+use crate::findings::Sentence;
+use crate::gate::facts::fail_on::Selector;
 use crate::gate::facts::unit::Facts;
 use crate::gate::release_table::ReleaseTable;
 use crate::repository::past::revision::PlacedSchema;
@@ -61,6 +61,7 @@ pub fn decide(unit: &Facts<'_>) -> Decision {
     let (mut release_warnings, release_warnings_on_files) = releases::warnings(unit, &cases);
     let finishing = Finishing::of(unit, &cases);
 
+    let failing_alone = exceptions::failing_alone(&all);
     let mut verdicts = Vec::new();
     for Shown { case, findings } in shown {
         let id = case.resource().id;
@@ -69,7 +70,8 @@ pub fn decide(unit: &Facts<'_>) -> Decision {
         let findings =
             [findings, of_refusals, resets.on(id).warnings(case.resource()), of_releases].into_iter().flatten();
         let findings = finishing.of_case(&case, findings, for_apply.may_be_used);
-        verdicts.push((case.resource().clone(), verdict(&case, findings, resets.on(id), for_apply.may_be_used)));
+        let verdict = verdict(&case, findings, resets.on(id), for_apply.may_be_used);
+        verdicts.push((case.resource().clone(), Verdict { fails_alone: failing_alone.contains(&id), ..verdict }));
     }
     verdicts.extend(resets.verdicts_of_deleted(&finishing));
 
@@ -95,7 +97,7 @@ pub fn decide(unit: &Facts<'_>) -> Decision {
 }
 
 /// The resources that get a verdict, sorted by file. Also returns the files that are skipped, each with the reason.
-fn choose_shown<'a>(unit: &Facts<'_>, all: &[Case<'a>]) -> (Vec<Shown<'a>>, HashMap<PathBuf, String>) {
+fn choose_shown<'a>(unit: &Facts<'_>, all: &[Case<'a>]) -> (Vec<Shown<'a>>, HashMap<PathBuf, Sentence>) {
     let mut in_scope: Vec<_> = all.iter().copied().filter(shown::is_in_scope).collect();
     in_scope.sort_by_key(|case| &case.resource().source.path);
     let mut of_producers = producers::warnings(&in_scope);
@@ -124,7 +126,8 @@ fn verdict(case: &Case<'_>, findings: Vec<Diagnostic>, resets: ResetsOn<'_>, may
         resets.result(case.action(), applied).unwrap_or((case.action(), case.summary(), applied));
     Verdict {
         action,
-        summary: wording::for_reader(unit, case.resource(), summary),
+        summary,
+        reader: reader::of_resource(unit, case.resource()),
         changes: [diff, &writes].concat(),
         writes,
         referenced_subjects: case
@@ -170,11 +173,13 @@ impl Decision {
         self.all().filter(|verdict| verdict.action == action).count()
     }
 
-    /// Whether a change is rejected or has no verdict, a file has an error, or `fail_on` selects a warning.
-    fn fails(&self, fail_on: &[String]) -> bool {
-        let of_resources = self.all().flat_map(|verdict| &verdict.findings);
+    /// Whether a change is rejected or has no verdict, a file has an error, or `fail_on` selects a warning. A resource
+    /// that fails alone does not count.
+    fn fails(&self, fail_on: &[Selector]) -> bool {
+        let verdicts = || self.all().filter(|verdict| !verdict.fails_alone);
+        let of_resources = verdicts().flat_map(|verdict| &verdict.findings);
         let of_files = self.files.iter().flat_map(|file| &file.findings);
-        self.all().any(|verdict| verdict.action.stops())
+        verdicts().any(|verdict| verdict.action.stops())
             || of_resources.chain(of_files).any(|finding| finding.fails(fail_on))
     }
 }

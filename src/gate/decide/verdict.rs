@@ -7,6 +7,8 @@ use serde::Serialize;
 use super::diagnostic::Diagnostic;
 use crate::api::{BrokenConsumer, Level};
 use crate::compat::model::direction::Direction;
+use crate::findings::Reader;
+use crate::findings::Sentence;
 use crate::reconcile::interface::{ComparisonInput, ExpectedAction};
 use crate::repository::resources::kind::Kind;
 use crate::repository::resources::resource::Resource;
@@ -24,7 +26,9 @@ pub struct Verdict {
     pub is_plain: bool,
     pub action: Action,
     /// What the operator would do, or why it would not.
-    pub summary: String,
+    pub summary: Sentence,
+    /// Who reads the summary.
+    pub reader: Reader,
     /// The structural diff, and then `writes`. Each line starts with +, - or ~.
     pub changes: Vec<String>,
     /// The writes that the summary does not name, such as a reset.
@@ -46,6 +50,8 @@ pub struct Verdict {
     pub is_level_assumed: bool,
     /// Whether its schema is an Avro union, whose producers often use the latest version.
     pub is_union: bool,
+    /// Whether it is rejected without keeping `apply` from writing the other subjects.
+    pub fails_alone: bool,
     /// Whether a comparison rejected it, as opposed to validation.
     pub(super) is_incompatible: bool,
 }
@@ -156,8 +162,8 @@ impl Verdict {
     #[cfg(test)]
     pub fn with_text(text: &str) -> Verdict {
         let location = crate::repository::formats::pinpoint::Location::start_of("a");
-        let error = Diagnostic::error("Code", text, location).with_hint(text.to_owned());
-        Verdict { summary: text.to_owned(), findings: vec![error], ..Verdict::default() }
+        let error = Diagnostic::error(crate::api::Reason::InvalidSchema, text, location).with_remedies([text.into()]);
+        Verdict { summary: text.into(), findings: vec![error], ..Verdict::default() }
     }
 
     /// Its name in messages, if it is shown in this namespace.

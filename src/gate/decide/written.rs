@@ -2,14 +2,17 @@
 
 use std::collections::HashSet;
 
-use super::assess::details::has_own_report;
+use super::assess::details::{has_own_report, with_own_remedy};
 use super::assessment::Assessment;
 use super::case::{Case, Written};
 use super::diagnostic::Diagnostic;
 use super::verdict::{Action, AppliedState};
 use crate::api::{Level, ManagedKind, SchemaRegistry};
+use crate::codes::Code;
+use crate::findings::Sentence;
+use crate::findings::sentence;
 use crate::gate::facts::pipeline::{SubjectInPlan, Writes};
-use crate::reconcile::interface::{JobOutcome, LookupProblem, is_about_a_gap};
+use crate::reconcile::interface::{JobOutcome, LookupProblem};
 
 /// None before the writes, and for a resource that is never written.
 pub fn of(case: &Case<'_>) -> Option<Written> {
@@ -35,7 +38,7 @@ fn of_subject(case: &Case<'_>, writes: &Writes) -> Written {
         Some(JobOutcome::InSync(after)) => in_sync(case, before, after.version_and_id, resource.level()),
         // The assessment is that of the failure.
         Some(JobOutcome::Failed(_)) => Written { loosenings: Vec::new(), ..as_assessed(case) },
-        Some(JobOutcome::Left(why)) => unfinished(case, why.as_deref()),
+        Some(JobOutcome::Left(why)) => unfinished(case, why.as_ref()),
     };
 
     // What a resource has written before it failed.
@@ -62,7 +65,7 @@ fn of_registry(case: &Case<'_>, registry: &SchemaRegistry, writes: &Writes) -> W
     let has_global = registry.spec.global.is_some();
     let ending = match case.action() {
         Action::Update if writes.has_all_settings => Written {
-            summary: "applied the global settings".to_owned(),
+            summary: "applied the global settings".into(),
             applied: Some(AppliedState { written: true, version: None, id: None }),
             ..as_assessed(case)
         },
@@ -72,7 +75,10 @@ fn of_registry(case: &Case<'_>, registry: &SchemaRegistry, writes: &Writes) -> W
                 keeps_diff: false,
                 lines: levels().map(|change| format!("~ compatibility: {change}")).collect(),
                 loosenings: levels().filter(|change| change.is_loosening()).map(|change| (None, *change)).collect(),
-                ..unfinished(case, (has_global && writes.has_global_settings).then_some("spec.global is applied"))
+                ..unfinished(
+                    case,
+                    (has_global && writes.has_global_settings).then_some(&"spec.global is applied".into()),
+                )
             }
         }
         _ => as_assessed(case),
@@ -101,8 +107,8 @@ fn as_assessed(case: &Case<'_>) -> Written {
     Written { action: *action, summary, applied: None, keeps_diff: true, lines: Vec::new(), loosenings }
 }
 
-fn unfinished(case: &Case<'_>, why: Option<&str>) -> Written {
-    let summary = format!("not finished: {}", why.unwrap_or(&case.assessed.summary));
+fn unfinished(case: &Case<'_>, why: Option<&Sentence>) -> Written {
+    let summary = sentence!("not finished: {}", why.unwrap_or(&case.assessed.summary));
     Written { action: Action::Unknown, summary, loosenings: Vec::new(), ..as_assessed(case) }
 }
 
@@ -117,7 +123,7 @@ fn in_sync(case: &Case<'_>, before: SubjectInPlan, after: Option<(i64, i64)>, le
     let (version, id) = after.unzip();
     Written {
         action,
-        summary,
+        summary: summary.into(),
         applied: Some(AppliedState { written, version, id }),
         keeps_diff: written,
         ..as_assessed(case)
@@ -159,11 +165,11 @@ pub fn later_advice(case: &Case<'_>) -> Vec<Diagnostic> {
     let Some(after) = case.unit.registration_of(case.facts) else { return Vec::new() };
     let before = case.unit.pipeline.as_ref().and_then(|pipeline| pipeline.writes()?.before.get(&case.resource().key));
     let is_new_version = after.version_and_id != before.and_then(|before| before.version_and_id);
-    let is_new = |code: &str| {
-        (is_new_version || is_about_a_gap(code)) && !case.assessed.has_finding(code) && !has_own_report(code)
+    let is_new = |code: Code| {
+        (is_new_version || code.is_about_a_gap()) && !case.assessed.has_finding(code) && !has_own_report(code)
     };
-    let advice = after.advice.iter().filter(|advice| is_new(&advice.code));
-    advice.map(|advice| Diagnostic::warning(&advice.code, &advice.message, case.at_text())).collect()
+    let advice = after.advice.iter().filter(|advice| is_new(advice.code));
+    advice.map(|advice| Diagnostic::from_warning(&with_own_remedy(advice, case.resource()), case.at_text())).collect()
 }
 
 /// Why producers may not find their version, if a registry has shown that. What a write has observed replaces the
@@ -173,6 +179,6 @@ pub fn observed_obstacles(case: &Case<'_>) -> Option<Vec<LookupProblem>> {
         return case.assessed.obstacles.clone();
     };
     let of_change = || case.assessed.obstacles.iter().flatten().filter(|obstacle| obstacle.is_of_change());
-    let new = found.iter().filter(|new| of_change().all(|known| known.advice() != new.advice()));
+    let new = found.iter().filter(|new| of_change().all(|known| !known.is_same_as(new)));
     Some(of_change().chain(new).cloned().collect())
 }

@@ -4,6 +4,7 @@ use std::collections::HashMap;
 
 use super::selection::Selection;
 use crate::api::{Level, ManagedKind, Schema};
+use crate::findings::HistoryGap;
 use crate::gate::release_table::ReleaseTable;
 use crate::reconcile::ObjectKey;
 use crate::reconcile::interface::{ApplyResult, LevelChange};
@@ -52,27 +53,30 @@ pub struct IgnoredTag {
 pub struct AppliedHistory {
     /// The same file in the applied revisions, if it would create a subject.
     pub earlier_places: Vec<PlacedSchema>,
-    pub outdated_level: Option<OutdatedLevel>,
+    pub hindrance: Option<Hindrance>,
+    /// Why git history does not lead to the subject's latest version, if the subject is not adopted for that.
+    pub gap: Option<HistoryGap>,
     /// The commit to apply first, if an incompatible change passes step by step.
     pub first_step: Option<FirstStep>,
     /// The releases that are registered first, each with the version that it would become.
     pub release_steps: Vec<(String, i64)>,
 }
 
-/// A loosening that may only come from a checkout that is behind.
-pub struct OutdatedLevel {
-    pub loosening: (Option<String>, LevelChange),
-    pub newer: NewerState,
+/// Why a resource must not be written, whatever the registry says.
+pub enum Hindrance {
+    /// It would loosen the level, although the subject's latest version is not in history.
+    ForeignVersion(LevelChange),
+    /// It would loosen the level, and it is unknown whether a later commit has tightened that. `why` ends with the remedy.
+    UnknownLaterCommits { change: LevelChange, why: String },
+    /// Its text was soft-deleted as this version, and no new commit is known to ask for it.
+    DeletedText { version: i64, remedy: String },
 }
 
-/// The sign that the registry's level is newer than the checkout's.
-pub enum NewerState {
-    /// The name of a later commit.
-    Commit(String),
-    /// The name of an applied commit of another branch.
-    Hotfix(String),
-    /// The subject's latest version is not in history.
-    ForeignVersion,
+impl Hindrance {
+    /// Whether the other subjects can still be written.
+    pub fn concerns_only_its_subject(&self) -> bool {
+        !matches!(self, Hindrance::ForeignVersion(_))
+    }
 }
 
 pub struct FirstStep {

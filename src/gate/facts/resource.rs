@@ -8,6 +8,7 @@ use super::settings::RegistrySettings;
 use super::validation;
 use super::validation::Problem;
 use crate::api::ManagedKind;
+use crate::compat::advice::Loss;
 use crate::gate::compare::engine::Break;
 use crate::gate::compare::policies::PolicyAnswer;
 use crate::gate::compare::text::TextComparison;
@@ -35,6 +36,8 @@ pub struct ResourceFacts<'a> {
     pub policies: Option<PolicyAnswer>,
     /// What the operator's dry run says.
     pub prediction: Option<Box<Prediction>>,
+    /// What `check` asks beside that prediction.
+    pub questions: Vec<Loss>,
     /// Set if the base has this Schema, and the registry lacks its subject.
     pub unregistered: Option<Unregistered>,
     /// What the registry says about the settings of a registry resource.
@@ -82,6 +85,7 @@ impl<'a> ResourceFacts<'a> {
             comparison: None,
             policies: None,
             prediction: None,
+            questions: Vec::new(),
             unregistered: None,
             settings: RegistrySettings::default(),
             deployment: Deployment::default(),

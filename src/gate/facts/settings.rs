@@ -1,6 +1,6 @@
 //! What a registry says about the settings that affect many subjects, and about those that are no longer declared.
 
-use crate::api::AdviceStatus;
+use crate::findings::Warning;
 use crate::reconcile::RegistryFailure;
 use crate::reconcile::interface::{ExpectedAction, LevelChange, Prediction};
 use crate::registry::settings::Settings;
@@ -75,7 +75,7 @@ pub struct ResetEffect {
     /// The same as lines of a diff.
     pub changes: Vec<String>,
     /// The operator's advice on what stays in force.
-    pub advice: Vec<AdviceStatus>,
+    pub advice: Vec<Warning>,
     /// Why the level that is written may not be the earlier one.
     pub doubt_about_level: Option<String>,
     /// Whether the registry was read.

@@ -7,7 +7,7 @@ use std::collections::{HashMap, HashSet};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use crate::codes;
+use crate::codes::Code;
 use crate::repository::inventory::{FileState, Inventory};
 use crate::repository::resources::resource::{Resource, Role, Usage};
 
@@ -30,7 +30,7 @@ pub fn stale_resources(head: &Inventory) -> Vec<&Resource> {
     let is_stale = |resource: &&Resource| {
         let Some(project) = &resource.source.project else { return false };
         let mut acknowledged = project.acknowledgements_of(resource.document.text("/spec/subject"));
-        if acknowledged.any(|entry| entry.code == codes::STALE_OUTPUT) {
+        if acknowledged.any(|entry| entry.code() == Some(Code::StaleOutput)) {
             return false;
         }
         match (resource.source.role, &project.output) {

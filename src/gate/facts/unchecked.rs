@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 
 use super::unit::Facts;
 use crate::compat::model::finding_id::FindingId;
+use crate::findings::Sentence;
 use crate::reconcile::interface::Explained;
 use crate::repository::formats::pinpoint::Location;
 use crate::repository::paths;
@@ -17,9 +18,11 @@ pub const POSSIBLE_ENVIRONMENT_ADVICE: &str =
 pub struct UncheckedPart {
     pub location: Location,
     /// Why it is not checked, and how to get a verdict.
-    pub why: String,
+    pub why: Sentence,
     /// What a comparison with the base's text at the same place has shown.
     pub found_break: Option<FoundBreak>,
+    /// Whether it is a changed file with schema text, which must not pass without a verdict.
+    pub has_schema_text: bool,
 }
 
 #[derive(Clone)]
@@ -75,11 +78,11 @@ pub struct UncheckedInput<'a> {
 }
 
 impl UncheckedPart {
-    pub fn at(location: Location, why: impl Into<String>) -> UncheckedPart {
-        UncheckedPart { location, why: why.into(), found_break: None }
+    pub fn at(location: Location, why: impl Into<Sentence>) -> UncheckedPart {
+        UncheckedPart { location, why: why.into(), found_break: None, has_schema_text: false }
     }
 
-    pub fn file(file: &Path, why: String) -> UncheckedPart {
+    pub fn file(file: &Path, why: impl Into<Sentence>) -> UncheckedPart {
         UncheckedPart::at(Location::start_of(&paths::display(file)), why)
     }
 }

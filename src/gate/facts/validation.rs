@@ -6,6 +6,7 @@ use super::immutable;
 use super::immutable::Edit;
 use crate::api::{Level, Reason};
 use crate::compat::diff::listed;
+use crate::findings::{Phrase, Sentence, sentence};
 use crate::reconcile::interface::{Access, Denied, SettingsWrite, denial, find_ambiguous};
 use crate::repository::formats::validate::Validator;
 use crate::repository::past::revision::PlacedSchema;
@@ -21,7 +22,7 @@ pub enum Problem {
     /// The API server would refuse the field at this pointer.
     Field { pointer: String, why: String },
     /// The API server or the operator would refuse the resource. `field` is a JSON pointer.
-    Invalid { reason: Reason, message: String, field: &'static str },
+    Invalid { reason: Reason, message: Sentence, field: &'static str },
     /// A new `registryRef` leads nowhere.
     MissingRegistry(String),
     /// Its rules are unknown, or it cannot be derived reliably from its plain file.
@@ -168,7 +169,11 @@ fn are_deployed_together(one: &Resource, other: &Resource) -> bool {
 
 fn first_problem(catalog: &Catalog, resource: &Resource) -> Option<Problem> {
     if let TypedResource::Invalid(why) = &resource.object {
-        return Some(Problem::Invalid { reason: Reason::InvalidResource, message: why.clone(), field: "/metadata" });
+        return Some(Problem::Invalid {
+            reason: Reason::InvalidResource,
+            message: why.to_sentence(),
+            field: "/metadata",
+        });
     }
     if let Some(duplicate) = duplicate_name(catalog, resource) {
         return Some(duplicate);
@@ -177,7 +182,7 @@ fn first_problem(catalog: &Catalog, resource: &Resource) -> Option<Problem> {
     if let Some(ambiguous) = resource.registry().and_then(|registry| find_ambiguous(registry.spec.access.as_ref()?)) {
         return Some(Problem::Invalid {
             reason: Reason::InvalidResource,
-            message: ambiguous.to_string(),
+            message: ambiguous.to_sentence(),
             field: "/spec/access",
         });
     }
@@ -186,12 +191,12 @@ fn first_problem(catalog: &Catalog, resource: &Resource) -> Option<Problem> {
             .of_kind(resource.kind.clone())
             .any(|other| other.key == shared.0 && are_deployed_together(resource, other))
     {
-        let message = format!("this resource {shared}");
+        let message = sentence!("this resource {shared}");
         return Some(Problem::Invalid { reason: Reason::InvalidResource, message, field: "/spec/urls" });
     }
     let subject = match catalog.subject_of(resource)? {
-        Ok(name) => Subject::parse(&name).map_err(|error| error.to_string()),
-        Err(error) => Err(error.to_string()),
+        Ok(name) => Subject::parse(&name).map_err(|error| error.to_sentence()),
+        Err(error) => Err(error.message()),
     };
     match subject {
         Ok(subject) => {
@@ -212,7 +217,7 @@ fn duplicate_name(catalog: &Catalog, resource: &Resource) -> Option<Problem> {
         Some(_) => "exclude one of them in registrar.yaml, or add a rule with another subject",
         None => "remove one of them, or check each environment separately",
     };
-    let message = format!("{} defines it too; {remedy}", other.document.locate_field("/metadata/name"));
+    let message = sentence!("{} defines it too; {remedy}", other.document.locate_field("/metadata/name"));
     Some(Problem::Invalid { reason: Reason::InvalidResource, message, field: "/metadata/name" })
 }
 
@@ -228,7 +233,7 @@ fn subject_conflict(catalog: &Catalog, resource: &Resource, subject: &Subject) -
     let location = rival.document.locate_field("/metadata/name");
     let remedy =
         if resource.is_derived_config() || rival.is_derived_config() { TWO_CONFIGS } else { "remove one of them" };
-    let message = format!("{location} claims subject {:?} too; {remedy}", subject.as_str());
+    let message = format!("{location} claims subject {:?} too; {remedy}", subject.as_str()).into();
     Some(Problem::Invalid { reason: Reason::SubjectConflict, message, field: "/spec/subject" })
 }
 

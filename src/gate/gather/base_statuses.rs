@@ -12,7 +12,7 @@ use crate::gate::facts::resource::ResourceFacts;
 use crate::gate::history::pasts::whole_past;
 use crate::gate::matching::registered::matching_versions;
 use crate::gate::remote::RegistryConnection;
-use crate::reconcile::interface::{Manifests, Planned, references_of, with_references};
+use crate::reconcile::interface::{MAX_VERSIONS, Manifests, Planned, references_of, with_references};
 use crate::reconcile::{ObjectKey, key_of};
 use crate::registry::Stored;
 use crate::repository::error::CommandError;
@@ -31,8 +31,10 @@ pub struct BaseResources<'a> {
     base: &'a Base,
     catalog: Rc<Catalog>,
     resources: Vec<ResourceFacts<'a>>,
-    /// The Schemas whose text in the base may be a revert.
-    possible_reverts: HashMap<ObjectKey, (&'a PlacedSchema, &'a SchemaPast)>,
+    /// The Schemas that have a text in the base.
+    pasts: HashMap<ObjectKey, (&'a PlacedSchema, &'a SchemaPast)>,
+    /// Those of them whose text in the base may be a revert.
+    possible_reverts: HashSet<ObjectKey>,
 }
 
 impl<'a> BaseResources<'a> {
@@ -52,13 +54,19 @@ impl<'a> BaseResources<'a> {
         resources.retain(|resource| seen.insert((resource.kind.clone(), resource.key.clone())));
         let catalog = Rc::new(Catalog::new(resources));
 
-        let possible_revert = |resource: &Rc<Resource>| {
-            let (placed, past) = unit.placed(resource).zip(unit.past_of(resource))?;
-            let review = SchemaReview::new(placed, past, unit.assumptions).filter(|_| !past.versions().is_empty())?;
-            review.accepts_earlier_versions().then(|| (resource.key.clone(), (placed, past)))
-        };
-        let possible_reverts = set.catalog.of_kind(Kind::Schema).filter_map(possible_revert).collect();
-        BaseResources { base, resources: examiner.validate_earlier(&catalog), catalog, possible_reverts }
+        let (mut pasts, mut possible_reverts) = (HashMap::new(), HashSet::new());
+        for resource in set.catalog.of_kind(Kind::Schema) {
+            let Some((placed, past)) = unit.placed(resource).zip(unit.past_of(resource)) else { continue };
+            if past.versions().is_empty() {
+                continue;
+            }
+            pasts.insert(resource.key.clone(), (placed, past));
+            if SchemaReview::new(placed, past, unit.assumptions).is_some_and(|review| review.accepts_earlier_versions())
+            {
+                possible_reverts.insert(resource.key.clone());
+            }
+        }
+        BaseResources { base, resources: examiner.validate_earlier(&catalog), catalog, pasts, possible_reverts }
     }
 }
 
@@ -98,8 +106,10 @@ pub async fn add_statuses_from_base(
     for schema in input.schemas.iter_mut().filter(|schema| schema.status.is_none()) {
         let key = key_of(schema);
         schema.status = statuses.remove(&key).flatten();
-        if let Some(status) = &mut schema.status
-            && let Some((placed, past)) = base.possible_reverts.get(&key)
+        let (Some(status), Some((placed, past))) = (&mut schema.status, base.pasts.get(&key)) else { continue };
+        if is_ownership_assumed(status) && base.base.has_full_history() {
+            record_newest_own_version(status, whole_past(base.base, placed, past)?.versions(), remote).await?;
+        } else if base.possible_reverts.contains(&key)
             && status.version_in_use().is_some_and(|(version, _)| status.latest_version > Some(version))
         {
             // Only git knows that the registry's latest version is a reverted one of ours, and not another client's.
@@ -109,6 +119,46 @@ pub async fn add_statuses_from_base(
         }
     }
     Ok(())
+}
+
+/// Whether the registry lacks the base's text, so that the dry run has taken the latest version for the last applied one.
+fn is_ownership_assumed(status: &SchemaStatus) -> bool {
+    let applied = status.last_applied.as_ref().map(|applied| applied.version);
+    status.candidate.is_some()
+        && status.earlier_version.is_none()
+        && applied.is_some()
+        && applied == status.latest_version
+}
+
+/// Replaces that assumption with the newest version that is one of the `texts` in git. Without one, the Schema has never
+/// adopted its subject.
+async fn record_newest_own_version(
+    status: &mut SchemaStatus,
+    texts: &[lineage::Version],
+    remote: &RegistryConnection,
+) -> Result<(), CommandError> {
+    let Some(Ok(subject)) = status.subject.as_deref().map(Subject::parse) else { return Ok(()) };
+    let connection = &remote.session.connection;
+    for number in connection.versions(&subject).await?.into_iter().rev().take(MAX_VERSIONS) {
+        let Some(stored) = connection.version(&subject, number).await? else { continue };
+        let Ok(form) = CanonicalForm::read(stored.schema_type, &stored.text) else { continue };
+        if is_among(&stored, &form, texts, &subject, remote).await? {
+            if Some(number.number()) != status.latest_version {
+                record_as_applied(status, &stored, form, &subject);
+            }
+            return Ok(());
+        }
+    }
+    *status = SchemaStatus::default();
+    Ok(())
+}
+
+fn record_as_applied(status: &mut SchemaStatus, version: &Stored, form: CanonicalForm, subject: &Subject) {
+    status.references = references_of(version);
+    let fingerprint = with_references(form, subject, &status.references).fingerprint().as_str().to_owned();
+    let stored = Some(fingerprint.clone());
+    status.last_applied =
+        Some(LastApplied { fingerprint, version: version.version.number(), id: version.id.0, stored });
 }
 
 /// Gives a status the records that the operator has after a revert, if the latest version is one of `older_texts`.
@@ -128,10 +178,7 @@ async fn record_revert(
         return Ok(());
     }
 
-    status.references = references_of(&latest);
-    let fingerprint = with_references(form, &subject, &status.references).fingerprint().as_str().to_owned();
-    let stored = Some(fingerprint.clone());
-    status.last_applied = Some(LastApplied { fingerprint, version: latest.version.number(), id: latest.id.0, stored });
+    record_as_applied(status, &latest, form, &subject);
     status.earlier_version = Some(EarlierVersion { version, id });
     Ok(())
 }

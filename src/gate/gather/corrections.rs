@@ -18,7 +18,7 @@ use crate::repository::past::schema_past::{EarlierSubject, SchemaPast};
 use crate::repository::project::FILE_NAME;
 use crate::repository::resources::catalog::Snapshot;
 use crate::repository::resources::resource::ResourceId;
-use crate::repository::tree::{git, unread};
+use crate::repository::tree::git;
 
 /// Records the suspects of each changed Schema, and leaves the acknowledged commits out of its past. Returns notes on those.
 ///
@@ -43,7 +43,8 @@ pub fn prepare(
     };
 
     // A partial clone fetches each old commit separately, which is too slow for a change that passes.
-    let is_partial = LazyCell::new(|| git::is_partial(&history.commit.top));
+    let unread = &history.loader.unread;
+    let is_partial = LazyCell::new(|| unread.answer(git::is_partial(&history.commit.top)) == Some(true));
     let breaks_base = |placed: &PlacedSchema, past: &SchemaPast| {
         placed.snapshot().is_some_and(|text| breaks(placed, &text, past.versions()))
     };
@@ -61,8 +62,8 @@ pub fn prepare(
         let mut entries = head.inventory.project_of(&placed.resource).acknowledgements_of(&placed.subject);
         entries.any(|entry| rejected_commit(&entry).is_some())
     };
-    let find = || suspects::find(&history, &changed, &breaks).unwrap_or_default();
-    let found = if changed.iter().any(has_acknowledgement) { find() } else { unread::may_fail(find) };
+    let find = || unread.answer(suspects::find(&history, &changed, &breaks)).unwrap_or_default();
+    let found = if changed.iter().any(has_acknowledgement) { find() } else { unread.may_fail(find) };
 
     let mut notes = Vec::new();
     for (index, suspects) in indexes.into_iter().zip(found) {

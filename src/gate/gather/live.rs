@@ -9,7 +9,8 @@ use super::level_entries::LevelEntries;
 use super::manifests::{add_registry, producer_schema, valid_manifests};
 use super::offline::Examiner;
 use crate::api::{Reason, SchemaRegistry};
-use crate::gate::compare::engine::SchemaReview;
+use crate::compat::advice::Loss;
+use crate::gate::compare::engine::{Occasion, SchemaReview};
 use crate::gate::compare::policies;
 use crate::gate::compare::precedents::content_of;
 use crate::gate::compare::text::TextComparison;
@@ -99,6 +100,7 @@ async fn of_set<'a, 'f>(
         facts.denied_setting = denied_setting(catalog, &facts.resource, examiner.before_edit(facts), in_force);
         if let Some(base) = base {
             facts.unregistered = compare_unregistered(examiner.unit, base, facts, remote)?;
+            facts.questions = open_questions(examiner.unit, base, facts)?;
         }
     }
     let own: HashSet<_> = set.own.iter().map(|resource| resource.id).collect();
@@ -150,6 +152,31 @@ fn compare_unregistered(
     }
     let may_be_hidden = remote.session.connection.absence_may_be_a_denial();
     Ok(comparison.map(|comparison| Unregistered { comparison, may_be_hidden }))
+}
+
+/// What `check` asks about a change that the registry does not have yet. Only the base shows that.
+fn open_questions(unit: &Facts<'_>, base: &Base, facts: &ResourceFacts<'_>) -> Result<Vec<Loss>, CommandError> {
+    let is_new_change = facts.prediction.as_ref().is_some_and(|prediction| {
+        (prediction.expected == ExpectedAction::Update && prediction.advice.is_some()) || !prediction.losses.is_empty()
+    });
+    let is_asked = is_new_change && unit.assumptions.occasion == Occasion::Review;
+    let Some((placed, past)) = unit.placed(&facts.resource).zip(unit.past_of(&facts.resource)).filter(|_| is_asked)
+    else {
+        return Ok(Vec::new());
+    };
+    let questions_after = |past| {
+        let comparison = TextComparison::of(placed, Some(past), unit.assumptions);
+        comparison
+            .as_ref()
+            .and_then(TextComparison::changed)
+            .map(|changed| changed.questions.clone())
+            .unwrap_or_default()
+    };
+    if questions_after(past).is_empty() {
+        return Ok(Vec::new());
+    }
+    // Only git history can show that the change is a revert.
+    Ok(questions_after(&whole_past(base, placed, past)?))
 }
 
 /// Collects the policies of each Schema, in the form that the reconciler takes.

@@ -11,7 +11,7 @@ use std::thread;
 
 use crate::api::Level;
 use crate::compat::model::profile::DEFAULT_PROFILE;
-use crate::gate::compare::engine::Assumptions;
+use crate::gate::compare::engine::{Assumptions, Occasion};
 use crate::gate::compare::policies::OfflineReview;
 use crate::gate::compare::precedents::UnchangedSchemas;
 use crate::gate::facts::resource::ResourceFacts;
@@ -43,7 +43,12 @@ pub struct Examiner<'f> {
 pub fn validated(revision: &Revision) -> Facts<'_> {
     let mut facts = Facts::new(
         revision,
-        Assumptions { level: Some(Level::None), profile: DEFAULT_PROFILE, may_be_registered: true },
+        Assumptions {
+            level: Some(Level::None),
+            profile: DEFAULT_PROFILE,
+            may_be_registered: true,
+            occasion: Occasion::Replay,
+        },
     );
     facts.resources = {
         let mut examiner = Examiner::new(&facts, &[]);

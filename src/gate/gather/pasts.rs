@@ -8,6 +8,7 @@ use super::sources::Sources;
 use crate::gate::compare::engine::SchemaReview;
 use crate::gate::compare::policies::Policies;
 use crate::gate::compare::{policies, precedents};
+use crate::gate::facts::fail_on::Selector;
 use crate::gate::history;
 use crate::gate::history::pasts::Need;
 use crate::gate::input::units::ReviewUnit;
@@ -18,7 +19,7 @@ use crate::repository::past::revision::{PlacedSchema, Revision};
 use crate::repository::past::schema_past::SchemaPast;
 use crate::repository::resources::resource::ResourceId;
 
-const SHALLOW_CLONE_NOTE: &str = "this shallow clone cannot show whether a new Protobuf number was used before, or whether a \
+const SHALLOW_CLONE_NOTE: &str = "this shallow clone cannot show whether a new number or name was used before, or whether a \
                                   loss is a revert; check out with depth 0";
 
 impl Sources<'_> {
@@ -48,15 +49,15 @@ impl Sources<'_> {
             let has_full_history = LazyCell::new(|| base.has_full_history());
             let mut needs = Vec::new();
             let mut is_too_shallow = false;
-            let mut with_new_numbers = Vec::new();
+            let mut with_additions = Vec::new();
             for ((placed, past), scope) in head.schemas.iter().zip(&pasts).zip(&policy_scopes) {
                 let review = SchemaReview::new(placed, past, self.assumptions());
                 let mut need = self.need_of(review.as_ref(), (placed, past), scope, || *has_full_history);
                 let is_losing = losing.contains(&placed.resource.id);
                 if need != Need::All && base.history().is_some() {
-                    let added = review.and_then(|review| review.added_numbers());
+                    let added = review.and_then(|review| review.additions());
                     is_too_shallow |= (added.is_some() || is_losing) && !*has_full_history;
-                    with_new_numbers.extend(added.filter(|_| *has_full_history).map(|added| (needs.len(), added)));
+                    with_additions.extend(added.filter(|_| *has_full_history).map(|added| (needs.len(), added)));
                     if is_losing && *has_full_history {
                         need = Need::Reverts;
                     }
@@ -65,9 +66,10 @@ impl Sources<'_> {
             }
             notes.extend(is_too_shallow.then(|| SHALLOW_CLONE_NOTE.to_owned()));
             notes.extend(history::pasts::extend(base, &head.schemas, &mut pasts, needs, self.disk)?);
+            with_additions.retain(|(index, _)| history::pasts::may_lack_versions(&pasts[*index]));
             notes.extend(corrections::prepare(base, head, &mut pasts, losing, self.assumptions()));
             // Last, because the search for suspects compares each version with those before it.
-            history::pasts::add_versions_with_numbers(base, &head.schemas, &mut pasts, with_new_numbers, self.disk)?;
+            history::pasts::add_versions_with_additions(base, &head.schemas, &mut pasts, with_additions, self.disk)?;
             history::pasts::restore_former_subjects(base, &head.schemas, &mut pasts);
         }
         if let Some(deployed) = &unit.deployed {
@@ -82,7 +84,9 @@ impl Sources<'_> {
         let declared = Policies::new(DeclaredPolicies::new(&unit.head, Some(self.disk)), in_base);
         let mut policy_scopes = Vec::new();
         for (index, placed) in unit.head.schemas.iter().enumerate() {
-            let of_flag = PolicySet::of_flag(&self.options.fail_on(&self.input.projects).values_for(placed.path()));
+            let of_flag = PolicySet::of_flag(
+                self.options.fail_on(&self.input.projects).values_for(placed.path()).iter().filter_map(Selector::code),
+            );
             policy_scopes.push(declared.scope_with(placed, pasts.get(index), of_flag)?);
         }
         Ok(policy_scopes)

@@ -1,11 +1,12 @@
 //! Where a command gets its facts from.
 
-use crate::gate::compare::engine::Assumptions;
-use crate::gate::facts::unit::Facts;
+use crate::gate::compare::engine::{Assumptions, Occasion};
+use crate::gate::facts::unit::{Command, Facts};
 use crate::gate::input::options::Options;
 use crate::gate::input::read::CheckInput;
 use crate::gate::remote::{Connect, RegistryConnection};
 use crate::repository::error::CommandError;
+use crate::repository::past::levels::none_access;
 use crate::repository::past::revision::Revision;
 use crate::repository::tree::Tree;
 
@@ -30,11 +31,21 @@ impl<'a> Sources<'a> {
     }
 
     pub async fn connect_for(&self, head: &Revision) -> Result<RegistryConnection, CommandError> {
-        let levels = self.input.other_rules.repository_levels(head).into();
-        Ok(RegistryConnection { levels, ..self.connect.open().await? })
+        let mut levels = self.input.other_rules.repository_levels(head);
+        for placed in &head.schemas {
+            let global = head.inventory.project_of(&placed.resource).global_compatibility;
+            levels.globals.extend(placed.resource.registry_key().zip(global));
+            let access = none_access(placed);
+            if access.is_denied {
+                levels.none_access.insert(placed.subject.clone(), access);
+            }
+        }
+        Ok(RegistryConnection { levels: levels.into(), ..self.connect.open().await? })
     }
 
     pub(super) fn assumptions(&self) -> Assumptions {
-        Assumptions { level: self.options.level, profile: self.options.profile, may_be_registered: false }
+        let Options { level, profile, command, .. } = *self.options;
+        let occasion = if command == Command::Check { Occasion::Review } else { Occasion::Deployment };
+        Assumptions { level, profile, may_be_registered: false, occasion }
     }
 }

@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use super::sources::Sources;
 use super::unit;
-use crate::codes;
+use crate::codes::Code;
 use crate::gate::facts::unchecked::{FoundBreak, UncheckedInput, UncheckedPart};
 use crate::gate::input::read::CheckInput;
 use crate::repository::error::CommandError;
@@ -59,7 +59,7 @@ fn dropped_output(input: &CheckInput) -> Option<Vec<(&Resource, PathBuf)>> {
                 .inventory
                 .project_of(resource)
                 .acknowledgements_of(subject)
-                .all(|entry| entry.code != codes::NOT_DEPLOYED)
+                .all(|entry| entry.code() != Some(Code::NotDeployed))
             && let Some(manifest) = head.generated_file(resource).filter(|manifest| !included.contains(manifest))
         {
             dropped.push((&**resource, manifest));

@@ -8,11 +8,13 @@ use std::rc::Rc;
 use super::offline::Examiner;
 use super::sources::Sources;
 use super::{deployment, live, resets};
+use crate::gate::compare::engine::Occasion;
 use crate::gate::compare::text::TextComparison;
 use crate::gate::facts::removals::{Removal, removals};
 use crate::gate::facts::settings::Reset;
 use crate::gate::facts::unit::{BaseRevision, Command, Facts, UnitEnvironment};
-use crate::gate::history::applied::EarlierRuns;
+use crate::gate::history::applied::Claim;
+use crate::gate::history::earlier_runs::EarlierRuns;
 use crate::gate::input::units::ReviewUnit;
 use crate::gate::remote::block_on;
 use crate::policy::PolicyScope;
@@ -87,6 +89,10 @@ fn examine<'a>(
         label: &base.label,
         files: base.inventory_before_change(),
     });
+    // A cluster may be several changes behind.
+    if unit.base.as_ref().is_some_and(Base::is_cluster) {
+        facts.assumptions.occasion = Occasion::Deployment;
+    }
     facts.notes = unit.notes.clone();
     let (pasts, scopes) = sources.pasts_and_policies(unit, losing, &mut facts.notes)?;
     facts.pasts = pasts;
@@ -118,7 +124,7 @@ fn settings_given_up(sources: &Sources<'_>, unit: &ReviewUnit) -> Result<Vec<Rem
         return Ok(Vec::new());
     }
     if options.command != Command::Check {
-        return EarlierRuns::new(unit, options, options.against_git.clone()).removed_settings(&others);
+        return EarlierRuns::open(unit, options, &Claim::of_base(options))?.removed_settings(&others);
     }
     let base = Vec::from_iter(unit.base.as_ref().map(|base| &base.tip));
     let removed = removed_settings(&base, &[], &unit.head, &|subject| others.may_declare_level_of(subject));

@@ -4,7 +4,7 @@ use std::cell::LazyCell;
 
 use super::rejections::is_transitive;
 use super::suspects::LIMIT;
-use crate::compat::advice::AddedNumbers;
+use crate::compat::advice::Additions;
 use crate::gate::compare::drafts::has_todays_project;
 use crate::gate::compare::reverts::MAX_VERSIONS;
 use crate::repository::error::CommandError;
@@ -16,7 +16,7 @@ use crate::repository::past::returns::{ReturnSearch, ReturnSearches};
 use crate::repository::past::revision::PlacedSchema;
 use crate::repository::past::schema_past::{EarlierSubject, SchemaPast};
 use crate::repository::resources::resource::Role;
-use crate::repository::tree::{Tree, git};
+use crate::repository::tree::Tree;
 
 pub const SHALLOW_CLONE_ERROR: &str =
     "this shallow clone lacks the earlier versions; run git fetch --unshallow, or check out with depth 0";
@@ -53,7 +53,7 @@ pub fn extend(
     let Some(history) = base.history() else { return Ok(None) };
     rule_out_reverts(&history, schemas, pasts, &mut needs, working_tree)?;
 
-    let is_shallow = LazyCell::new(|| git::is_shallow(&history.commit.top));
+    let is_shallow = LazyCell::new(|| history.commit.is_in_shallow_clone());
     let mut followed = Vec::new();
     for (index, (placed, past)) in schemas.iter().zip(&*pasts).enumerate() {
         // An invalid Schema is rejected anyway, and needs no history. But validating it (`declared_by`) costs more
@@ -98,21 +98,25 @@ pub fn extend(
     Ok(is_shallow.then(|| SHALLOW_CLONE_NOTE.to_owned()))
 }
 
-/// Adds the older versions to each past that has only the base's text, if they may have a number that the change adds.
-pub fn add_versions_with_numbers(
+/// Whether a past has only the base's text, or only as many as a search for reverts reads.
+pub fn may_lack_versions(past: &SchemaPast) -> bool {
+    match (past.versions(), past.predecessors.first()) {
+        ([only], Some(in_base)) => only.placed.resource.id == in_base.resource.id,
+        (versions, in_base) => versions.len() >= MAX_VERSIONS && in_base.is_some(),
+    }
+}
+
+/// Puts the older versions before those of each past, if they may have a number or a name that the change adds.
+pub fn add_versions_with_additions(
     base: &Base,
     schemas: &[PlacedSchema],
     pasts: &mut [SchemaPast],
-    mut added: Vec<(usize, AddedNumbers)>,
+    added: Vec<(usize, Additions)>,
     working_tree: &dyn Tree,
 ) -> Result<(), CommandError> {
-    added.retain(|(index, _)| match (pasts[*index].versions(), pasts[*index].predecessors.first()) {
-        ([only], Some(in_base)) => only.placed.resource.id == in_base.resource.id,
-        _ => false,
-    });
     let Some(history) = base.history().filter(|_| !added.is_empty()) else { return Ok(()) };
-    let quick_search_of = |(index, numbers): (usize, AddedNumbers)| {
-        (index, ReturnSearch::of_numbers(&[&schemas[index], &pasts[index].predecessors[0]], numbers))
+    let quick_search_of = |(index, additions): (usize, Additions)| {
+        (index, ReturnSearch::of_additions(&[&schemas[index], &pasts[index].predecessors[0]], additions))
     };
     let (indexes, searches): (Vec<_>, _) = added.into_iter().map(quick_search_of).unzip();
     let answers = history.may_have_returned(ReturnSearches::new(searches, working_tree))?;
@@ -124,7 +128,14 @@ pub fn add_versions_with_numbers(
     let loader = &Loader { follows_renamed_deployers: true, ..history.loader.clone() };
     GitHistory { loader, ..history }.extend(&mut searches, never_enough)?;
     for (index, search) in indexes.into_iter().zip(searches) {
-        set_versions(&mut pasts[index], search.versions);
+        let mut versions = search.versions;
+        // The newest ones may have lost a rejected commit since they were read.
+        if let known @ [oldest, _, ..] = pasts[index].versions()
+            && let Some(position) = versions.iter().position(|version| version.commit == oldest.commit)
+        {
+            versions.splice(..=position, known.iter().rev().cloned());
+        }
+        set_versions(&mut pasts[index], versions);
     }
     Ok(())
 }
@@ -153,7 +164,7 @@ pub fn restore_former_subjects(base: &Base, schemas: &[PlacedSchema], pasts: &mu
         !is_transitive(placed) && versions.iter().rev().skip(1).any(|old| under_subject_of(placed, old).is_some())
     };
     // Without a readable history, the comparison with the base stands.
-    if history.extend_within(LIMIT, &mut searches, is_enough).is_err() {
+    if history.loader.unread.answer(history.extend_within(LIMIT, &mut searches, is_enough)).is_none() {
         return;
     }
     for ((placed, past), search) in renamed.into_iter().zip(searches) {

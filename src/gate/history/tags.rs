@@ -8,15 +8,14 @@ use super::commits::CommitGraph;
 use super::tag_names;
 use super::tag_names::{family_of, is_release};
 use crate::gate::facts::pipeline::IgnoredTag;
-use crate::gate::input::options::Options;
 use crate::repository::error::CommandError;
 use crate::repository::past::ancestry::Ancestry;
 use crate::repository::paths;
 use crate::repository::project::{MAX_PROJECT_FILE_MIB, Project};
-use crate::repository::scope::{InputScope, Projects};
-use crate::repository::tree::disk::Disk;
+use crate::repository::tree::git;
 use crate::repository::tree::git::BlobReader;
-use crate::repository::tree::{Tree, TreeListing, git, unread};
+use crate::repository::tree::git::remote::Remote;
+use crate::repository::tree::unread::UnreadLog;
 use crate::schema::encoding::decode_lossy;
 
 #[derive(Default)]
@@ -48,43 +47,33 @@ pub enum Place {
     PreRelease,
 }
 
-/// The values of `releases` for the paths of a command that has not read its input yet. That reports any error.
-pub fn patterns_for(options: &Options) -> Vec<String> {
-    let disk = Disk::default();
-    let Ok(scope) = InputScope::new(&options.paths, options.config.as_deref()) else { return Vec::new() };
-    let listing: TreeListing = scope.paths.iter().filter_map(|path| disk.list(path).ok()).flatten().collect();
-    let projects = Projects::find(&disk, &scope, &listing).unwrap_or_default();
-    patterns_of(projects.all())
-}
-
 pub fn patterns_of(projects: &[Rc<Project>]) -> Vec<String> {
     projects.iter().filter_map(|project| project.releases.clone()).collect()
 }
 
 impl Tags {
     /// The tags in the repository that holds `path`.
-    pub fn local(path: &Path) -> Tags {
-        let listing = git::ask(path, &["show-ref", "--tags", "--dereference"]).ok().flatten().unwrap_or_default();
-        Tags { commits: parse_listing(&listing), ..Tags::default() }
+    pub fn local(path: &Path) -> Result<Tags, CommandError> {
+        let listing = git::ask(path, &["show-ref", "--tags", "--dereference"])?.unwrap_or_default();
+        Ok(Tags { commits: parse_listing(&listing), ..Tags::default() })
     }
 
     /// Adds the remote's tags, because a clone need not have them. Fetches the commits of those that match, and
     /// completes a shallow clone.
-    pub fn fetch(path: &Path, patterns: &[String]) -> Tags {
-        let Ok(top) = git::repository_root(path) else { return Tags::default() };
-        let mut tags = Tags::local(&top);
-        if let Err(error) = unread::may_fail(|| tags.add_remote(&top, patterns)) {
+    pub fn fetch(path: &Path, patterns: &[String], unread: &UnreadLog) -> Tags {
+        let Some(top) = unread.answer(git::repository_root(path)) else { return Tags::default() };
+        let mut tags = unread.answer(Tags::local(&top)).unwrap_or_default();
+        if let Err(error) = tags.add_remote(&top, patterns) {
             tags.gap = Some(format!("the remote's tags cannot be read ({error}); give the job access to it"));
-        } else if git::is_shallow(&top) {
+        } else if unread.answer(git::is_shallow(&top)).unwrap_or(true) {
             tags.gap = Some("this clone is shallow; check out the whole history".to_owned());
         }
         tags
     }
 
     fn add_remote(&mut self, top: &Path, patterns: &[String]) -> Result<(), CommandError> {
-        let remotes = git::run(top, &["remote"])?;
-        let Some(remote) = remotes.lines().min_by_key(|name| *name != "origin") else { return Ok(()) };
-        let pushed = parse_listing(&git::run(top, &["ls-remote", "--tags", "--", remote])?);
+        let Some(remote) = Remote::find(top)? else { return Ok(()) };
+        let (pushed, remote) = (remote.list()?.tags, remote.name.as_str());
         self.unpushed = self.commits.keys().filter(|tag| !pushed.contains_key(*tag)).cloned().collect();
 
         let mut blobs = BlobReader::open(top)?;
@@ -98,7 +87,7 @@ impl Tags {
         self.commits.extend(pushed);
         // FETCH_HEAD may be the value of `--against-git`.
         let fetch = ["fetch", "--quiet", "--no-write-fetch-head"];
-        if git::is_shallow(top) {
+        if git::is_shallow(top)? {
             git::run(top, &[&fetch[..], &["--unshallow", "--", remote]].concat())?;
         }
         if !absent.is_empty() {

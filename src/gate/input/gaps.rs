@@ -266,7 +266,8 @@ impl CoveragePass<'_> {
     /// Compares a text with the one that the base has at the same place.
     fn compare_in_place(&self, text: &UnjudgedText) -> UncheckedPart {
         let project = self.files.projects.nearest_project(&text.file);
-        let advice = match self.files.state_of_file(&text.file) {
+        let state = self.files.state_of_file(&text.file);
+        let advice = match state {
             Some(FileState::Skipped(why)) => why,
             _ if self.options.render => RENDERING_ADVICE,
             _ => "add --render, or exclude the file in registrar.yaml if no Schema resource has this text",
@@ -277,7 +278,9 @@ impl CoveragePass<'_> {
             profile: self.options.profile,
             renders: self.options.render,
         };
-        compare_text(text, &self.change.head.text(&text.file), &comparison)
+        let part = compare_text(text, &self.change.head.text(&text.file), &comparison);
+        // A plain file outside `include` is left out by the project's own word.
+        UncheckedPart { has_schema_text: !matches!(state, Some(FileState::Skipped(_))), ..part }
     }
 
     /// Finds a changed template or program that declares our kinds, but from which no resource was read.
@@ -288,12 +291,17 @@ impl CoveragePass<'_> {
         let message = if is_template && self.options.render && !is_helm_partial(file) {
             "this template changed, but yields no resource in any environment; list an environment in registrar.yaml whose values or apiVersions enable it"
         } else if !is_template && !is_in_environment && !is_candidate(file) && may_be_deployed(file) {
-            "this file changed, but only another tool can read its resources; render both revisions, and pass them with --against"
+            "this file changed, but only another tool can read its resources; render both revisions and pass them with --against, and exclude the file in registrar.yaml"
         } else {
             return None;
         };
-        let is_unread = judged.resources_from(file) == 0 && declares_our_kinds(&self.change.head.text(file));
-        if is_unread { Some(UncheckedPart::file(file, message.to_owned())) } else { None }
+        let text = self.change.head.text(file);
+        if judged.resources_from(file) > 0 || !declares_our_kinds(&text) {
+            return None;
+        }
+        // The texts in a template are found one by one.
+        let has_schema_text = !is_template && declared_kinds(&text).any(|kind| kind == "Schema");
+        Some(UncheckedPart { has_schema_text, ..UncheckedPart::file(file, message.to_owned()) })
     }
 
     /// Finds a chart's templates that yield no resource, because values that the check lacks may enable them.

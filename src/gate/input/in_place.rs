@@ -6,6 +6,8 @@ use crate::api::Level;
 use crate::compat::advice::Loss;
 use crate::compat::model::profile::Profile;
 use crate::compat::verdicts::Answer;
+use crate::findings::Warning;
+use crate::findings::sentence;
 use crate::gate::facts::unchecked::{FoundBreak, UncheckedPart};
 use crate::reconcile::interface::{ComparisonInput, Explained, History};
 use crate::registry::Stored;
@@ -59,17 +61,19 @@ pub fn compare_text(text: &UnjudgedText, file_content: &str, comparison: &InPlac
         InPlaceVerdict::Incompatible(violation) if break_is_error => {
             return break_of_schema(violation, level, location);
         }
-        InPlaceVerdict::Incompatible(violation) => format!("it is not {level} compatible: {}", violation.message),
-        InPlaceVerdict::LosesData(loss) => format!("it loses data: {}", loss.line()),
-        InPlaceVerdict::Compatible if level == Level::None => "its level may be NONE".to_owned(),
-        InPlaceVerdict::Compatible => {
-            format!("it is {level} compatible, but its real level and its consumers are not known")
+        InPlaceVerdict::Incompatible(violation) => sentence!("it is not {level} compatible: {}", violation.message),
+        InPlaceVerdict::LosesData(loss) => {
+            sentence!("it loses data: {}", Warning { limit: None, ..loss.warning() }.message())
         }
-        InPlaceVerdict::New => "the base has no text at this place".to_owned(),
-        InPlaceVerdict::NotComparable => "it cannot be compared as it is written".to_owned(),
+        InPlaceVerdict::Compatible if level == Level::None => "its level may be NONE".into(),
+        InPlaceVerdict::Compatible => {
+            sentence!("it is {level} compatible, but its real level and its consumers are not known")
+        }
+        InPlaceVerdict::New => "the base has no text at this place".into(),
+        InPlaceVerdict::NotComparable => "it cannot be compared as it is written".into(),
     };
-    let message = format!("this schema text changed, but got no verdict; {result}; {}", comparison.advice);
-    UncheckedPart { location, why: message, found_break: found_break.map(FoundBreak::Possible) }
+    let message = sentence!("this schema text changed, but got no verdict; {result}; {}", comparison.advice, result);
+    UncheckedPart { location, why: message, found_break: found_break.map(FoundBreak::Possible), has_schema_text: true }
 }
 
 fn location_of(text: &UnjudgedText, file_content: &str) -> Location {
@@ -80,8 +84,9 @@ fn location_of(text: &UnjudgedText, file_content: &str) -> Location {
 }
 
 fn break_of_schema(violation: Explained, level: Level, location: Location) -> UncheckedPart {
-    let why = format!("this Schema is in no rendering, and its text is not {level} compatible: {}", violation.message);
-    UncheckedPart { location, why, found_break: Some(FoundBreak::OfSchema(violation)) }
+    let why =
+        sentence!("this Schema is in no rendering, and its text is not {level} compatible: {}", violation.message);
+    UncheckedPart { location, why, found_break: Some(FoundBreak::OfSchema(violation)), has_schema_text: true }
 }
 
 fn compare(text: &UnjudgedText, level: Level, profile: &'static Profile) -> InPlaceVerdict {

@@ -14,11 +14,13 @@ use crate::repository::scope::{InputScope, Projects};
 use crate::repository::tree::changes::Changes;
 use crate::repository::tree::commit::Commit;
 use crate::repository::tree::disk::is_hidden;
-use crate::repository::tree::{Tree, TreeListing, git, unread};
+use crate::repository::tree::unread::UnreadLog;
+use crate::repository::tree::{Tree, TreeListing, git};
 
 /// Fails if git has not delivered a file that may matter. `only_changed` is for a change without any verdict, which
 /// needs only the schemas that it may have touched.
 pub fn require_read(
+    unread: &UnreadLog,
     projects: &Projects,
     named: &[PathBuf],
     only_changed: Option<&Changes>,
@@ -32,7 +34,7 @@ pub fn require_read(
         |file: &PathBuf| includes.is_empty() || includes.iter().any(|root| paths::one_contains_the_other(file, root));
     // A deleted type has no verdict of its own.
     let only_changed = only_changed.filter(|changes| !changes.files().any(|file| is_schema(file) && is_used(file)));
-    unread::require(|file| {
+    unread.require(|file| {
         let project = projects.nearest_project(file);
         let root = includes.iter().copied().chain(&named).filter(|root| file.starts_with(root)).max();
         let pattern_root = root.map_or(project.directory(), |root| root);
@@ -61,7 +63,7 @@ pub fn require_included(
     commit: Option<(&Path, &str)>,
 ) -> Result<(), CommandError> {
     if let Some((top, hash)) = commit.filter(|_| before.lacks_a_submodule()) {
-        let (index, base) = (git::Index::read(top)?, Commit::open(top, Some(hash))?);
+        let (index, base) = (git::Index::read(top)?, Commit::open(top, Some(hash), files.unread())?);
         if let Some(unread) = checkout::unread_successor(&index, &base, [&before.projects, &head.inventory.projects]) {
             return Err(unread.error());
         }

@@ -5,8 +5,11 @@ use std::path::PathBuf;
 use crate::api::Level;
 use crate::compat::model::profile::Profile;
 use crate::gate::facts::fail_on::FailOn;
+use crate::gate::facts::fail_on::Selector;
 use crate::gate::facts::unit::Command;
 use crate::repository::cluster::ClusterReader;
+use crate::repository::formats::source::is_standard_input;
+use crate::repository::paths;
 use crate::repository::scope::Projects;
 
 #[derive(Clone)]
@@ -34,7 +37,7 @@ pub struct Options {
     pub has_registry: bool,
     pub cluster: Option<ClusterReader>,
     /// The values of `--fail-on`.
-    pub fail_on: Vec<String>,
+    pub fail_on: Vec<Selector>,
     /// Whether `failOn` of registrar.yaml applies too.
     pub uses_fail_on_of_projects: bool,
     pub verbose: bool,
@@ -48,6 +51,11 @@ impl Options {
             Command::Plan => self.has_registry || self.cluster.is_none(),
             Command::Apply => true,
         }
+    }
+
+    /// The first path, which locates the repository. Empty for standard input.
+    pub fn first_file(&self) -> PathBuf {
+        self.paths.first().filter(|path| !is_standard_input(path)).map(|path| paths::absolute(path)).unwrap_or_default()
     }
 
     pub fn fail_on<'a>(&'a self, projects: &'a Projects) -> FailOn<'a> {

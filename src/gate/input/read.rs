@@ -155,7 +155,13 @@ pub fn read_input(
     environments.conditional_parts.extend(of_settings.into_iter().chain(of_texts));
 
     let scope = InputScope { working_tree_projects: Some(files.projects.clone()), ..scope };
-    let loader = Loader { reader: classifier, scope, registry: options.registry_name.clone(), ..Loader::default() };
+    let loader = Loader {
+        reader: classifier,
+        scope,
+        registry: options.registry_name.clone(),
+        unread: disk.unread().clone(),
+        ..Loader::default()
+    };
     let top = loader.scope.paths.first().and_then(|path| disk.top_of(path));
     // `apply` writes what a registry resource declares, so it has to know every field.
     let platform = (options.command == Command::Check).then_some(PlatformManifests {

@@ -13,7 +13,7 @@ use crate::repository::scope::InputScope;
 use crate::repository::tree::changes::Changes;
 use crate::repository::tree::disk::Disk;
 use crate::repository::tree::merged::MergedTree;
-use crate::repository::tree::{Omission, TreeEntry, git};
+use crate::repository::tree::{Omission, Tree, TreeEntry, git};
 
 /// The working tree as it will be after the merge.
 pub struct Checkout {
@@ -37,9 +37,9 @@ impl Checkout {
             return Checkout::unmerged(options, /* has_whole_commit */ false);
         };
         let checked = InputScope::new(&options.paths, None)?.paths;
-        let branch = BaseOrigin::from_git_revision(revision, &checked)?;
-        let disk =
-            Disk::default().with_absent_files(checked.first().map_or(paths::current_directory(), |path| path))?;
+        let disk = Disk::default();
+        let branch = BaseOrigin::from_git_revision(revision, &checked, disk.unread())?;
+        let disk = disk.with_absent_files(checked.first().map_or(paths::current_directory(), |path| path))?;
         Ok(Checkout { files: branch.merge(disk)?, branch: Some(branch) })
     }
 
@@ -90,7 +90,7 @@ pub fn open_revisions(
 
     let origin = match (checkout.branch.clone(), &options.against) {
         (Some(origin), _) => Ok(Some(origin)),
-        (None, Some(directory)) => BaseOrigin::from_directory(directory, &files, &scope.paths).map(Some),
+        (None, Some(directory)) => BaseOrigin::from_directory(directory, &files, &scope.paths, disk.unread()).map(Some),
         (None, None) => Ok(None),
     };
     let opened_origin = match &origin {

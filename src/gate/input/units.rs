@@ -23,7 +23,6 @@ use crate::repository::resources::context::{Group, related_resources};
 use crate::repository::resources::kind::Kind;
 use crate::repository::resources::place::Place;
 use crate::repository::resources::resource::{Resource, Role};
-use crate::repository::tree::unread;
 
 /// The digest of a file whose content could not be read.
 const NO_DIGEST: u64 = 0;
@@ -226,7 +225,7 @@ impl UnitBuilder<'_> {
                 let is_same =
                     file.digest != NO_DIGEST && before.has_failed(path) && before.files[path].digest == file.digest;
                 // Whether the change needs a file that git has not delivered is decided with the verdicts.
-                is_same || (self.options.against_git.is_some() && unread::has_file(path))
+                is_same || (self.options.against_git.is_some() && loader.unread.has_file(path))
             });
         }
         let mut head = head.require_complete()?;

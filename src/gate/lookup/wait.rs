@@ -106,7 +106,7 @@ async fn poll(connection: &Connection, lookups: &mut [Lookup<'_>]) -> Result<(),
         if lookup.is_missing()
             && let Some(defect) = &schema.defect
         {
-            return Err(PollError::Permanent(CommandError::Usage(defect.clone())));
+            return Err(PollError::Permanent(CommandError::Stopped(defect.clone())));
         }
     }
     Ok(())

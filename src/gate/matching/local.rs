@@ -3,6 +3,8 @@
 use crate::api::{DriftPolicy, Schema, SchemaReference, SchemaType};
 use crate::compat::formats::Unreadable;
 use crate::compat::model::profile::TOLERANT_PROFILE;
+use crate::findings::Sentence;
+use crate::findings::sentence;
 use crate::gate::compare::invalid::{SchemaErrorCause, find_first_error};
 use crate::gate::compare::locations::location_in_text;
 use crate::reconcile::InputError;
@@ -64,7 +66,7 @@ pub struct LocalSchema {
     /// Whether a version may have metadata and rules beside the declared ones.
     pub allows_extra_entries: bool,
     /// Why the text is invalid. Some registries store such a text, so this only explains a failed search.
-    pub defect: Option<String>,
+    pub defect: Option<Sentence>,
 }
 
 /// An Avro text without references, with the `shared` types written into it.
@@ -144,18 +146,18 @@ fn defect_of(
     placed: &PlacedSchema,
     snapshot: &Snapshot,
     has_all_references: bool,
-) -> Result<Option<String>, CommandError> {
+) -> Result<Option<Sentence>, CommandError> {
     let Some(error) = find_first_error(snapshot, TOLERANT_PROFILE, has_all_references) else { return Ok(None) };
     if error.cause != SchemaErrorCause::Other {
         return Ok(None);
     }
     let location = location_in_text(&placed.catalog, &placed.resource, error.offset);
-    let message = format!("{location}: {}", error.message);
+    let message = sentence!("{location}: {}", error.message);
     let is_only_invalid = matches!(snapshot.parse(Reading::New, TOLERANT_PROFILE), Err(Unreadable::Invalid(_)));
     let is_readable = match snapshot.stored.schema_type {
         // The canonical form of Protobuf takes any sequence of tokens.
         SchemaType::Protobuf => snapshot.parse(Reading::Stored, TOLERANT_PROFILE).is_ok(),
         _ => snapshot.canonical_form().is_some(),
     };
-    if is_only_invalid && is_readable { Ok(Some(message)) } else { Err(CommandError::Usage(message)) }
+    if is_only_invalid && is_readable { Ok(Some(message)) } else { Err(CommandError::Stopped(message)) }
 }

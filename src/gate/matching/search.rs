@@ -68,14 +68,25 @@ pub async fn is_soft_deleted(connection: &Connection, local: &LocalSchema) -> Re
     let live = connection.versions(&local.subject).await?;
     let mut deleted = connection.versions_with_deleted(&local.subject).await?;
     deleted.retain(|number| live.iter().all(|version| version.number() != *number));
+    Ok(newest_with_text(connection, local, deleted).await?.is_some())
+}
 
+/// The soft-deleted version with the schema's text that would be the latest one if it were live.
+pub async fn deleted_successor(connection: &Connection, local: &LocalSchema) -> Result<Option<i64>> {
+    let latest = connection.latest(&local.subject).await?.map_or(0, |latest| latest.version.number());
+    let mut deleted = connection.versions_with_deleted(&local.subject).await?;
+    deleted.retain(|number| *number > latest);
+    newest_with_text(connection, local, deleted).await
+}
+
+async fn newest_with_text(connection: &Connection, local: &LocalSchema, deleted: Vec<i64>) -> Result<Option<i64>> {
     let mut comparison = VersionMatcher::new(connection, local);
     for number in deleted.into_iter().rev() {
         if let Some(stored) = connection.version_even_if_deleted(&local.subject, number).await?
             && !matches!(comparison.compare_text(&local.own, &stored).await?, Match::Different(_))
         {
-            return Ok(true);
+            return Ok(Some(number));
         }
     }
-    Ok(false)
+    Ok(None)
 }

@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::gate::history::applied::{EarlierRuns, Line};
+use crate::gate::history::earlier_runs::{EarlierRuns, Line};
 use crate::repository::error::CommandError;
 use crate::repository::past::lineage::Version;
 use crate::repository::past::revision::PlacedSchema;

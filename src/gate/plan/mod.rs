@@ -3,8 +3,10 @@
 //! `request` collects the registry's answers and git's history, as the facts on which `decide` rules.
 
 mod catch_up;
+mod deleted_texts;
 pub mod errors;
 mod global;
+mod hindrances;
 pub mod levels;
 mod new_registry;
 mod old_levels;
@@ -13,7 +15,6 @@ pub mod permissions;
 mod planning;
 pub mod ref_proof;
 pub mod releases;
-mod remedies;
 pub mod request;
 mod stepwise;
 pub mod unrendered;

@@ -7,7 +7,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::catch_up::{self, RegistryPosition};
 use crate::api::Reason;
-use crate::gate::history::applied::{EarlierRuns, EarlierSubjects};
+use crate::gate::history::earlier_runs::EarlierRuns;
+use crate::gate::history::earlier_subjects::EarlierSubjects;
 use crate::gate::remote::RegistryConnection;
 use crate::reconcile::interface::CHECK_ACCESS;
 use crate::registry::archive::model::id_space;
@@ -94,7 +95,7 @@ async fn find_signs(
 
     // A context has only other clients' subjects, so nothing shows which commit was last applied to it.
     if !contexts_without_our_subjects(missing, present, remote).is_empty() {
-        return Ok(Possible(if earlier.is_named() {
+        return Ok(Possible(if earlier.applied.is_named() {
             format!("{problem}; {IF_WIPED}; {IF_NEVER_APPLIED}")
         } else {
             format!(
@@ -106,15 +107,17 @@ async fn find_signs(
     let position = catch_up::position(missing, &subjects.registered, earlier, has_subjects).await?;
     Ok(match position {
         // A record of the last applied commit outranks a guess.
-        RegistryPosition::Behind { ancestor: Some(commit), .. } if earlier.is_named() => Possible(format!(
+        RegistryPosition::Behind { ancestor: Some(commit), .. } if earlier.applied.is_named() => Possible(format!(
             "{problem}; if the revision of --against-git was applied here, the registry has lost data, so restore that \
              first; only if it never was, continue with --against-git {commit:.8}"
         )),
-        RegistryPosition::Behind { distance, .. } if catches_up && !earlier.is_named() => AssumedBehind(format!(
-            "{problem}, so --catch-up assumed that the last {distance} commits were never applied here; if they were, \
+        RegistryPosition::Behind { distance, .. } if catches_up && !earlier.applied.is_named() => {
+            AssumedBehind(format!(
+                "{problem}, so --catch-up assumed that the last {distance} commits were never applied here; if they were, \
              the registry has lost data, and old messages may now have the ids of other schemas; compare it with a \
              backup, using schema-registrar verify"
-        )),
+            ))
+        }
         RegistryPosition::Behind { ancestor: Some(commit), .. } => Possible(format!(
             "{problem}; {IF_WIPED}; if the commits after {commit:.8} were never applied here, continue with \
              --against-git {commit:.8}"

@@ -9,7 +9,8 @@ use std::collections::{HashMap, HashSet};
 use crate::api::{Adoption, DriftPolicy, Follow, ManagedKind, Schema, SchemaReference, SchemaSpec, SchemaStatus};
 use crate::compat::diff::{Changes, Content, listed};
 use crate::gate::gather::dry_run::plan_resources;
-use crate::gate::history::applied::{EarlierRuns, Line, VersionHistories};
+use crate::gate::history::applied::Applied;
+use crate::gate::history::earlier_runs::{EarlierRuns, Line, VersionHistories};
 use crate::gate::history::returns::TimesLatest;
 use crate::gate::remote::RegistryConnection;
 use crate::reconcile::interface::{ExpectedAction, Manifests};
@@ -113,7 +114,7 @@ impl OwnershipSearch<'_> {
         }
 
         let mut warnings = Vec::new();
-        if let Some(commit) = self.earlier.applied_side_commit()? {
+        if let Applied::Replaced(commit) = &self.earlier.applied {
             let mut found = self.records(&without_record(schemas, &records), &Line::From(commit.clone())).await?;
             found.values_mut().for_each(|record| record.is_on_side_branch = true);
             for placed in schemas {
@@ -237,7 +238,7 @@ impl OwnershipSearch<'_> {
             let Some(prediction) = planned.predictions.get(&(ManagedKind::Schema, key.clone())) else { continue };
             match prediction.expected {
                 ExpectedAction::Unchanged => statuses.extend(schema.status.map(|status| (key, status))),
-                ExpectedAction::Unknown => return Err(CommandError::Usage(prediction.verdict.message.clone())),
+                ExpectedAction::Unknown => return Err(CommandError::Stopped(prediction.verdict.message.clone())),
                 _ => {}
             }
         }

@@ -10,13 +10,13 @@ use super::permissions::Permissions;
 use crate::api::{Adoption, DriftPolicy, ManagedKind, ReadyWhen, Reason, Schema};
 use crate::gate::compare::policies;
 use crate::gate::gather::dry_run::{plan_resources, plan_unsettled};
-use crate::gate::history::applied::EarlierRuns;
+use crate::gate::history::earlier_runs::EarlierRuns;
 use crate::gate::history::returns::has_contract;
 use crate::gate::remote::RegistryConnection;
 use crate::reconcile::interface::{ExpectedAction, Manifests, Planned, Prediction};
 use crate::reconcile::{ObjectKey, key_of};
 use crate::repository::error::CommandError;
-use crate::repository::past::history::{HistoryDepth, never_enough};
+use crate::repository::past::history::HistoryDepth;
 use crate::repository::past::lineage::Version;
 use crate::repository::past::revision::{PlacedSchema, has_same_declaration};
 
@@ -202,11 +202,11 @@ impl Planner<'_> {
         }
         // A policy may have rejected the previous commit, whose violations must not then pass as old. Trust it only if
         // `--against` or `--against-git` names it, or if an empty registry is being filled.
-        if !self.earlier.is_named() && !self.is_registry_known_to_be_empty().await {
+        if !self.earlier.applied.is_named() && !self.is_registry_known_to_be_empty().await {
             return Ok(false);
         }
 
-        let lines = self.earlier.last_applied(&schemas, HistoryDepth::Latest, never_enough)?;
+        let lines = self.earlier.previous_versions(&schemas)?;
         for (placed, line) in schemas.iter().zip(&lines) {
             if let Some(given) = manifests.policies.get_mut(&placed.resource.key) {
                 given.previous_version_in_git = policies::previous_version_in_git(placed, line.first());

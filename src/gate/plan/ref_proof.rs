@@ -11,8 +11,8 @@ use super::errors::refuse;
 use crate::compat::diff::listed;
 use crate::gate::facts::resource::ResourceFacts;
 use crate::gate::facts::selection::Selection;
-use crate::gate::history::applied::EarlierRuns;
 use crate::gate::history::applied_ref::AppliedRef;
+use crate::gate::history::earlier_runs::EarlierRuns;
 use crate::gate::matching::local::local_schema;
 use crate::gate::matching::outcome::Missing;
 use crate::gate::matching::registered::is_left_by_apply;
@@ -44,27 +44,6 @@ pub struct RefCheck<'a> {
 pub struct RefProof {
     pub found: HashSet<String>,
     missing: Vec<String>,
-    /// The subjects whose text is soft-deleted. After [`RefCheck::prove`], only those that get that text again.
-    soft_deleted: Vec<String>,
-}
-
-impl RefProof {
-    /// No commit has asked to undo these deletions.
-    pub fn warnings(&self) -> impl Iterator<Item = String> {
-        self.soft_deleted.iter().map(|subject| {
-            format!(
-                "the schema of subject {subject:?} was deleted in the registry, and is registered again because its \
-                 file is unchanged; to retire it, edit or remove the file before you delete it"
-            )
-        })
-    }
-}
-
-#[derive(PartialEq, Eq)]
-enum TextState {
-    Live,
-    SoftDeleted,
-    Missing,
 }
 
 impl<'a> RefCheck<'a> {
@@ -77,24 +56,6 @@ impl<'a> RefCheck<'a> {
 
     fn written_by_subject(&self) -> HashMap<&'a String, &'a PlacedSchema> {
         self.selection.schemas(self.head).into_iter().map(|placed| (&placed.subject, placed)).collect()
-    }
-
-    /// Fails unless the working tree has each Schema of HEAD, which is the commit that the ref will record.
-    pub fn require_committed(&self) -> Result<(), CommandError> {
-        // A commit that does not render without generated files has nothing to compare.
-        let Ok(committed) = self.earlier.recorded_revision(&self.applied_ref.head) else { return Ok(()) };
-        let written = self.written_by_subject();
-        for old in self.claimed_schemas(&committed) {
-            let Some(text) = old.snapshot() else { continue };
-            // An invalid text gets a better message later.
-            if !written.get(&old.subject).is_some_and(|new| new.snapshot().is_none_or(|new| new.has_same_text(&text))) {
-                return refuse([format!(
-                    "subject {:?} has an uncommitted edit, and --applied-ref records a commit; commit or undo the edit",
-                    old.subject
-                )]);
-            }
-        }
-        Ok(())
     }
 
     /// The recorded commit, if it continues HEAD and the registry has its texts. Fails if the registry lacks one.
@@ -135,7 +96,6 @@ impl<'a> RefCheck<'a> {
 
         let recorded = self.earlier.recorded_revision(commit)?;
         let (mut in_sync, mut to_search) = (Vec::new(), Vec::new());
-        let mut unedited = HashSet::new();
         for old in self.claimed_schemas(&recorded) {
             let Some(new) = written.get(&old.subject) else { continue };
             let is_unedited =
@@ -144,14 +104,12 @@ impl<'a> RefCheck<'a> {
             if unchanged.contains(&new.resource.id) && is_unedited() {
                 in_sync.push(old.subject.clone());
             } else {
-                unedited.extend(is_unedited().then_some(&old.subject));
                 to_search.push(old);
             }
         }
         let mut proof = search(&to_search, &recorded, connection).await?;
         self.require_complete(&proof, commit, connection.may_hide_subjects())?;
         proof.found.extend(in_sync);
-        proof.soft_deleted.retain(|subject| unedited.contains(subject));
         Ok(proof)
     }
 
@@ -184,15 +142,12 @@ async fn search(
     connection: &Connection,
 ) -> Result<RefProof, CommandError> {
     let bar = progress_bar("verifying the ref", schemas.len());
-    let searches = stream::iter(schemas).map(|placed| find_text(placed, revision, connection));
-    let results: Vec<TextState> = searches.buffered(CONCURRENCY).inspect(|_| bar.inc(1)).try_collect().await?;
+    let searches = stream::iter(schemas).map(|placed| has_text(placed, revision, connection));
+    let results: Vec<bool> = searches.buffered(CONCURRENCY).inspect(|_| bar.inc(1)).try_collect().await?;
 
     let mut proof = RefProof::default();
-    for (placed, state) in schemas.iter().zip(results) {
-        if state == TextState::SoftDeleted {
-            proof.soft_deleted.push(placed.subject.clone());
-        }
-        if state != TextState::Missing {
+    for (placed, is_found) in schemas.iter().zip(results) {
+        if is_found {
             proof.found.insert(placed.subject.clone());
         } else {
             proof.missing.push(placed.subject.clone());
@@ -201,17 +156,13 @@ async fn search(
     Ok(proof)
 }
 
-async fn find_text(
-    placed: &PlacedSchema,
-    revision: &Revision,
-    connection: &Connection,
-) -> Result<TextState, CommandError> {
+/// A soft-deleted version counts, because the registry keeps its id.
+async fn has_text(placed: &PlacedSchema, revision: &Revision, connection: &Connection) -> Result<bool, CommandError> {
     // No run can have applied an invalid Schema.
-    let Ok(local) = local_schema(placed, None, &revision.inventory) else { return Ok(TextState::Missing) };
-    match VersionSearch::default().run(connection, &local).await? {
-        Ok(_) => return Ok(TextState::Live),
-        Err(Missing::Version { mismatch, .. }) if is_left_by_apply(&mismatch, placed) => return Ok(TextState::Live),
-        Err(_) => {}
-    }
-    Ok(if is_soft_deleted(connection, &local).await? { TextState::SoftDeleted } else { TextState::Missing })
+    let Ok(local) = local_schema(placed, None, &revision.inventory) else { return Ok(false) };
+    Ok(match VersionSearch::default().run(connection, &local).await? {
+        Ok(_) => true,
+        Err(Missing::Version { mismatch, .. }) if is_left_by_apply(&mismatch, placed) => true,
+        Err(_) => is_soft_deleted(connection, &local).await?,
+    })
 }

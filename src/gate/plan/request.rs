@@ -3,21 +3,24 @@
 use std::collections::{HashMap, HashSet};
 use std::path::PathBuf;
 
+use super::hindrances::HindranceSearch;
 use super::new_registry::{DataLoss, Subjects};
+use super::old_levels::KeptLevel;
 use super::ownership::Ownership;
 use super::permissions::Permissions;
 use super::planning::Planner;
 use super::ref_proof::{RefCheck, RefProof};
 use super::releases::ledger::Ledger;
 use super::releases::{ReleasePlanner, Releases};
-use super::{Plan, Steps, global, levels, new_registry, old_levels, remedies, stepwise};
-use crate::gate::compare::engine::Assumptions;
+use super::{Plan, Steps, global, levels, new_registry, old_levels, stepwise};
+use crate::gate::compare::engine::{Assumptions, Occasion};
 use crate::gate::compare::policies::Policies;
 use crate::gate::compare::precedents::content_of;
 use crate::gate::decide::refusals;
-use crate::gate::decide::refusals::RunProblem;
+use crate::gate::decide::refusals::{Refusal, RunProblem};
 use crate::gate::decide::unchecked;
 use crate::gate::decide::unit::{Decision, decide};
+use crate::gate::facts::fail_on::Selector;
 use crate::gate::facts::pipeline::{Pipeline, ReleaseFacts, Stage};
 use crate::gate::facts::resource::ResourceFacts;
 use crate::gate::facts::selection::Selection;
@@ -28,7 +31,9 @@ use crate::gate::gather::dry_run::add_predictions;
 use crate::gate::gather::manifests::valid_manifests;
 use crate::gate::gather::resets;
 use crate::gate::gather::sources::Sources;
-use crate::gate::history::applied::EarlierRuns;
+use crate::gate::history::applied::Applied;
+use crate::gate::history::deployed::DeployedRefs;
+use crate::gate::history::earlier_runs::EarlierRuns;
 use crate::gate::history::tags::Tags;
 use crate::gate::input::needed;
 use crate::gate::input::units::ReviewUnit;
@@ -55,8 +60,36 @@ pub struct Request<'a> {
     pub named_paths: Option<&'a [PathBuf]>,
     /// The history that shows what was applied before.
     pub earlier: &'a EarlierRuns<'a>,
+    /// None for input from outside git, and for a disposable registry.
+    pub deployed: Option<&'a DeployedRefs<'a>>,
+    /// The flags that say which registry gets which subjects.
+    pub lasting_flags: &'a [String],
     /// None if no project has `releases`.
     pub tags: Option<&'a Tags>,
+}
+
+/// The result of the dry runs.
+struct Predicted<'a> {
+    resources: Vec<ResourceFacts<'a>>,
+    manifests: Manifests,
+    planned: Planned,
+    ownership: Ownership,
+    releases: Releases,
+    levels: levels::PlannedLevels,
+    /// The global settings that differ from the registry's, and are not written.
+    withheld: Vec<String>,
+}
+
+/// Removes a resource that fails alone from the steps of the run.
+fn leave_out(resource: &Resource, manifests: &mut Manifests, planned: &mut Planned, releases: &mut Releases) {
+    let key = &resource.key;
+    if resource.schema().is_some() {
+        planned.schemas.retain(|schema| key_of(schema) != *key);
+        releases.rounds.iter_mut().for_each(|round| round.retain(|step| step.key() != *key));
+    } else if resource.config().is_some() {
+        planned.configs.retain(|config| key_of(config) != *key);
+        manifests.configs.retain(|config| key_of(config) != *key);
+    }
 }
 
 impl<'a> Request<'a> {
@@ -64,39 +97,44 @@ impl<'a> Request<'a> {
     pub async fn plan(&self, stage: Stage) -> Result<Plan<'a>, CommandError> {
         let Request { permissions, selection, earlier, sources, .. } = *self;
         let head = &self.unit.head;
-        let catalog = &selection.catalog;
         let mut remote = sources.connect_for(head).await?;
         let resets = self.plan_resets(&mut remote).await?;
 
-        let mut resources =
-            ResourceFacts::of_all(&mut Validator::new(), catalog, &catalog.resources, /* is_for_operator */ false);
-        let mut manifests = valid_manifests(catalog, &resources, &remote);
-        levels::add_unused_registry(&resources, &mut manifests, &remote);
-        for registry in manifests.registries.iter_mut().filter(|_| permissions.is_disposable) {
-            registry.spec.disposable = Some(true);
+        let mut predicted = self.predict(&[], &remote).await?;
+        let is_recorded = self.ref_check.as_ref().is_some_and(|ref_check| ref_check.applied_ref.commit.is_some());
+        let is_in_order = is_recorded && matches!(earlier.applied, Applied::Ancestor(_));
+        let mut kept = Vec::new();
+        if !permissions.is_disposable {
+            let checkout = old_levels::Checkout { unit: self.unit, earlier, deployed: self.deployed, is_in_order };
+            kept = checkout.kept_levels(&predicted.resources, &sources.options.first_file())?;
         }
-        let withheld =
-            global::withhold_unless_asked(permissions.global, selection, &mut resources, &mut manifests, &remote)
-                .await?;
-        let levels = levels::plan(permissions.global, head, selection, &mut resources, &mut manifests, &remote).await?;
-
-        let (mut planned, ownership, releases) = self.dry_run(&mut manifests, &withheld, &remote).await?;
-        withheld.add_rejections(&manifests, &mut planned, &remote).await?;
-        remedies::reword_adoption_problems(&mut planned.predictions, |reason| earlier.remedy(reason));
-        add_predictions(&mut resources, &planned.predictions);
+        if !kept.is_empty() {
+            predicted = self.predict(&kept, &remote).await?;
+        }
+        let Predicted { mut resources, mut manifests, mut planned, ownership, mut releases, levels, withheld } =
+            predicted;
         // This comes first, because lost versions may be the cause of the other problems.
         let proof = match &self.ref_check {
             Some(ref_check) => ref_check.prove(&resources, &remote.session.connection).await?,
             None => RefProof::default(),
         };
         self.add_history(&mut resources, &ownership, &releases, &remote)?;
+        let search = HindranceSearch {
+            permissions,
+            unit: self.unit,
+            selection,
+            earlier,
+            is_in_order,
+            lasting_flags: self.lasting_flags,
+        };
+        search.add_to(&mut resources, &ownership, &kept, &remote.session.connection).await?;
 
         let mut warnings: Vec<_> = ownership.warnings.iter().map(|(_, warning)| warning.clone()).collect();
-        warnings.extend(proof.warnings());
+        warnings.extend(kept.iter().filter_map(KeptLevel::warning));
         let mut unknown_releases = releases.gap.clone();
         // A disposable registry has no producers of earlier releases.
         if let Some(why) = unknown_releases.take_if(|_| permissions.is_disposable) {
-            warnings.push(RunProblem::UnknownReleases(why).to_string());
+            warnings.push(RunProblem::releases_may_be_skipped(&why));
         }
 
         // Without a readable history, nothing is known to be old or changed.
@@ -105,13 +143,18 @@ impl<'a> Request<'a> {
             self.facts(Pipeline { applied, unknown_releases, ..self.pipeline(stage, releases.ledger.as_ref()) });
         (facts.resources, facts.resets) = (resources, resets);
         facts.notes = [&self.unit.notes[..], &sources.input.notes].concat();
-        facts.notes.extend(withheld.note().into_iter().chain(levels.notes.clone()).chain(earlier.note_on_resets()));
+        facts.notes.extend(
+            global::note_on_withheld(&withheld).into_iter().chain(levels.notes.clone()).chain(earlier.note_on_resets()),
+        );
         let gap = self.tags.and_then(|tags| tags.gap.as_ref()).filter(|_| releases.gap.is_none());
         facts.notes.extend(gap.map(|why| format!("some releases may not have been looked up, because {why}")));
 
         let mut decision = decide(&facts);
         let unneeded: HashSet<_> = decision.unneeded_parts.iter().map(|resource| resource.key.clone()).collect();
         planned.schemas.retain(|schema| !unneeded.contains(&key_of(schema)));
+        for (resource, _) in decision.verdicts.iter().filter(|(_, verdict)| verdict.fails_alone) {
+            leave_out(resource, &mut manifests, &mut planned, &mut releases);
+        }
         let mut refusals = std::mem::take(&mut decision.refusals);
         if refusals.is_empty() {
             let unchecked = unchecked::findings(&gather::unchecked::facts(sources)?, std::slice::from_ref(&decision));
@@ -125,9 +168,60 @@ impl<'a> Request<'a> {
             };
             refusals = refusals::before_writing(&unchecked, data_loss);
         }
+        if refusals.is_empty() {
+            refusals.extend(self.unknown_start(&facts, &decision).map(Refusal::Run));
+        }
 
         self.require_read()?;
         Ok(Plan { facts, decision, refusals, warnings, steps: Steps { remote, levels, releases, manifests, planned } })
+    }
+
+    /// Asks the registry what each resource would do if the `kept` levels stay.
+    async fn predict(&self, kept: &[KeptLevel], remote: &RegistryConnection) -> Result<Predicted<'a>, CommandError> {
+        let Request { permissions, selection, earlier, .. } = *self;
+        let catalog = &selection.catalog;
+        let mut resources =
+            ResourceFacts::of_all(&mut Validator::new(), catalog, &catalog.resources, /* is_for_operator */ false);
+        let mut manifests = valid_manifests(catalog, &resources, remote);
+        levels::add_unused_registry(&resources, &mut manifests, remote);
+        for registry in manifests.registries.iter_mut().filter(|_| permissions.is_disposable) {
+            registry.spec.disposable = Some(true);
+        }
+        kept.iter().for_each(|level| level.keep_in(&mut manifests));
+        // The settings of a registry resource are written as a whole.
+        let writes_global = permissions.global && kept.iter().all(|level| level.resource.registry().is_none());
+        let mut withheld =
+            global::withhold_unless_asked(writes_global, selection, &mut resources, &mut manifests, remote).await?;
+        let mut levels =
+            levels::plan(writes_global, &self.unit.head, selection, &mut resources, &mut manifests, remote).await?;
+        if writes_global != permissions.global {
+            // These notes would ask for the flag that was given.
+            withheld.clear();
+            levels.notes.clear();
+        }
+
+        let (planned, ownership, releases) = self.dry_run(&mut manifests, remote).await?;
+        add_predictions(&mut resources, &planned.predictions);
+        for facts in &mut resources {
+            let unadopted = facts.prediction.as_ref().filter(|prediction| prediction.adoption_problem.is_some());
+            facts.history.gap = unadopted.map(|prediction| earlier.gap(prediction.verdict.reason));
+        }
+        Ok(Predicted { resources, manifests, planned, ownership, releases, levels, withheld })
+    }
+
+    /// A ref that does not exist yet may be created only if nothing is registered, or a flag says what was applied.
+    fn unknown_start(&self, facts: &Facts<'_>, decision: &Decision) -> Option<RunProblem> {
+        let applied_ref = self.ref_check.as_ref()?.applied_ref.name.clone();
+        if self.earlier.applied != Applied::Unknown || self.permissions.new_registry {
+            return None;
+        }
+        let only_sets_level = |resource: &Resource| {
+            let own = facts.resources.iter().find(|facts| facts.resource.id == resource.id);
+            own.and_then(|facts| facts.prediction.as_ref()).is_some_and(|prediction| prediction.only_sets_level)
+        };
+        let mut written = decision.verdicts.iter().filter(|(_, verdict)| verdict.writes_a_version());
+        let (_, verdict) = written.find(|(resource, _)| !only_sets_level(resource))?;
+        Some(RunProblem::UnknownStart { applied_ref, subject: verdict.subject.clone()? })
     }
 
     /// The facts about the run itself, without its resources.
@@ -161,7 +255,7 @@ impl<'a> Request<'a> {
         if !needs_git || (self.permissions.is_disposable && self.earlier.git_history().is_none()) {
             return Ok(());
         }
-        needed::require_read(&self.sources.input.projects, &options.paths, None)
+        needed::require_read(&self.unit.loader.unread, &self.sources.input.projects, &options.paths, None)
     }
 
     async fn plan_resets(&self, remote: &mut RegistryConnection) -> Result<Vec<Reset>, CommandError> {
@@ -185,9 +279,6 @@ impl<'a> Request<'a> {
     ) -> Result<(), CommandError> {
         let head = &self.unit.head;
         self.add_earlier_places(resources)?;
-        if !self.permissions.adopt {
-            old_levels::find(resources, head, ownership, self.earlier)?;
-        }
         let (profile, can_make_latest) =
             (self.sources.options.profile, remote.session.connection.capabilities().make_latest);
         stepwise::find_first_steps(
@@ -208,12 +299,11 @@ impl<'a> Request<'a> {
     async fn dry_run(
         &self,
         manifests: &mut Manifests,
-        withheld: &global::UnwrittenSettings,
         remote: &RegistryConnection,
     ) -> Result<(Planned, Ownership, Releases), CommandError> {
         let schemas = self.selection.schemas(&self.unit.head);
         let policies = Policies::new(DeclaredPolicies::new(&self.unit.head, Some(self.sources.disk)), None);
-        let of_flag = PolicySet::of_flag(&self.sources.options.fail_on);
+        let of_flag = PolicySet::of_flag(self.sources.options.fail_on.iter().filter_map(Selector::code));
         for placed in &schemas {
             let scope = policies.scope_with(placed, None, of_flag.clone())?;
             let given = GivenPolicies { content: content_of(placed, &scope), scope, previous_version_in_git: None };
@@ -224,17 +314,15 @@ impl<'a> Request<'a> {
         let (mut planned, ownership) = planner.plan(manifests).await?;
         let Some(tags) = self.tags else { return Ok((planned, ownership, Releases::default())) };
         let working_tree = &self.unit.head;
-        let assumptions = Assumptions { level: None, profile: self.sources.options.profile, may_be_registered: false };
-        let named_paths = self.named_paths;
-        let of_releases = ReleasePlanner {
-            planner: &planner,
-            assumptions,
-            tags,
-            working_tree,
-            named_paths,
-            ownership: &ownership,
-            withheld,
+        let assumptions = Assumptions {
+            level: None,
+            profile: self.sources.options.profile,
+            may_be_registered: false,
+            occasion: Occasion::Deployment,
         };
+        let named_paths = self.named_paths;
+        let of_releases =
+            ReleasePlanner { planner: &planner, assumptions, tags, working_tree, named_paths, ownership: &ownership };
         let releases = of_releases.plan(manifests, &mut planned).await?;
         Ok((planned, ownership, releases))
     }
@@ -286,7 +374,9 @@ impl<'a> Request<'a> {
                 .iter()
                 .filter(|schema| schema.resource.schema().is_some() && !unneeded.contains(&schema.resource.id))
         };
-        let is_created = |schema: &ResourceFacts<'_>| schema.expected() == Some(ExpectedAction::Create);
+        let is_created = |schema: &ResourceFacts<'_>| {
+            schema.expected() == Some(ExpectedAction::Create) && schema.history.hindrance.is_none()
+        };
         let created: HashMap<_, _> = schemas().map(|schema| (schema.resource.id, is_created(schema))).collect();
         let mut subjects = Subjects {
             missing: Vec::new(),

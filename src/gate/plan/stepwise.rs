@@ -6,10 +6,10 @@ use std::collections::HashMap;
 
 use super::ownership::Ownership;
 use crate::compat::model::profile::Profile;
-use crate::gate::compare::engine::{Assumptions, passes_after};
+use crate::gate::compare::engine::{Assumptions, Occasion, passes_after};
 use crate::gate::facts::pipeline::FirstStep;
 use crate::gate::facts::resource::{ResourceFacts, estimated_violations};
-use crate::gate::history::applied::EarlierRuns;
+use crate::gate::history::earlier_runs::EarlierRuns;
 use crate::reconcile::interface::Prediction;
 use crate::repository::error::CommandError;
 use crate::repository::past::lineage::Version;
@@ -50,7 +50,7 @@ pub fn find_first_steps(
         let Some(facts) = rejected.get_mut(&placed.resource.id) else { continue };
         let age = age_of_registered(placed, &line);
         let level = facts.prediction.as_ref().and_then(|prediction| prediction.broken_level);
-        let assumptions = Assumptions { level, profile, may_be_registered: false };
+        let assumptions = Assumptions { level, profile, may_be_registered: false, occasion: Occasion::Deployment };
         let Some(age) = age else { continue };
         let mut skipped = line[..age].to_vec();
         // Applying a revert would change nothing in such a registry.

@@ -4,8 +4,13 @@ use std::collections::HashMap;
 use std::collections::hash_map::Entry as Slot;
 
 use super::entry::Entry;
+use super::words;
+use crate::gate::decide::diagnostic::Diagnostic;
+use crate::gate::decide::diagnostic::FindingCode;
+use crate::gate::decide::files::entry::{FileEntry, Status};
 use crate::gate::decide::verdict::Action;
 use crate::repository::resources::kind::Kind;
+use std::collections::{BTreeMap, HashSet};
 
 pub fn extend_without_repeats(list: &mut Vec<String>, more: Vec<String>) {
     for item in more {
@@ -74,7 +79,7 @@ struct FindingKey {
     subject: Option<String>,
     location: String,
     severity: &'static str,
-    code: String,
+    code: FindingCode,
     message: String,
 }
 
@@ -88,7 +93,7 @@ fn drop_repeated_findings(entries: &mut [Entry]) {
                 location: finding.location.to_string(),
                 severity: finding.severity.as_str(),
                 code: finding.code.clone(),
-                message: finding.message_with_hint(),
+                message: words::message_with_hint(&finding),
             };
             match first_occurrences.entry(key) {
                 Slot::Vacant(slot) => {
@@ -103,4 +108,37 @@ fn drop_repeated_findings(entries: &mut [Entry]) {
             }
         }
     }
+}
+
+/// Merges the entries of each file into the one whose status ranks highest.
+pub fn merge_files(separate: Vec<FileEntry>) -> Vec<FileEntry> {
+    let mut by_file: BTreeMap<String, FileEntry> = BTreeMap::new();
+    for new in separate {
+        let entry = match by_file.remove(&new.file) {
+            Some(known) if rank(known.status) >= rank(new.status) => with_distinct(known, new.findings),
+            Some(known) => with_distinct(new, known.findings),
+            None => new,
+        };
+        by_file.insert(entry.file.clone(), entry);
+    }
+    by_file.into_values().collect()
+}
+
+fn rank(status: Status) -> u8 {
+    match status {
+        Status::Skipped => 0,
+        Status::Removed => 1,
+        Status::Unchanged => 2,
+        Status::New => 3,
+        Status::Checked => 4,
+    }
+}
+
+/// Adds the findings that `file` does not have yet.
+fn with_distinct(mut file: FileEntry, mut findings: Vec<Diagnostic>) -> FileEntry {
+    let key = |finding: &Diagnostic| (finding.code.clone(), finding.found_break, words::message(finding));
+    let known: HashSet<_> = file.findings.iter().map(key).collect();
+    findings.retain(|new| !known.contains(&key(new)));
+    file.findings.extend(findings);
+    file
 }

@@ -1,6 +1,7 @@
 //! A verdict as the report shows it: once for all environments that have it.
 
 use crate::api::BrokenConsumer;
+use crate::findings::render;
 use crate::gate::counterexample::SearchBudget;
 use crate::gate::decide::diagnostic::{Diagnostic, environments_suffix};
 use crate::gate::decide::verdict::Verdict;
@@ -8,6 +9,8 @@ use crate::gate::decide::verdict::Verdict;
 /// It reads as its verdict, apart from the fields that combine those of several environments.
 pub struct Entry {
     verdict: Verdict,
+    /// In the words for the verdict's reader.
+    pub summary: String,
     pub environments: Vec<String>,
     /// Empty if the environments have different ones.
     pub namespace: String,
@@ -32,6 +35,7 @@ impl Entry {
         let mut findings = verdict.findings.clone();
         findings.iter_mut().for_each(|finding| finding.environments.clone_from(&environments));
         Entry {
+            summary: render::words(&verdict.summary, verdict.reader),
             environments,
             namespace: verdict.namespace.clone(),
             findings,

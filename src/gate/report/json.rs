@@ -1,11 +1,14 @@
-//! The result for one resource in the JSON report. Its keys are stable, and more may be added.
+//! The results in the JSON report. Their keys are stable, and more may be added.
 
 use serde::Serialize;
 
 use super::entry::Entry;
+use super::words;
 use crate::api::BrokenConsumer;
 use crate::gate::decide::diagnostic::Diagnostic;
+use crate::gate::decide::files::entry::{FileEntry, Status};
 use crate::gate::decide::verdict::{Action, AppliedState, OverrideOffer};
+use crate::repository::formats::pinpoint::Location;
 
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -20,7 +23,7 @@ pub struct ReportEntry<'a> {
     action: Action,
     summary: &'a str,
     changes: &'a [String],
-    findings: &'a [Diagnostic],
+    findings: Vec<ReportFinding<'a>>,
     counterexamples: &'a [String],
     #[serde(rename = "override")]
     offer: Option<&'a OverrideOffer>,
@@ -42,11 +45,50 @@ impl<'a> ReportEntry<'a> {
             action: entry.action,
             summary: &entry.summary,
             changes: &entry.changes,
-            findings: &entry.findings,
+            findings: entry.findings.iter().map(ReportFinding::new).collect(),
             counterexamples: &entry.counterexamples,
             offer: entry.offer.as_ref(),
             broken_consumers: &entry.broken_consumers,
             applied: entry.applied,
+        }
+    }
+}
+
+#[derive(Serialize)]
+pub struct ReportFile<'a> {
+    file: &'a str,
+    status: Status,
+    reason: Option<String>,
+    findings: Vec<ReportFinding<'a>>,
+}
+
+impl<'a> ReportFile<'a> {
+    pub fn new(entry: &'a FileEntry) -> ReportFile<'a> {
+        let findings = entry.findings.iter().map(ReportFinding::new).collect();
+        ReportFile { file: &entry.file, status: entry.status, reason: words::reason(entry), findings }
+    }
+}
+
+#[derive(Serialize)]
+struct ReportFinding<'a> {
+    severity: &'static str,
+    code: String,
+    message: String,
+    hint: Option<String>,
+    location: &'a Location,
+    #[serde(skip_serializing_if = "<[_]>::is_empty")]
+    environments: &'a [String],
+}
+
+impl<'a> ReportFinding<'a> {
+    fn new(finding: &'a Diagnostic) -> ReportFinding<'a> {
+        ReportFinding {
+            severity: finding.severity.as_str(),
+            code: finding.code.to_string(),
+            message: words::message(finding),
+            hint: words::hint(finding),
+            location: &finding.location,
+            environments: &finding.environments,
         }
     }
 }

@@ -4,6 +4,7 @@ mod combine;
 pub mod coverage;
 pub mod entry;
 pub mod json;
+pub mod words;
 
 use std::collections::HashSet;
 
@@ -16,6 +17,7 @@ use crate::gate::decide::files::entry::{FileEntry, Status};
 use crate::gate::decide::unit::Decision;
 use crate::gate::decide::verdict::Action;
 use crate::gate::facts::fail_on::FailOn;
+use crate::gate::facts::fail_on::Selector;
 use crate::gate::release_table::ReleaseTable;
 use crate::repository::error::CommandError;
 use crate::repository::resources::kind::Kind;
@@ -41,8 +43,8 @@ pub struct Report {
     pub error: Option<CommandError>,
     /// None without a base.
     pub coverage: Option<Coverage>,
-    /// The values of `--fail-on`: `error`, `advice`, or codes.
-    pub fail_on: Vec<String>,
+    /// The values of `--fail-on`.
+    pub fail_on: Vec<Selector>,
     pub is_verbose: bool,
 }
 
@@ -59,11 +61,12 @@ impl Report {
             report.removed.extend(decision.removed.into_iter().map(entry));
             report.releases = report.releases.or(decision.releases);
             combine::extend_without_repeats(&mut report.notes, decision.notes);
-            files.push(decision.files);
+            files.extend(decision.files);
         }
         if has_several {
             report.entries = combine::merge_entries(report.entries);
             report.removed = combine::merge_entries(report.removed);
+            files = combine::merge_files(files);
         }
         report.files = crate::gate::decide::files::of_command(files, unchecked, fail_on);
         let of_overrides = report.entries.iter().filter_map(warning_of_transitive_override).collect();
@@ -132,9 +135,8 @@ impl Report {
     }
 
     pub fn invalid_texts(&self) -> impl Iterator<Item = &Diagnostic> {
-        let is_invalid = |finding: &&Diagnostic| {
-            finding.severity == Severity::Error && finding.code == Reason::InvalidSchema.as_str()
-        };
+        let is_invalid =
+            |finding: &&Diagnostic| finding.severity == Severity::Error && finding.code == Reason::InvalidSchema;
         self.findings().map(|(_, finding)| finding).filter(is_invalid)
     }
 
@@ -149,6 +151,14 @@ impl Report {
         fails.into()
     }
 
+    /// Whether nothing fails but the resources that fail alone.
+    pub fn fails_only_alone(&self) -> bool {
+        let mut findings = self.findings().filter(|(entry, _)| !entry.is_some_and(|entry| entry.fails_alone));
+        self.error.is_none()
+            && self.all_entries().all(|entry| entry.fails_alone || !entry.action.stops())
+            && !findings.any(|(_, finding)| self.has_failing_findings(finding))
+    }
+
     /// Whether a subject would be created, changed or deleted.
     pub fn has_changes(&self) -> bool {
         // A removed resource has a finding if its subject will be deleted.
@@ -159,7 +169,7 @@ impl Report {
 
 /// A finding's text for a format that shows it away from its resource.
 pub fn finding_with_resource_name(entry: Option<&Entry>, finding: &Diagnostic) -> String {
-    let message = finding.message_with_hint();
+    let message = words::message_with_hint(finding);
     match entry {
         Some(entry) => format!("{}: {message}", entry.title_with_environments(&finding.environments)),
         None => message,

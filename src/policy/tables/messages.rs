@@ -3,7 +3,10 @@
 use super::columns::{DataType, Role};
 use super::rules::{Finding, Harm};
 use crate::api::SchemaType;
-use crate::compat::advice::Code;
+use crate::codes::Code;
+use crate::compat::model::finding_id::FindingId;
+use crate::findings::Remedy;
+use crate::findings::sentence;
 use crate::policy::version::Version;
 use crate::policy::violation::Problem;
 
@@ -19,9 +22,10 @@ pub fn problem(Finding { harm, column, place, version, is_undo }: Finding, candi
     }
     let problem = Problem {
         path: column,
+        id: FindingId::of(&[&format!("{harm:?}"), &version]),
         offset: place.import.is_none().then_some(place.offset),
-        message: format!("{name} {message}"),
-        fix,
+        message: sentence!("{name} {message}"),
+        fix: Remedy::edit(fix),
         import: place.import.map(|position| candidate.imports[position].subject.clone()),
         is_unchecked: false,
         is_undo,

@@ -16,7 +16,7 @@ use self::rules::{Age, Rules};
 use super::outline::outline;
 use super::version::{PriorVersions, Version};
 use super::violation::Problem;
-use crate::compat::advice::Code;
+use crate::codes::Code;
 use crate::compat::formats::Parsed;
 
 /// The harm that a candidate does to a table which has every earlier version. With `counts_old`, harm that the previous
@@ -32,7 +32,7 @@ pub fn problems(candidate: &Version, past: &PriorVersions, counts_old: bool) -> 
     if past.precedents.iter().any(|precedent| precedent.elsewhere.is_none()) {
         for (_, problem) in &mut problems {
             problem.is_undo = true;
-            problem.fix = "this returns to a live version, so it passes; watch the sink".to_owned();
+            problem.fix = "this returns to a live version, so it passes; watch the sink".into();
         }
     }
     problems

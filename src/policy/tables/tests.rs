@@ -4,6 +4,7 @@ use rstest::rstest;
 use serde_json::{Value, json};
 
 use super::*;
+use crate::codes::Code;
 use crate::policy::tests::{avro, proto, schema, typed, version};
 
 /// The last version is the candidate.
@@ -21,7 +22,7 @@ fn problems_of(mut versions: Vec<Version>, counts_old: bool) -> Vec<(Code, Probl
 }
 
 fn assert_messages(versions: Vec<Version>, expected: &[&str]) {
-    let found: Vec<_> = problems_of(versions, false).into_iter().map(|(_, problem)| problem.message).collect();
+    let found: Vec<_> = problems_of(versions, false).into_iter().map(|(_, problem)| problem.message.words()).collect();
     let is_same = found.len() == expected.len() && found.iter().zip(expected).all(|(one, part)| one.contains(part));
     assert!(is_same, "{found:#?}");
 }
@@ -49,9 +50,11 @@ fn object(property: Value) -> Version {
 #[case::widens("long", Code::ColumnWidened)]
 fn code_gives_the_example_and_the_remedy_of_its_row(#[case] new: &str, #[case] code: Code) {
     let versions = ["int", "int", "int", new].map(|kind| nullable(&[("total", kind)]));
-    let found: Vec<_> =
-        problems_of(versions.into(), false).into_iter().map(|(code, one)| (code, one.message, one.fix)).collect();
-    assert_eq!(found, [(code, code.finding().example.unwrap().to_owned(), code.finding().remedy.to_owned())]);
+    let found: Vec<_> = problems_of(versions.into(), false)
+        .into_iter()
+        .map(|(code, one)| (code, one.message.words(), one.fix.words()))
+        .collect();
+    assert_eq!(found, [(code, code.row().example.unwrap().to_owned(), code.row().remedy.to_owned())]);
 }
 
 #[rstest]

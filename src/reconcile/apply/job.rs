@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use crate::api::{
-    AdviceStatus, LastApplied, ManagedKind, Reason, ReferenceStatus, Schema, SchemaStatus, SubjectConfig,
-};
+use crate::api::{LastApplied, ManagedKind, Reason, ReferenceStatus, Schema, SchemaStatus, SubjectConfig};
+use crate::findings::Sentence;
+use crate::findings::Warning;
 use crate::reconcile::dry_run::manifests::{MemoryStore, store};
 use crate::reconcile::dry_run::prediction::{ExpectedAction, Prediction};
 use crate::reconcile::history::Texts;
@@ -36,7 +36,7 @@ pub struct ApplyResult {
 pub struct Registration {
     pub version_and_id: Option<(i64, i64)>,
     pub record: AppliedRecord,
-    pub advice: Vec<AdviceStatus>,
+    pub advice: Vec<Warning>,
     /// Why producers may not find the version. None if that is not known.
     pub(crate) obstacles: Option<Vec<LookupProblem>>,
     /// Whether the account may not set the declared level.
@@ -81,7 +81,7 @@ pub enum JobOutcome {
     /// The registry rejected it, or kept failing.
     Failed(Box<Prediction>),
     /// The run ended first. It has the reason if the resource was waiting for another one, or was under way.
-    Left(Option<String>),
+    Left(Option<Sentence>),
 }
 
 /// How far a resource has come in this run.
@@ -159,9 +159,7 @@ impl<K: Managed, S: Default> Job<K, S> {
             (Stage::Retrying, Some(problem)) => {
                 JobOutcome::Failed(Box::new(Prediction { expected: ExpectedAction::Unknown, ..*problem }))
             }
-            (Stage::Retrying, None) => {
-                JobOutcome::Left(Some("it was interrupted, and its write may be stored".to_owned()))
-            }
+            (Stage::Retrying, None) => JobOutcome::Left(Some("it was interrupted, and its write may be stored".into())),
             (_, problem) => JobOutcome::Left(problem.map(|problem| problem.verdict.message)),
         };
         ApplyResult {
@@ -207,6 +205,17 @@ impl Job<Schema, SchemaState> {
         self
     }
 
+    /// Status carries a warning over only in its words for a resource, so the original takes its place.
+    fn warnings_after(&self, SchemaOutcome { observed, plan, before, .. }: &SchemaOutcome) -> Vec<Warning> {
+        let mut earlier = self.registration.advice.clone();
+        let original = |warning: Warning| {
+            let is_same =
+                |known: &Warning| warning.is_recorded && (known.code, &known.path) == (warning.code, &warning.path);
+            earlier.iter().position(is_same).map_or(warning, |at| earlier.remove(at))
+        };
+        schema::report::status::warnings(observed, plan, before).into_iter().map(original).collect()
+    }
+
     pub async fn reconcile(&mut self, env: &Arc<Env>, objects: &MemoryStore) {
         // An interrupt may cancel this future after its write. The job then ends as `Left`, without an outdated error.
         self.stage = Stage::Retrying;
@@ -222,7 +231,7 @@ impl Job<Schema, SchemaState> {
             self.registration = Registration {
                 version_and_id: status.version_in_use(),
                 record: AppliedRecord::of(&status),
-                advice: status.advice.clone(),
+                advice: self.warnings_after(&outcome),
                 is_level_denied: outcome.observed.settings.levels.denied.is_some(),
                 obstacles: outcome.observed.settings.findability.as_ref().map(|found| found.obstacles.clone()),
             };

@@ -6,6 +6,10 @@ use super::request::Request;
 use super::subject_pattern;
 use crate::api::{AccessRule, AnyDeletionPolicy, Level, ManagedKind};
 use crate::compat::diff::listed;
+use crate::findings::Field;
+use crate::findings::Phrase;
+use crate::findings::Sentence;
+use crate::findings::sentence;
 use crate::matching::{Namespace, matches_subject, relative_to};
 use crate::reconcile::{ObjectKey, registry_name};
 use crate::registry::settings::LENIENT;
@@ -16,7 +20,10 @@ pub enum Denied {
     Namespace,
     /// The subject, and the patterns that the namespace may use instead.
     Subject(String, Vec<String>),
+    /// The level, and those that the rule allows.
+    Level(String, Vec<String>),
     Value(String),
+    Override,
     /// Only this `compatibilityPolicy` is not permitted.
     Lenient(&'static str),
     Production(SharedWithProduction),
@@ -45,8 +52,14 @@ pub fn check(
             closest = closest.max(Denied::Subject(subject.clone(), Vec::new()));
         } else if let Some(target) = request.subjects.iter().skip(1).find(|target| !is_covered(target)) {
             closest = closest.max(Denied::Value(format!("alias: {target}")));
+        } else if let Some((level, allowed)) = request.level.zip(rule.allow.as_ref().and_then(|it| it.levels.as_ref()))
+            && !allowed.contains(&level)
+        {
+            closest = closest.max(Denied::Level(level.to_string(), allowed.iter().map(Level::to_string).collect()));
         } else if let Some(value) = forbidden_value(rule, request) {
             closest = closest.max(Denied::Value(value));
+        } else if request.overrides && rule.allow.as_ref().and_then(|allow| allow.overrides) != Some(true) {
+            closest = closest.max(Denied::Override);
         } else if let Some(policy) = request.lenient_policy
             && !allows_lenient(rule, policy)
         {
@@ -96,8 +109,8 @@ fn covers(rule: &AccessRule, context: Option<&str>, namespace: &Namespace, subje
     rule.subjects.as_ref().map_or(relative_to(context, subject).is_some(), |patterns| patterns.iter().any(matches))
 }
 
-/// Returns the first setting of the request that the rule forbids, as a message names it. By default, a rule allows
-/// every compatibility level that undercuts none, but no mode, no HardDelete and no override.
+/// Returns the first setting of the request, other than a listed level, that the rule forbids, as a message names it. By default, a rule allows
+/// every compatibility level that undercuts none, but no mode and no HardDelete.
 fn forbidden_value(rule: &AccessRule, request: &Request) -> Option<String> {
     let allow = rule.allow.clone().unwrap_or_default();
     let allows_level = |level: &Level| allow.levels.as_ref().is_none_or(|levels| levels.contains(level));
@@ -105,11 +118,6 @@ fn forbidden_value(rule: &AccessRule, request: &Request) -> Option<String> {
         Some(policies) => request.deletion == AnyDeletionPolicy::Retain || policies.contains(&request.deletion),
         None => request.deletion != AnyDeletionPolicy::HardDelete,
     };
-    if let Some(level) = request.level
-        && !allows_level(&level)
-    {
-        return Some(format!("compatibility: {level}"));
-    }
     // A setting that bypasses the compatibility check needs the same permission as the level NONE.
     if request.has_group && !allows_level(&Level::None) {
         return Some("compatibilityGroup".to_owned());
@@ -125,9 +133,6 @@ fn forbidden_value(rule: &AccessRule, request: &Request) -> Option<String> {
     if !allows_deletion {
         return Some(format!("deletionPolicy: {:?}", request.deletion));
     }
-    if request.overrides && allow.overrides != Some(true) {
-        return Some("spec.override".to_owned());
-    }
     None
 }
 
@@ -141,10 +146,13 @@ fn allows_lenient(rule: &AccessRule, policy: &str) -> bool {
 }
 
 /// The message for a request that the rules of `by` deny.
-pub fn denial(by: &ObjectKey, kind: ManagedKind, denied: Denied) -> String {
+pub fn denial(by: &ObjectKey, kind: ManagedKind, denied: Denied) -> Sentence {
     let by = registry_name(by);
+    let not_allowed = |value: Sentence| {
+        sentence!("{by} does not allow {value} for this subject; change the spec, or ask its owner to allow it", value)
+    };
     match denied {
-        Denied::Namespace => format!(
+        Denied::Namespace => sentence!(
             "this registry is restricted by {by}, which does not admit this namespace; ask its owner for an access rule"
         ),
         Denied::Subject(subject, patterns) => {
@@ -154,22 +162,27 @@ pub fn denial(by: &ObjectKey, kind: ManagedKind, denied: Denied) -> String {
             } else {
                 format!("replace it with one whose subject matches {}, or ", listed(&quoted))
             };
-            format!(
+            sentence!(
                 "{by} does not allow a {kind:?} for subject {subject:?} in this namespace; {instead}ask its owner for \
                  an access rule"
             )
         }
-        Denied::Value(value) => {
-            format!("{by} does not allow {value} for this subject; change the spec, or ask its owner to allow it")
-        }
+        Denied::Level(level, allowed) if allowed.is_empty() => not_allowed(sentence!("compatibility: {level}")),
+        Denied::Level(level, allowed) => sentence!(
+            "{by} does not allow compatibility: {level} for this subject, but only {}; change the spec, or ask its owner to \
+             allow it",
+            allowed.join(", ")
+        ),
+        Denied::Value(value) => not_allowed(value.into()),
+        Denied::Override => not_allowed(Field::Override.to_sentence()),
         Denied::Lenient(policy) => {
             let cause = if policy == LENIENT { "" } else { ", because it includes LENIENT" };
-            format!(
+            sentence!(
                 "{by} does not allow compatibilityPolicy: {policy} for this subject{cause}; remove it, or ask its owner to \
                  list it in allow.compatibilityPolicies"
             )
         }
-        Denied::Production(shared) => format!("{by} {shared}"),
+        Denied::Production(shared) => sentence!("{by} {shared}"),
     }
 }
 
@@ -234,7 +247,7 @@ mod tests {
     #[case::alias(json!({"subjects": ["shop.*"]}), |it: &mut Request| it.subjects.push("bank".into()), value("alias: bank"))]
     #[case::context(json!({"subjects": ["*"]}), |it: &mut Request| it.subjects = vec![":.p:a".into()], subject(":.p:a", &["*"]))]
     #[case::named_context(json!({"subjects": ["*", ":.p:*"]}), |it: &mut Request| it.subjects.push(":.p:a".into()), None)]
-    #[case::level(json!({"allow": {"levels": ["FULL"]}}), |it: &mut Request| it.level = Some(Level::None), value("compatibility: NONE"))]
+    #[case::level(json!({"allow": {"levels": ["FULL"]}}), |it: &mut Request| it.level = Some(Level::None), Some(Denied::Level("NONE".into(), vec!["FULL".into()])))]
     #[case::group(json!({"allow": {"levels": ["FULL"]}}), |it: &mut Request| it.has_group = true, value("compatibilityGroup"))]
     #[case::lenient_by_default(json!({}), |it: &mut Request| it.lenient_policy = Some(LENIENT), None)]
     #[case::lenient_with_none(json!({"allow": {"levels": ["NONE"]}}), |it: &mut Request| it.lenient_policy = Some(LENIENT), None)]
@@ -249,7 +262,7 @@ mod tests {
     #[case::mode(json!({}), |it: &mut Request| it.mode = Some(Mode::Import), value("mode: IMPORT"))]
     #[case::soft(json!({}), |it: &mut Request| it.deletion = AnyDeletionPolicy::SoftDelete, None)]
     #[case::hard(json!({}), |it: &mut Request| it.deletion = AnyDeletionPolicy::HardDelete, value("deletionPolicy: HardDelete"))]
-    #[case::overrides(json!({}), |it: &mut Request| it.overrides = true, value("spec.override"))]
+    #[case::overrides(json!({}), |it: &mut Request| it.overrides = true, Some(Denied::Override))]
     fn access_rule_permits_or_denies_a_request(
         #[case] mut rule: Value,
         #[case] edit: fn(&mut Request),

@@ -19,8 +19,12 @@ pub enum Declarer {
         registry: ObjectKey,
         index: usize,
     },
-    /// Nothing declares a level, and the registry has none.
+    /// The declared global level, for a subject that has no level of its own to rely on.
+    Global,
+    /// Nothing declares a level, and the registry's is NONE or unknown.
     Assumed,
+    /// The access rules of this registry resource would not let the resource set the NONE that it declares.
+    Floor(ObjectKey),
     /// The level in force is no longer declared, and has replaced this one, which has another direction.
     Earlier,
 }
@@ -29,6 +33,8 @@ impl std::fmt::Display for Declarer {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             Declarer::Schema => f.write_str("spec.compatibility"),
+            Declarer::Global => f.write_str("the declared global level"),
+            Declarer::Floor(registry) => write!(f, "{}, which does not allow NONE here,", registry_name(registry)),
             Declarer::Assumed => f.write_str("a subject for which no level is declared"),
             Declarer::Earlier => f.write_str("the subject's earlier level"),
             Declarer::Config(key) => write!(f, "SubjectConfig \"{}/{}\"", key.namespace, key.name),
@@ -79,13 +85,86 @@ pub fn declared_levels(schema: &ObjectKey, schema_level: Option<Level>, configs:
     DeclaredLevels { written, required: by_precedence.chain(only_tightening.map(declaration)).collect() }
 }
 
+/// A subject's level in the registry.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum RegistryLevel {
+    /// It is known to be the subject's own, and is not our copy of an inherited one.
+    Own(Level),
+    Inherited(Level),
+    Unknown,
+}
+
+/// What else decides which levels a change must pass.
+pub struct LevelContext<'a> {
+    pub in_registry: RegistryLevel,
+    /// The declared global level, whether or not the registry has it.
+    pub global: Option<Level>,
+    /// The levels that stay binding if the subject's level is declared as NONE.
+    pub floors: &'a [(Level, Declarer)],
+    pub is_disposable: bool,
+}
+
+impl DeclaredLevels {
+    /// The levels that a change must pass besides the declared ones and the registry's. None of them is written.
+    pub fn further_levels(&self, context: &LevelContext<'_>) -> Vec<(Level, Declarer)> {
+        let LevelContext { in_registry, global, floors, is_disposable } = *context;
+        match &self.written {
+            Some((Level::None, _)) if !is_disposable => return floors.to_vec(),
+            None if self.required.is_empty() => {}
+            _ => return Vec::new(),
+        }
+        match (in_registry, global) {
+            (RegistryLevel::Own(level), _) if level != Level::None || is_disposable => Vec::new(),
+            (_, Some(global)) => vec![(global, Declarer::Global)],
+            (RegistryLevel::Inherited(level), None) if level != Level::None => Vec::new(),
+            (_, None) if is_disposable => Vec::new(),
+            (_, None) => vec![(Level::Backward, Declarer::Assumed)],
+        }
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use rstest::rstest;
 
     use super::ConfigRole::*;
+    use super::RegistryLevel::{Inherited, Own};
     use super::*;
-    use crate::api::Level::{Forward, Full};
+    use crate::api::Level::{Backward, Forward, Full};
+
+    const NONE: Level = Level::None;
+
+    /// The access rules have the floor FORWARD.
+    #[rstest]
+    #[case::declared(Some(Backward), Own(NONE), Some(Full), false, None)]
+    #[case::declared_none_without_the_right(Some(NONE), Own(NONE), Some(Full), false, Some(Forward))]
+    #[case::own_level(None, Own(Backward), Some(Full), false, None)]
+    #[case::own_none(None, Own(NONE), Some(Full), false, Some(Full))]
+    #[case::own_none_without_a_global_level(None, Own(NONE), None, false, Some(Backward))]
+    #[case::global_level_is_not_set(None, Inherited(Backward), Some(Full), false, Some(Full))]
+    #[case::inherited(None, Inherited(Forward), None, false, None)]
+    #[case::inherited_none(None, Inherited(NONE), None, false, Some(Backward))]
+    #[case::declared_global_none(None, Inherited(NONE), Some(NONE), false, Some(NONE))]
+    #[case::unreadable(None, RegistryLevel::Unknown, None, false, Some(Backward))]
+    #[case::unreadable_with_a_global_level(None, RegistryLevel::Unknown, Some(Full), false, Some(Full))]
+    #[case::disposable(None, Inherited(NONE), None, true, None)]
+    #[case::disposable_with_own_none(None, Own(NONE), Some(Full), true, None)]
+    #[case::disposable_with_declared_none(Some(NONE), Own(NONE), None, true, None)]
+    fn further_level_that_a_change_must_pass(
+        #[case] declared: Option<Level>,
+        #[case] in_registry: RegistryLevel,
+        #[case] global: Option<Level>,
+        #[case] is_disposable: bool,
+        #[case] expected: Option<Level>,
+    ) {
+        let key = ObjectKey { namespace: "shop".into(), name: "orders".into() };
+        let floors = &[(Forward, Declarer::Floor(key.clone()))];
+        let context = LevelContext { in_registry, global, floors, is_disposable };
+
+        let further = declared_levels(&key, declared, &[]).further_levels(&context);
+
+        assert_eq!(further.iter().map(|(level, _)| *level).collect::<Vec<_>>(), expected.as_slice());
+    }
 
     #[rstest]
     #[case::nothing(None, None, None, &[])]

@@ -6,6 +6,7 @@ pub mod access;
 pub mod entries;
 pub mod floors;
 pub mod levels;
+pub mod none_access;
 pub mod registries;
 pub mod request;
 pub mod subject_pattern;

@@ -3,6 +3,11 @@
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, Time};
 
 use crate::api::{Reason, condition, find_condition};
+use crate::findings::Phrase;
+use crate::findings::Sentence;
+use crate::findings::Term;
+use crate::findings::render;
+use crate::findings::sentence;
 use crate::reconcile::RegistryFailure;
 use crate::schema::sanitize::{self, Limit};
 
@@ -16,14 +21,14 @@ pub(crate) const MAX_CAUSE_AND_REMEDY: usize = 300;
 const MIN_CAUSE: usize = 150;
 
 /// The inputs from which Ready and the other conditions are built.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug)]
 pub struct Verdict {
     pub ready: ConditionStatus,
     pub progress: Progress,
     pub reason: Reason,
-    pub message: String,
+    pub message: Sentence,
     /// The Compatible condition, for kinds that have one.
-    pub compatible: Option<(ConditionStatus, Reason, String)>,
+    pub compatible: Option<(ConditionStatus, Reason, Sentence)>,
     /// Whether another client registered a newer version.
     pub drifted: bool,
 }
@@ -55,21 +60,28 @@ impl Progress {
 }
 
 impl Verdict {
-    pub(crate) fn new(ready: ConditionStatus, progress: Progress, reason: Reason, message: String) -> Verdict {
-        Verdict { ready, progress, reason, message, compatible: None, drifted: false }
+    pub(crate) fn new(
+        ready: ConditionStatus,
+        progress: Progress,
+        reason: Reason,
+        message: impl Into<Sentence>,
+    ) -> Verdict {
+        Verdict { ready, progress, reason, message: message.into(), compatible: None, drifted: false }
     }
 
     /// Converts a failure into a verdict that is not Ready.
     pub(crate) fn of(failure: &RegistryFailure) -> Verdict {
-        let not_ready = |progress, message| Verdict::new(ConditionStatus::False, progress, failure.reason, message);
+        let not_ready =
+            |progress, message: Sentence| Verdict::new(ConditionStatus::False, progress, failure.reason, message);
         let message = &failure.message;
         match failure.reason {
-            Reason::Planned => {
-                not_ready(Progress::Settled, format!("management is Observe, nothing was written: {message}"))
-            }
+            Reason::Planned => not_ready(
+                Progress::Settled,
+                sentence!("management is Observe, nothing was written: {message}", message),
+            ),
             Reason::SubjectMissing => not_ready(Progress::Reconciling, message.clone()),
             // A transient error.
-            _ if failure.is_transient() => not_ready(Progress::Reconciling, format!("{message}; retrying")),
+            _ if failure.is_transient() => not_ready(Progress::Reconciling, message.clone() + Term::Retrying),
             _ => not_ready(Progress::Stalled, message.clone()),
         }
     }
@@ -78,13 +90,13 @@ impl Verdict {
 /// The status, reason and message of one condition.
 pub(crate) struct ConditionContent {
     truth: ConditionStatus,
-    reason: Reason,
+    pub reason: Reason,
     pub message: String,
 }
 
 impl ConditionContent {
-    pub fn new(truth: ConditionStatus, reason: Reason, message: String) -> ConditionContent {
-        ConditionContent { truth, reason, message }
+    pub fn new(truth: ConditionStatus, reason: Reason, message: impl Phrase) -> ConditionContent {
+        ConditionContent { truth, reason, message: render::for_resource(&message) }
     }
 
     /// Builds the condition. It keeps the `lastTransitionTime` of `previous` if the status is the same.
@@ -123,11 +135,11 @@ pub fn conditions(verdict: &Verdict, before: &[Condition], generation: i64, now:
         content.into_condition(condition_type, find_condition(before, condition_type), Some(generation), now)
     };
     let reason = verdict.reason;
-    let message = verdict.message.as_str();
+    let message = &render::for_resource(&verdict.message);
 
     let mut all = vec![build(condition::READY, verdict.ready, reason, message)];
     if let Some((truth, reason, message)) = &verdict.compatible {
-        all.push(build(condition::COMPATIBLE, *truth, *reason, message));
+        all.push(build(condition::COMPATIBLE, *truth, *reason, &render::for_resource(message)));
     }
     match verdict.progress {
         Progress::Settled => {}
@@ -158,8 +170,8 @@ pub fn frozen(verdict: &Verdict, before: &[Condition], observed: Option<i64>, no
 }
 
 /// Joins a cause and the rest of its message. If they are too long, the cause is cut, because half a remedy is unsafe.
-pub fn brief(cause: &str, rest: &str) -> String {
-    one_line(cause, MAX_CAUSE_AND_REMEDY.saturating_sub(rest.len()).max(MIN_CAUSE)) + rest
+pub fn brief(cause: Sentence, rest: Sentence) -> Sentence {
+    cause.cut_before(rest, MAX_CAUSE_AND_REMEDY, MIN_CAUSE)
 }
 
 /// Removes line breaks and invisible characters, and truncates to `limit` bytes.
@@ -177,7 +189,7 @@ mod tests {
     }
 
     fn verdict(ready: ConditionStatus, progress: Progress) -> Verdict {
-        let message = "m".to_owned();
+        let message = "m".into();
         Verdict { ready, progress, reason: Reason::InSync, message, compatible: None, drifted: false }
     }
 

@@ -71,8 +71,7 @@ mod tests {
         for &(second, extra) in times {
             let now = Time(Timestamp::from_second(second).unwrap());
             let deadline = Deadline::of(&before, Duration::from_secs(600), &now);
-            let waiting =
-                Verdict::new(ConditionStatus::False, Progress::Reconciling, Reason::WaitingForConsumers, "m".into());
+            let waiting = Verdict::new(ConditionStatus::False, Progress::Reconciling, Reason::WaitingForConsumers, "m");
             let verdict = deadline.apply(waiting, Duration::from_secs(extra), &now);
             before = deadline.record(conditions(&verdict, &before, 1, &now));
             all.push(verdict.progress);

@@ -24,7 +24,7 @@ pub enum DeletionError {
     #[error("{0}")]
     Unable(String),
     /// A request to the registry failed, or its result is not confirmed yet.
-    #[error("{}", .0.message)]
+    #[error("{0}")]
     Failed(RegistryFailure),
     /// `spec.override` lowered the subject's compatibility level, which is not restored yet. This also delays
     /// `deletionPolicy: Retain`.
@@ -119,11 +119,11 @@ pub async fn open_as_owner<K: Managed>(
         return Err(DeletionError::Blocked(format!("{by} is paused")));
     }
     let registry = key_of(object).registry(object.registry_ref());
-    env.installation.allows(&registry).map_err(|denied| DeletionError::Keep(denied.message))?;
+    env.installation.allows(&registry).map_err(|denied| DeletionError::Keep(denied.to_string()))?;
 
     let (session, writer, guard) = open(env, object, subject, since).await?;
     match env.authorize(&session.connection.resource, object, subject) {
-        Err(denied) if denied.reason == Reason::AccessDenied => return Err(DeletionError::Keep(denied.message)),
+        Err(denied) if denied.reason == Reason::AccessDenied => return Err(DeletionError::Keep(denied.to_string())),
         result => result?,
     }
 

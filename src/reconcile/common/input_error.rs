@@ -2,51 +2,78 @@
 
 use super::naming::NamingError;
 use crate::api::{Reason, SchemaType};
+use crate::findings::Field;
+use crate::findings::Sentence;
+use crate::findings::Term;
+use crate::findings::render;
+use crate::findings::sentence;
 
 /// A ConfigMap or reference that cannot be used.
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum InputError {
-    #[error(
-        "ConfigMap {0:?} does not exist in this namespace; create it, or correct spec.schemaFrom (with kustomize, check the hash suffix)"
-    )]
     ConfigMapNotFound(String),
-    #[error("cannot read ConfigMap {name:?}: {why}")]
     ConfigMapUnreadable { name: String, why: String },
-    #[error("ConfigMap {name:?} has no key {key:?}; add it, or correct spec.schemaFrom")]
     KeyNotFound { name: String, key: String },
-    #[error("key {key:?} of ConfigMap {name:?} is not UTF-8 text; save the file as UTF-8")]
     NotText { name: String, key: String },
-    #[error(
-        "reference {reference:?}: Schema {schema:?} does not exist in this namespace; create it, or correct schemaRef"
-    )]
     SchemaNotFound { reference: String, schema: String },
-    #[error(
-        "reference {reference:?}: Schema {schema:?} belongs to another registry; reference its subject and version instead, or move it to this one"
-    )]
     OtherRegistry { reference: String, schema: String },
-    #[error("reference {reference:?}: the registry has no {} of subject {subject:?}; register it, or correct the reference",
-        .version.map_or("versions".to_owned(), |version| format!("version {version}")))]
     VersionNotFound { reference: String, subject: String, version: Option<i64> },
-    #[error("reference {reference:?} is a {found} schema, but spec.schemaType is {expected}; they must be the same")]
     OtherType { reference: String, found: SchemaType, expected: SchemaType },
-    #[error("reference {reference:?}: waiting for Schema {schema:?} to become Ready{}",
-        .reason.as_ref().map_or(String::new(), |reason| format!(" (it is {reason})")))]
     NotReady { reference: String, schema: String, reason: Option<String> },
-    #[error("the references form a cycle: {}; remove one of them", .0.join(" -> "))]
     Cycle(Vec<String>),
-    #[error(
-        "subject {subject:?} is referenced at version {newer}, and at version {older} by {user:?}; only one can be used, so set follow: Always on the references that lead to version {older}, or pin both to one version"
-    )]
     MixedVersions { subject: String, newer: i64, older: i64, user: String },
-    #[error(
-        "a // comment hides every definition, because line breaks were lost; write `schema: |` instead of `schema: >`"
-    )]
     FoldedComment,
-    #[error(transparent)]
     Naming(NamingError),
 }
 
 impl InputError {
+    pub(crate) fn message(&self) -> Sentence {
+        match self {
+            Self::ConfigMapNotFound(name) => sentence!(
+                "ConfigMap {name:?} does not exist in this namespace; create it, or correct spec.schemaFrom (with \
+                 kustomize, check the hash suffix)"
+            ),
+            Self::ConfigMapUnreadable { name, why } => sentence!("cannot read ConfigMap {name:?}: {why}"),
+            Self::KeyNotFound { name, key } => {
+                sentence!("ConfigMap {name:?} has no key {key:?}; add it, or correct spec.schemaFrom")
+            }
+            Self::NotText { name, key } => {
+                sentence!("key {key:?} of ConfigMap {name:?} is not UTF-8 text; save the file as UTF-8")
+            }
+            Self::SchemaNotFound { reference, schema } => sentence!(
+                "reference {reference:?}: Schema {schema:?} does not exist in this namespace; create it, or correct \
+                 schemaRef"
+            ),
+            Self::OtherRegistry { reference, schema } => sentence!(
+                "reference {reference:?}: Schema {schema:?} belongs to another registry; reference its subject and \
+                 version instead, or move it to this one"
+            ),
+            Self::VersionNotFound { reference, subject, version } => sentence!(
+                "reference {reference:?}: the registry has no {} of subject {subject:?}; register it, or correct the \
+                 reference",
+                version.map_or("versions".to_owned(), |version| format!("version {version}"))
+            ),
+            Self::OtherType { reference, found, expected } => sentence!(
+                "reference {reference:?} is a {found} schema, but {} is {expected}; they must be the same",
+                Field::SchemaType
+            ),
+            Self::NotReady { reference, schema, reason } => {
+                let state = reason.as_ref().map(|reason| format!(" (it is {reason})")).unwrap_or_default();
+                sentence!("reference {reference:?}: waiting for Schema {schema:?} to {}{state}", Term::BecomeReady)
+            }
+            Self::Cycle(names) => sentence!("the references form a cycle: {}; remove one of them", names.join(" -> ")),
+            Self::MixedVersions { subject, newer, older, user } => sentence!(
+                "subject {subject:?} is referenced at version {newer}, and at version {older} by {user:?}; only one can \
+                 be used, so set follow: Always on the references that lead to version {older}, or pin both to one version"
+            ),
+            Self::FoldedComment => sentence!(
+                "a // comment hides every definition, because line breaks were lost; write `schema: |` instead of \
+                 `schema: >`"
+            ),
+            Self::Naming(error) => sentence!("{error}"),
+        }
+    }
+
     pub(crate) fn reason(&self) -> Reason {
         match self {
             Self::ConfigMapNotFound(_) | Self::ConfigMapUnreadable { .. } | Self::KeyNotFound { .. } => {
@@ -71,5 +98,12 @@ impl InputError {
             }
             _ => timed_out,
         }
+    }
+}
+
+/// For an error that ends a command. A finding takes [`InputError::message`].
+impl std::fmt::Display for InputError {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(&render::for_resource(&self.message()))
     }
 }

@@ -1,7 +1,9 @@
 //! Message fragments that several kinds use. Pure.
 
-use crate::api::{AdviceStatus, ManagedKind};
-use crate::compat::advice::Advice;
+use crate::api::ManagedKind;
+use crate::findings::Remedy;
+use crate::findings::Sentence;
+use crate::findings::sentence;
 use crate::reconcile::index::ownership::FOREIGN_OWNER;
 use crate::reconcile::one_line;
 use crate::schema::Version;
@@ -67,14 +69,9 @@ pub fn paused_message(by: Option<&str>) -> String {
     )
 }
 
-/// Converts advice into its status entry.
-pub fn advice_status(advice: &Advice) -> AdviceStatus {
-    let remedy = advice.remedy.as_ref().map(|remedy| format!("; {remedy}")).unwrap_or_default();
-    AdviceStatus {
-        code: advice.code.as_str().to_owned(),
-        message: one_line(&format!("{}{remedy}", advice.message), 500),
-        path: Some(one_line(&advice.path, 200)).filter(|path| !path.is_empty()),
-    }
+/// `why` is the parser's error.
+pub fn undefined_name(why: &str) -> Sentence {
+    sentence!("{}; define it in the schema, or {}", one_line(why, 400), Remedy::AddReference)
 }
 
 /// Removes values from a serde error, because one may be a URL with a password. Keeps field and variant names.

@@ -4,6 +4,9 @@
 
 use super::findings::Findings;
 use crate::api::{DELETED_IDS_ANNOTATION, SchemaRegistry};
+use crate::findings::Sentence;
+use crate::findings::Term;
+use crate::findings::sentence;
 use crate::ids::known::Annotations;
 use crate::ids::set::{Id, IdSet};
 use crate::matching::{is_transient, matches_subject};
@@ -22,12 +25,12 @@ const STREAMS_PATTERNS: [&str; 2] = ["*-changelog-*", "*-repartition-*"];
 const MAX_RANGES: usize = 200;
 
 /// The message of each resource that a loss has stopped.
-pub fn stopped(resource: &SchemaRegistry) -> String {
+pub fn stopped(resource: &SchemaRegistry) -> Sentence {
     let restore = default_restore(resource);
-    format!(
-        "registry {:?} has lost ids{}, so nothing is written; check its URL first; to bring them back, run: {restore}; \
+    sentence!(
+        "{} has lost ids{}, so nothing is written; check its URL first; to bring them back, run: {restore}; \
          for the ids and the other ways out, see: kubectl describe {}",
-        key_of(resource).name,
+        Term::registry(&key_of(resource).name),
         if may_hide_subjects(resource) { " or hides them from this account" } else { "" },
         kubectl_object(resource)
     )
@@ -46,22 +49,26 @@ fn access_clause(resource: &SchemaRegistry) -> Option<String> {
 
 /// The message of the registry resource during a loss. With `has_unread_backups`, it suggests a restore from the
 /// backups even though none is known to hold the ids.
-pub fn loss(resource: &SchemaRegistry, findings: &Findings, has_unread_backups: bool) -> String {
+pub fn loss(resource: &SchemaRegistry, findings: &Findings, has_unread_backups: bool) -> Sentence {
     let name = key_of(resource).name;
     let ids = &findings.blocking;
     // No id blocks writes any more, so only the unfinished restore does.
     if ids.is_empty() {
         let restore = default_restore(resource);
-        return format!(
-            "registry {name:?} is still in IMPORT mode after a loss, so nothing is written; unless a restore is \
+        return sentence!(
+            "{registry} is still in IMPORT mode after a loss, so nothing is written; unless a restore is \
              running, finish the one that was interrupted, or run: {restore}; only if a finished restore keeps that \
-             mode, set the mode to READWRITE with PUT /mode, or declare spec.global.mode: IMPORT if it is to stay"
+             mode, set the mode to READWRITE with PUT /mode, or declare spec.global.mode: IMPORT if it is to stay",
+            registry = Term::registry(&name)
         );
     }
 
-    let mut clauses =
-        vec![format!("registry {name:?} has lost {}, so nothing is written", describe_with_names(ids, findings))];
-    clauses.extend(access_clause(resource));
+    let cause = sentence!(
+        "{registry} has lost {}, so nothing is written",
+        describe_with_names(ids, findings),
+        registry = Term::registry(&name)
+    );
+    let mut clauses = Vec::from_iter(access_clause(resource));
     if !findings.reissued.is_empty() {
         clauses.push(format!(
             "it has given {} to other schemas, which only a restore into an empty registry undoes",
@@ -74,7 +81,7 @@ pub fn loss(resource: &SchemaRegistry, findings: &Findings, has_unread_backups: 
     clauses.extend(restore_advice(from_backups, restore_of_newer_ids(resource, ids, findings)));
 
     clauses.push("for other causes, see: schema-registrar explain RegistryIdentityChanged".to_owned());
-    clauses.join("; ")
+    clauses.iter().fold(cause, |message, clause| message + "; " + clause)
 }
 
 /// The message of the condition IdsIntact during a loss.
@@ -90,11 +97,6 @@ pub fn not_intact(resource: &SchemaRegistry, findings: &Findings) -> String {
     message
 }
 
-/// The safe part of a message, for an event.
-pub fn without_last_resort(message: &str) -> &str {
-    message.split_once(LAST_RESORT).map_or(message, |(safe, _)| safe)
-}
-
 /// Suggests an entry of `spec.transientSubjects`, if only backups know the ids that are gone.
 fn transient_pattern<'a>(resource: &SchemaRegistry, findings: &'a Findings) -> Option<&'a str> {
     if findings.in_backups.is_empty() || !findings.in_statuses.is_empty() || !findings.in_other_statuses.is_empty() {
@@ -107,14 +109,20 @@ fn transient_pattern<'a>(resource: &SchemaRegistry, findings: &'a Findings) -> O
 }
 
 /// The message for ids that are gone, and will not be issued again.
-pub fn missing(resource: &SchemaRegistry, findings: &Findings) -> String {
+pub fn missing(resource: &SchemaRegistry, findings: &Findings) -> Sentence {
+    let give_up = give_up_command(resource, &findings.gone());
+    missing_without_last_resort(resource, findings) + format!("{LAST_RESORT}, run: {give_up}")
+}
+
+/// The safe part of that message, for an event.
+pub fn missing_without_last_resort(resource: &SchemaRegistry, findings: &Findings) -> Sentence {
     let ids = findings.gone();
-    let mut clauses = vec![format!(
-        "registry {:?} no longer has {}, so messages with such an id cannot be read",
-        key_of(resource).name,
+    let cause = sentence!(
+        "{} no longer has {}, so messages with such an id cannot be read",
+        Term::registry(&key_of(resource).name),
         describe_with_names(&ids, findings)
-    )];
-    clauses.extend(access_clause(resource));
+    );
+    let mut clauses = Vec::from_iter(access_clause(resource));
 
     let needs_backups = is_any_in_backups(&ids, findings);
     let from_backups = if needs_backups { restore_from_backups(resource, &["--missing", "restore"]) } else { None };
@@ -123,7 +131,7 @@ pub fn missing(resource: &SchemaRegistry, findings: &Findings) -> String {
     if let Some(pattern) = transient_pattern(resource, findings) {
         clauses.push(format!("if an application purges such subjects, add {pattern:?} to spec.transientSubjects"));
     }
-    format!("{}{LAST_RESORT}, run: {}", clauses.join("; "), give_up_command(resource, &ids))
+    clauses.iter().fold(cause, |message, clause| message + "; " + clause)
 }
 
 /// The message for a registry that lacks no id. It names the deleted ones, because a deletion may have been a mistake.
@@ -139,19 +147,19 @@ pub fn intact(resource: &SchemaRegistry, deleted: &IdSet) -> String {
 }
 
 /// The message for an id whose record lacks the registry's spelling, while the other ids cannot be read.
-pub fn undecided(resource: &SchemaRegistry, id: Id<'_>) -> String {
-    format!(
-        "cannot confirm id {id}, because registry {:?} does not return other known ids; see its condition IdsIntact",
-        key_of(resource).name
+pub fn undecided(resource: &SchemaRegistry, id: Id<'_>) -> Sentence {
+    sentence!(
+        "cannot confirm id {id}, because {} does not return other known ids; see its condition IdsIntact",
+        Term::registry(&key_of(resource).name)
     )
 }
 
 /// The message for known ids that cannot be read, and that nothing else proves to be safe.
-pub fn unreadable(resource: &SchemaRegistry, ids: &IdSet) -> String {
-    format!(
-        "registry {:?} does not let this account read {}, which a Schema or a backup has recorded, so it may have lost \
+pub fn unreadable(resource: &SchemaRegistry, ids: &IdSet) -> Sentence {
+    sentence!(
+        "{} does not let this account read {}, which a Schema or a backup has recorded, so it may have lost \
          data; let the account read those subjects; if they were deleted on purpose, run: {}",
-        key_of(resource).name,
+        Term::registry(&key_of(resource).name),
         ids.describe(),
         give_up_command(resource, ids)
     )
@@ -305,7 +313,7 @@ mod tests {
         r"s3://b/p --region eu --registry 'http://sr/$(a)'\''b'"
     )]
     fn the_restore_command_is_safe_to_paste(#[case] spec: &str, #[case] expected: &str) {
-        let message = stopped(&registry(spec));
+        let message = stopped(&registry(spec)).words();
         assert!(message.contains(&format!("run: schema-registrar restore {expected};")), "{message}");
     }
 
@@ -325,7 +333,7 @@ mod tests {
             in_statuses: in_statuses.parse().unwrap(),
             ..Findings::intact()
         };
-        let message = loss(&registry(WITH_BACKUP), &findings, false);
+        let message = loss(&registry(WITH_BACKUP), &findings, false).words();
         let sources = message.split("schema-registrar restore ").skip(1).filter_map(|rest| rest.split(' ').next());
         assert_eq!(sources.collect::<Vec<_>>(), expected);
     }
@@ -334,7 +342,7 @@ mod tests {
     fn a_loss_names_only_the_subjects_of_the_ids_that_are_left() {
         let subjects = [("a", "1"), ("b", "2")].map(|(name, ids)| (name.to_owned(), ids.parse().unwrap())).into();
         let findings = Findings { blocking: "2".parse().unwrap(), subjects, ..Findings::intact() };
-        let message = loss(&registry(WITH_BACKUP), &findings, false);
+        let message = loss(&registry(WITH_BACKUP), &findings, false).words();
         assert!(message.contains(r#"id 2 of subject "b","#), "{message}");
     }
 

@@ -52,6 +52,8 @@ use self::version_cache::VersionCache;
 use super::levels::state::LevelsState;
 use super::{ObjectKey, RegistryFailure, Result, Timings, key_of, registry_name};
 use crate::api::{ImplementationChoice, Limits, Management, Reason, Role, SchemaRegistry};
+use crate::findings::Term;
+use crate::findings::sentence;
 use crate::registry::auth::Credentials;
 use crate::registry::network::reject_link_local;
 use crate::registry::{
@@ -367,7 +369,7 @@ impl Connection {
         }
         let name = &self.registry.name;
         RegistryFailure {
-            message: format!("registry {name:?}: {}", self.client.describe(error)),
+            message: sentence!("{registry}: {}", self.client.describe(error), registry = Term::registry(name)),
             ..RegistryFailure::of(name, error)
         }
     }
@@ -380,7 +382,7 @@ impl Connection {
             return Err(failure);
         }
         let Some(server) = self.cached_server() else {
-            let message = format!("registry {:?} has not been reached yet", self.registry.name);
+            let message = sentence!("{} has not been reached yet", Term::registry(&self.registry.name));
             let is_transient = true;
             return Err(RegistryFailure::of_registry(Reason::RegistryUnavailable, message, is_transient));
         };
@@ -570,7 +572,7 @@ mod tests {
 
         connection.close();
         let failure = waiting.now_or_never().unwrap().unwrap_err();
-        assert!(failure.is_transient(), "looked at again: {}", failure.message);
+        assert!(failure.is_transient(), "looked at again: {failure}");
     }
 
     #[rstest::rstest]

@@ -11,6 +11,8 @@ use super::id_check::guard;
 use super::registry_id::RegistryId;
 use super::subject_lock::SubjectGuard;
 use crate::api::{Reason, VerdictChoice, condition, find_condition};
+use crate::findings::Term;
+use crate::findings::sentence;
 use crate::reconcile::common::messages::without_values;
 use crate::reconcile::{Claim, Connection, Env, Managed, ObjectState, RegistryFailure, Result, Writer, key_of};
 use crate::registry::admin::{Section, SettingsScope};
@@ -127,7 +129,7 @@ pub async fn begin<K: Managed, M>(
         if has_verdict(conditions, object.meta().generation) {
             return Err(NoSession::Outdated);
         }
-        let message = format!("waiting for spec.global of registry {name:?} to be applied");
+        let message = sentence!("waiting for spec.global of {registry} to be applied", registry = Term::registry(name));
         let is_transient = true;
         let failure = RegistryFailure::of_registry(Reason::WaitingForConfig, message, is_transient);
         return Err(NoSession::Unavailable(failure));

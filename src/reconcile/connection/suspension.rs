@@ -10,6 +10,8 @@ use tokio::time::Instant;
 use super::findings::Findings;
 use super::id_messages;
 use crate::api::{Reason, SchemaRegistry};
+use crate::findings::Term;
+use crate::findings::sentence;
 use crate::ids::account::AccountedId;
 use crate::ids::danger::ReissueRisk;
 use crate::ids::loss::Loss;
@@ -50,10 +52,13 @@ impl Suspension {
         let is_transient = !matches!(self, Suspension::Lost(_));
         let unavailable = |message| RegistryFailure::of_registry(Reason::RegistryUnavailable, message, is_transient);
         match self {
-            Suspension::Loading => unavailable(format!("registry {registry:?} is still loading its schemas")),
-            Suspension::Suspect { .. } => {
-                unavailable(format!("registry {registry:?} does not return versions that it had"))
+            Suspension::Loading => {
+                unavailable(sentence!("{registry} is still loading its schemas", registry = Term::registry(&registry)))
             }
+            Suspension::Suspect { .. } => unavailable(sentence!(
+                "{registry} does not return versions that it had",
+                registry = Term::registry(&registry)
+            )),
             Suspension::Lost(_) => RegistryFailure::of_registry(
                 Reason::RegistryIdentityChanged,
                 id_messages::stopped(resource),

@@ -13,6 +13,8 @@ use super::previews;
 use super::shared_check::SharedCheck;
 use super::write_log::{Action, Author, SettingsChange, WriteLog};
 use crate::api::{Management, Reason};
+use crate::findings::Term;
+use crate::findings::sentence;
 use crate::reconcile::unanswered::Arrival;
 use crate::reconcile::{Connection, Env, RegistryFailure, Result};
 use crate::registry::admin::{Section, SettingsScope, WriteResult};
@@ -77,7 +79,8 @@ impl Writer {
     }
 
     fn read_only_error(&self) -> RegistryFailure {
-        let message = format!("registry {:?} is only observed, so nothing is written", self.connection.registry.name);
+        let message =
+            sentence!("{} is only observed, so nothing is written", Term::registry(&self.connection.registry.name));
         RegistryFailure::permanent(Reason::RegistryReadOnly, message)
     }
 

@@ -1,17 +1,21 @@
 //! The advice on how a consumer declares its references and versions. Pure.
 
 use super::readability::advice;
-use crate::api::{AdviceStatus, Follow, ReferenceStatus, SchemaConsumerSpec};
-use crate::codes::{PINNED_VERSION_NOT_PORTABLE, REFERENCE_BEHIND, REFERENCE_NOT_PROTECTED};
+use crate::api::{Follow, ReferenceStatus, SchemaConsumerSpec};
+use crate::codes::Code;
+use crate::findings::Field;
+use crate::findings::Phrase;
+use crate::findings::Warning;
+use crate::findings::sentence;
 use crate::reconcile::schema::references::{DeclaredReference, pinned_version};
 
 /// The codes of [`of_spec`].
-pub const OF_SPEC: [&str; 2] = [REFERENCE_NOT_PROTECTED, PINNED_VERSION_NOT_PORTABLE];
+pub const OF_SPEC: [Code; 2] = [Code::ReferenceNotProtected, Code::PinnedVersionNotPortable];
 
 const MAX_OF_SPEC: usize = 6;
 
 /// The advice that follows from the spec alone.
-pub fn of_spec(spec: &SchemaConsumerSpec) -> Vec<AdviceStatus> {
+pub fn of_spec(spec: &SchemaConsumerSpec) -> Vec<Warning> {
     let followed = spec.references.iter().filter(|one| one.follow == Follow::Always && pinned_version(one).is_none());
     let unprotected = followed.map(|reference| {
         let message = format!(
@@ -19,28 +23,31 @@ pub fn of_spec(spec: &SchemaConsumerSpec) -> Vec<AdviceStatus> {
              it, although the application does not; remove follow",
             reference.name
         );
-        advice(REFERENCE_NOT_PROTECTED, &message, "")
+        advice(Code::ReferenceNotProtected, &message, "")
     });
     let pinned_references = spec.references.iter().filter_map(|reference| {
         let field = format!("the version of reference {:?}", reference.name);
         Some(pinned(&field, pinned_version(reference)?, "use schemaRef or version: latest"))
     });
-    let version = spec.version.map(|number| pinned("spec.version", number.into(), "declare the text in spec.schema"));
+    let version = spec
+        .version
+        .map(|number| pinned("spec.version", number.into(), sentence!("declare the text in {}", Field::Schema)));
     let oldest = spec.oldest_version.filter(|number| *number > 1);
     let oldest = oldest.map(|number| pinned("spec.oldestVersion", number.into(), "set it for each environment"));
     unprotected.chain(version).chain(oldest).chain(pinned_references).take(MAX_OF_SPEC).collect()
 }
 
-fn pinned(field: &str, number: i64, remedy: &str) -> AdviceStatus {
-    let message = format!(
+fn pinned(field: &str, number: i64, remedy: impl Phrase) -> Warning {
+    let message = sentence!(
         "{field} is {number}, which may be a different schema in another registry or context; {remedy} before you \
-         apply this elsewhere"
+         apply this elsewhere",
+        remedy
     );
-    advice(PINNED_VERSION_NOT_PORTABLE, &message, "")
+    advice(Code::PinnedVersionNotPortable, &message, "")
 }
 
 /// The advice for a reference that does not use the newest version.
-pub fn reference_behind(declared: &DeclaredReference, used: &ReferenceStatus) -> Option<AdviceStatus> {
+pub fn reference_behind(declared: &DeclaredReference, used: &ReferenceStatus) -> Option<Warning> {
     let ReferenceStatus { name, subject, version, .. } = used;
     let newer =
         declared.current().ok().filter(|current| current > version && declared.follow == Follow::OnOwnChange)?;
@@ -48,5 +55,5 @@ pub fn reference_behind(declared: &DeclaredReference, used: &ReferenceStatus) ->
         "reference {name:?} uses version {version} of subject {subject:?}, but version {newer} exists; the next change of \
          this consumer's text moves it to the version that the subject then uses, so build the application with that one"
     );
-    Some(advice(REFERENCE_BEHIND, &message, ""))
+    Some(advice(Code::ReferenceBehind, &message, ""))
 }

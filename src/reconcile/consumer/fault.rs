@@ -1,27 +1,30 @@
 //! Why a consumer cannot be evaluated.
 
 use crate::api::{Reason, SchemaType};
+use crate::findings::Field;
+use crate::findings::Sentence;
+use crate::findings::render;
+use crate::findings::sentence;
+use crate::reconcile::common::messages::undefined_name;
 use crate::reconcile::{InputError, RegistryFailure};
 
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Fault {
-    #[error("{0}")]
     InvalidSubject(String),
-    #[error("{0}")]
     InvalidText(String),
-    #[error(transparent)]
-    Input(#[from] InputError),
-    #[error("the registry has no subject {0:?}; wait for its producer to register it, or correct spec.subject")]
+    /// The text uses a name that it does not define.
+    Undefined(String),
+    Input(InputError),
     SubjectMissing(String),
-    #[error(
-        "spec.{field} is {version}, but the subject has only {live}; name one that exists, or declare a version that is not registered yet by its text in spec.schema"
-    )]
-    VersionMissing { field: &'static str, version: i32, live: String },
-    #[error(
-        "this consumer's schema is {reader}, but the subject's latest version is {writer}; correct spec.schemaType and the schema, or spec.subject"
-    )]
-    OtherType { reader: SchemaType, writer: SchemaType },
-    #[error("{}", .0.message)]
+    VersionMissing {
+        field: &'static str,
+        version: i32,
+        live: String,
+    },
+    OtherType {
+        reader: SchemaType,
+        writer: SchemaType,
+    },
     Registry(RegistryFailure),
 }
 
@@ -44,11 +47,39 @@ impl From<RegistryFailure> for Fault {
     }
 }
 
+impl From<InputError> for Fault {
+    fn from(error: InputError) -> Fault {
+        Fault::Input(error)
+    }
+}
+
 impl Fault {
+    pub fn message(&self) -> Sentence {
+        match self {
+            Fault::InvalidSubject(why) | Fault::InvalidText(why) => sentence!("{why}"),
+            Fault::Undefined(why) => undefined_name(why),
+            Fault::Input(error) => error.message(),
+            Fault::SubjectMissing(subject) => sentence!(
+                "the registry has no subject {subject:?}; wait for its producer to register it, or correct spec.subject"
+            ),
+            Fault::VersionMissing { field, version, live } => sentence!(
+                "spec.{field} is {version}, but the subject has only {live}; name one that exists, or declare a version \
+                 that is not registered yet by its text in {}",
+                Field::Schema
+            ),
+            Fault::OtherType { reader, writer } => sentence!(
+                "this consumer's schema is {reader}, but the subject's latest version is {writer}; correct {} and the \
+                 schema, or spec.subject",
+                Field::SchemaType
+            ),
+            Fault::Registry(failure) => failure.message.clone(),
+        }
+    }
+
     pub fn reason(&self) -> Reason {
         match self {
             Fault::InvalidSubject(_) => Reason::InvalidSubject,
-            Fault::InvalidText(_) => Reason::InvalidSchema,
+            Fault::InvalidText(_) | Fault::Undefined(_) => Reason::InvalidSchema,
             Fault::Input(error) => error.reason(),
             Fault::SubjectMissing(_) => Reason::SubjectMissing,
             Fault::VersionMissing { .. } => Reason::VersionMissing,
@@ -76,7 +107,14 @@ impl Fault {
             Fault::Input(error) => error.is_stalled(timed_out),
             Fault::SubjectMissing(_) | Fault::VersionMissing { .. } => timed_out,
             Fault::Registry(failure) => !failure.is_transient(),
-            Fault::InvalidSubject(_) | Fault::InvalidText(_) | Fault::OtherType { .. } => true,
+            Fault::InvalidSubject(_) | Fault::InvalidText(_) | Fault::Undefined(_) | Fault::OtherType { .. } => true,
         }
+    }
+}
+
+/// For an error that ends a command. A finding takes [`Fault::message`].
+impl std::fmt::Display for Fault {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(&render::for_resource(&self.message()))
     }
 }

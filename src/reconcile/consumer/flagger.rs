@@ -4,8 +4,9 @@
 
 use super::readability::advice;
 use super::rollout::Pod;
-use crate::api::{AdviceStatus, LabelOperator, LabelRequirement, PodSelector};
-use crate::codes::PODS_NOT_SELECTED;
+use crate::api::{LabelOperator, LabelRequirement, PodSelector};
+use crate::codes::Code;
+use crate::findings::Warning;
 
 /// The default of Flagger's `-selector-labels`.
 const LABELS: [&str; 3] = ["app", "name", "app.kubernetes.io/name"];
@@ -34,7 +35,7 @@ pub fn with_primaries(selector: &PodSelector) -> PodSelector {
 }
 
 /// The warning for a pod that only the widened selector selects. It holds nothing, because the name may be a coincidence.
-pub fn warning(unselected: &Pod) -> Option<AdviceStatus> {
+pub fn warning(unselected: &Pod) -> Option<Warning> {
     let renamed = |key| Some((key, unselected.labels.get(key)?.strip_suffix(SUFFIX)?));
     let (key, name): (&str, &str) = LABELS.into_iter().find_map(renamed)?;
     let message = format!(
@@ -42,7 +43,7 @@ pub fn warning(unselected: &Pod) -> Option<AdviceStatus> {
          Flagger runs this application, select that label with matchExpressions: [{{key: {key}, operator: In, values: \
          [{name}, {name}{SUFFIX}]}}]"
     );
-    Some(advice(PODS_NOT_SELECTED, &message, ""))
+    Some(advice(Code::PodsNotSelected, &message, ""))
 }
 
 #[cfg(test)]

@@ -2,12 +2,14 @@
 
 use super::impact::{AffectedConsumer, Consumer, Harm, Loss, OutdatedPart};
 use super::readability::{advice, field_name};
-use crate::api::{AdviceStatus, BrokenConsumer, Reason, WaitingChange};
-use crate::codes::{BREAKS_CONSUMER, CONSUMER_NOT_CHECKED, MAY_BREAK_CONSUMER};
+use crate::api::{BrokenConsumer, Reason, WaitingChange};
+use crate::codes::Code;
 use crate::compat::consumer::Problem;
+use crate::findings::Field;
+use crate::findings::Sentence;
+use crate::findings::Warning;
+use crate::findings::sentence;
 use crate::reconcile::one_line;
-
-pub const CODES: [&str; 3] = [BREAKS_CONSUMER, MAY_BREAK_CONSUMER, CONSUMER_NOT_CHECKED];
 
 impl Consumer {
     /// The consumer's name in messages, such as `consumer "billing/invoicing" (#team-billing)`.
@@ -42,42 +44,40 @@ impl AffectedConsumer {
     }
 
     /// The message for the producer. `is_registered` is true if the change is already in the registry.
-    pub fn message(&self, is_registered: bool) -> String {
+    pub fn message(&self, is_registered: bool) -> Sentence {
         let is_held = self.blocks() && !is_registered;
         let remedy = match &self.harm {
-            Harm::Breaks { .. } if is_registered => "tell its team, or revert the change".to_owned(),
-            Harm::Breaks { worst, .. } => format!("{}, or update that consumer first", worst.producer_fix()),
+            Harm::Breaks { .. } if is_registered => "tell its team, or revert the change".into(),
+            Harm::Breaks { worst, .. } => sentence!("{}, or update that consumer first", worst.producer_fix()),
             Harm::MayBreak(_) if is_held => {
-                "it has whenUnsure: Hold, so update that consumer first, or use spec.override".to_owned()
+                sentence!("it has whenUnsure: Hold, so update that consumer first, or use {}", Field::Override)
             }
-            Harm::NotRolledOut { awaited, .. } => format!("for that consumer, {awaited}"),
-            Harm::Missing(_) => {
-                "the change waits for 10 minutes, in case a restore brings that consumer back".to_owned()
-            }
+            Harm::NotRolledOut { awaited, .. } => sentence!("for that consumer, {awaited}"),
+            Harm::Missing(_) => "the change waits for 10 minutes, in case a restore brings that consumer back".into(),
             Harm::Unevaluated { loss: Loss::Known(problem), .. } if is_held => {
-                format!("{}, or ask its team to correct that consumer", problem.producer_fix())
+                sentence!("{}, or ask its team to correct that consumer", problem.producer_fix())
             }
             Harm::Unevaluated { gap, .. } if is_held && gap.reason == Some(Reason::SubjectMissing) => {
-                "if its team confirms that it can read this version, set it to Warn until that is registered".to_owned()
+                "if its team confirms that it can read this version, set it to Warn until that is registered".into()
             }
             Harm::Unevaluated { gap, .. } if is_held && gap.reason.is_some() => {
-                "ask its team to correct that consumer".to_owned()
+                "ask its team to correct that consumer".into()
             }
             Harm::Unevaluated { .. } if is_held => {
-                "if its team confirms that it can read this version, use spec.override".to_owned()
+                sentence!("if its team confirms that it can read this version, use {}", Field::Override)
             }
-            _ => "ask its team whether it can read this version".to_owned(),
+            _ => "ask its team whether it can read this version".into(),
         };
-        format!("{} {}; {remedy}", self.consumer.name(), self.describe("this version"))
+        sentence!("{} {}; {remedy}", self.consumer.name(), self.describe("this version"), remedy)
     }
 
-    pub fn advice(&self, is_registered: bool) -> AdviceStatus {
+    pub fn advice(&self, is_registered: bool) -> Warning {
         let code = match self.harm {
-            Harm::Breaks { .. } => BREAKS_CONSUMER,
-            Harm::Unevaluated { gap, .. } if gap.reason.is_some() => CONSUMER_NOT_CHECKED,
-            _ => MAY_BREAK_CONSUMER,
+            Harm::Breaks { .. } => Code::BreaksConsumer,
+            Harm::Unevaluated { gap, .. } if gap.reason.is_some() => Code::ConsumerNotChecked,
+            _ => Code::MayBreakConsumer,
         };
-        advice(code, &self.message(is_registered), self.field())
+        advice(code, self.message(is_registered), self.field())
     }
 
     /// The entry in a Schema's `status.consumers.broken`.

@@ -68,7 +68,7 @@ fn only_a_blocking_consumer_holds_a_change_that_may_break_it(
 fn hold_of_an_unevaluated_consumer_names_its_contact_and_the_cause() {
     let held = judged(&[ORIGINAL], "id", Err(MISSING), Enforcement::Block).unwrap();
     assert_eq!(
-        held.message(false),
+        held.message(false).words(),
         r#"consumer "billing/invoicing" (#billing) cannot be evaluated (ConfigMapNotFound), so it counts as a reader of everything, and reads field "user_id", which this version no longer writes; keep the field, or ask its team to correct that consumer"#
     );
 }
@@ -106,7 +106,7 @@ fn consumer_that_is_not_rolled_out_holds_what_could_break_an_unknown_reader(
     };
 
     assert_eq!(hold(Pods::AsDeclared), None);
-    let message = hold(Pods::Awaited(RolloutDelay::NoPods)).map(|held| held.message(false));
+    let message = hold(Pods::Awaited(RolloutDelay::NoPods)).map(|held| held.message(false).words());
     assert_eq!(message.is_some(), expected.is_some(), "{message:?}");
     assert!(message.iter().zip(expected).all(|(message, part)| message.contains(part)), "{message:?}");
 }

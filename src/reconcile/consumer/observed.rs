@@ -8,8 +8,9 @@ use super::fault::Fault;
 use super::owner::OwningSchema;
 use super::readability::Readability;
 use super::rollout::Assessment;
-use crate::api::{AdviceStatus, Enforcement, Level, ReferenceStatus};
+use crate::api::{Enforcement, Level, ReferenceStatus};
 use crate::compat::consumer::FieldKeys;
+use crate::findings::Warning;
 use crate::reconcile::Timings;
 use crate::reconcile::common::missing_registry::Alternatives;
 use crate::reconcile::schema::references::DeclaredReference;
@@ -33,7 +34,7 @@ pub struct Observed {
     /// The declared `spec.enforcement`.
     pub enforcement: Option<Enforcement>,
     /// The advice that follows from the spec alone.
-    pub spec_advice: Vec<AdviceStatus>,
+    pub spec_advice: Vec<Warning>,
     pub owner: Option<OwningSchema>,
     /// The time since the spec or its text was edited. None if that edit was reported before this process saw it.
     pub age: Option<Duration>,

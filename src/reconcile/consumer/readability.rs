@@ -2,10 +2,12 @@
 
 use super::fault::Fault;
 use super::source::ConsumerSchema;
-use crate::api::{AdviceStatus, Level, ReadProblemStatus, SchemaConsumerSpec};
-use crate::codes::{FIELD_NOT_WRITTEN, MAY_BE_UNREADABLE};
+use crate::api::{Level, ReadProblemStatus, SchemaConsumerSpec};
+use crate::codes::Code;
 use crate::compat::consumer::{Effect, Problem, breaks, problems};
 use crate::compat::formats::{Parsed, Unreadable};
+use crate::findings::Phrase;
+use crate::findings::Warning;
 use crate::reconcile::common::messages::versions;
 use crate::reconcile::one_line;
 use crate::schema::{Version, is_plainly_another_type};
@@ -22,11 +24,11 @@ pub struct Writer {
     pub source: Result<ConsumerSchema, String>,
 }
 
-#[derive(Clone, Debug, Default, PartialEq)]
+#[derive(Clone, Debug, Default)]
 pub struct Readability {
     /// Newest version first. A problem that several versions share is listed once.
     pub problems: Vec<ReadProblemStatus>,
-    pub advice: Vec<AdviceStatus>,
+    pub advice: Vec<Warning>,
     /// Whether the latest version lacks a field that the consumer declares.
     pub lacks_field: bool,
     /// Those of these fields that an earlier version wrote.
@@ -71,15 +73,12 @@ pub fn describe_versions(all: &[Version]) -> String {
 
 /// Parses a consumer's schema. Fails if it is invalid, or has another format than the subject's latest version.
 pub fn parse_reader(reader: &ConsumerSchema, latest: Option<&ConsumerSchema>) -> Result<Parsed, Fault> {
-    let parsed = reader.parse().map_err(|error| {
-        Fault::InvalidText(match (is_plainly_another_type(reader.schema_type, &reader.text), error) {
-            (Some(other), _) => other.to_string(),
-            (None, Unreadable::Undefined(why) | Unreadable::Elsewhere(why)) => {
-                format!("{}; define it in the schema, or add it to spec.references", one_line(&why, 400))
-            }
-            (None, error) => error.to_string(),
-        })
-    })?;
+    let parsed =
+        reader.parse().map_err(|error| match (is_plainly_another_type(reader.schema_type, &reader.text), error) {
+            (Some(other), _) => Fault::InvalidText(other.to_string()),
+            (None, Unreadable::Undefined(why) | Unreadable::Elsewhere(why)) => Fault::Undefined(why),
+            (None, error) => Fault::InvalidText(error.to_string()),
+        })?;
     match latest.map(|latest| latest.schema_type).filter(|format| *format != reader.schema_type) {
         Some(writer) => Err(Fault::OtherType { reader: reader.schema_type, writer }),
         None => Ok(parsed),
@@ -104,7 +103,7 @@ pub fn check(reader: &ConsumerSchema, writers: &[Writer], earlier: &[Writer]) ->
             Ok(parsed) => parsed,
             Err(why) => {
                 let message = format!("{} was not checked: {why}", writer.name);
-                found.advice.push(advice(MAY_BE_UNREADABLE, &message, ""));
+                found.advice.push(advice(Code::MayBeUnreadable, &message, ""));
                 continue;
             }
         };
@@ -160,9 +159,9 @@ impl Readability {
             Effect::Unfilled if !is_latest => return false,
             Effect::Unfilled => {
                 let message = format!("{message}, so it receives no value; {}", unfilled_remedy(problem, written_by));
-                self.advice.push(advice(FIELD_NOT_WRITTEN, &message, &problem.field));
+                self.advice.push(advice(Code::FieldNotWritten, &message, &problem.field));
             }
-            Effect::Unknown => self.advice.push(advice(MAY_BE_UNREADABLE, &message, &problem.field)),
+            Effect::Unknown => self.advice.push(advice(Code::MayBeUnreadable, &message, &problem.field)),
             Effect::Undecodable | Effect::Reinterpreted => {
                 let or_skip = if is_latest { "" } else { "; if no such data remains, set a higher spec.oldestVersion" };
                 self.problems.push(ReadProblemStatus {
@@ -189,6 +188,6 @@ pub fn field_name(field: &str) -> Option<String> {
     Some(one_line(field, 200)).filter(|field| !field.is_empty())
 }
 
-pub fn advice(code: &str, message: &str, field: &str) -> AdviceStatus {
-    AdviceStatus { code: code.to_owned(), message: one_line(message, 500), path: field_name(field) }
+pub fn advice(code: Code, message: impl Phrase, field: &str) -> Warning {
+    Warning::new(code, message).at(field_name(field)).within(500)
 }

@@ -7,10 +7,9 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use k8s_openapi::jiff::{SignedDuration, Timestamp};
 
 use super::rollout_fields;
-use crate::api::{
-    AdviceStatus, ConsumerPods, EarlierPods, LabelOperator, PodDeclaration, PodSelector, Reason, RolloutStatus,
-};
+use crate::api::{ConsumerPods, EarlierPods, LabelOperator, PodDeclaration, PodSelector, Reason, RolloutStatus};
 use crate::compat::consumer::FieldKeys;
+use crate::findings::Warning;
 use crate::matching::{Labels, has_labels};
 
 /// The CRD's limit for `status.rollout.declarations`.
@@ -94,7 +93,7 @@ pub struct Rollout<'a> {
     pub grace: Duration,
 }
 
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug)]
 pub struct Assessment {
     pub record: RolloutStatus,
     /// None if the text is rolled out.
@@ -102,7 +101,7 @@ pub struct Assessment {
     /// The fields of the other texts that pods may read with, up to this assessment. None if they are unknown.
     pub earlier_fields: Option<FieldKeys>,
     /// The warning about pods that the selector omits.
-    pub advice: Option<AdviceStatus>,
+    pub advice: Option<Warning>,
 }
 
 pub fn assess(rollout: &Rollout<'_>) -> Assessment {

@@ -11,18 +11,19 @@ use super::readability::{advice, describe_versions};
 use super::rollout::{Assessment, PodsError, RolloutDelay};
 use super::rollout_fields;
 use super::rollout_messages::ROLLED_OUT;
-use crate::api::{AdviceStatus, Enforcement, Reason, SchemaConsumerStatus, condition, find_condition};
-use crate::codes::{
-    BLOCK_NOT_ALLOWED, MAY_BE_UNREADABLE, MORE_ADVICE, PODS_NOT_SELECTED, REGISTRY_NOT_WRITTEN, SUBJECT_NOT_MANAGED,
-    SUBJECT_TRANSIENT,
-};
+use crate::api::{Enforcement, Reason, SchemaConsumerStatus, condition, find_condition};
+use crate::codes::Code;
+use crate::findings::Sentence;
+use crate::findings::Warning;
+use crate::findings::render;
 use crate::reconcile::common::deadline::Deadline;
 use crate::reconcile::common::messages::{paused_message, versions, waiting_for_registry};
 use crate::reconcile::common::missing_registry;
 use crate::reconcile::{ConditionStatus, Progress, Verdict, conditions, frozen, has_reason, one_line};
 
 /// The codes of the advice on enforcement.
-const OF_ENFORCEMENT: [&str; 4] = [BLOCK_NOT_ALLOWED, SUBJECT_NOT_MANAGED, REGISTRY_NOT_WRITTEN, SUBJECT_TRANSIENT];
+const OF_ENFORCEMENT: [Code; 4] =
+    [Code::BlockNotAllowed, Code::SubjectNotManaged, Code::RegistryNotWritten, Code::SubjectTransient];
 
 const MAX_MESSAGE: usize = 1024;
 const MAX_PROBLEMS: usize = 10;
@@ -67,11 +68,11 @@ pub fn status(observed: &Observed, before: &SchemaConsumerStatus) -> Option<Sche
     if observed.owner.is_some() {
         next.registry_epoch = None;
     }
-    let is_derived = |code: &str| OF_ENFORCEMENT.contains(&code) || OF_SPEC.contains(&code);
-    next.advice.retain(|known| !is_derived(&known.code));
-    next.advice.splice(0..0, enforcement_advice(observed));
-    next.advice.extend(transient_advice(observed));
-    next.advice.extend(observed.spec_advice.iter().cloned());
+    let is_derived = |code: Code| OF_ENFORCEMENT.contains(&code) || OF_SPEC.contains(&code);
+    next.advice.retain(|known| !known.code().is_some_and(is_derived));
+    next.advice.splice(0..0, enforcement_advice(observed).iter().map(render::advice));
+    next.advice.extend(transient_advice(observed).iter().map(render::advice));
+    next.advice.extend(observed.spec_advice.iter().map(render::advice));
     let next = SchemaConsumerStatus {
         observed_generation: Some(observed.generation),
         observed_uid: observed.uid.clone(),
@@ -116,9 +117,9 @@ fn with_rollout(
     before: &SchemaConsumerStatus,
 ) -> SchemaConsumerStatus {
     next.conditions.retain(|known| known.type_ != condition::ROLLED_OUT);
-    next.advice.retain(|known| known.code != PODS_NOT_SELECTED);
+    next.advice.retain(|known| known.code() != Some(Code::PodsNotSelected));
     if let Some(kept) = kept_rollout_condition(observed, before) {
-        next.advice.extend(before.advice.iter().find(|known| known.code == PODS_NOT_SELECTED).cloned());
+        next.advice.extend(before.advice.iter().find(|known| known.code() == Some(Code::PodsNotSelected)).cloned());
         next.conditions.push(kept.clone());
         return SchemaConsumerStatus { rollout: before.rollout.clone(), ..next };
     }
@@ -129,7 +130,7 @@ fn with_rollout(
             (before.rollout.clone(), "Unknown", Reason::RolloutPending, message)
         }
         ObservedRollout::Assessed(assessment) => {
-            next.advice.extend(assessment.advice.clone());
+            next.advice.extend(assessment.advice.iter().map(render::advice));
             let record = Some(assessment.record.clone());
             match &assessment.awaited {
                 Some(awaited) => (record, "False", awaited.reason(), awaited.to_string()),
@@ -168,13 +169,32 @@ fn is_subject_out_of_reach(result: &ConsumerCheck) -> bool {
     }
 }
 
-fn of_reading(reading: &SubjectReading) -> SchemaConsumerStatus {
+/// What `status.advice` lists after a first reconcile.
+pub fn warnings(observed: &Observed) -> Vec<Warning> {
+    let mut all = Vec::from_iter(enforcement_advice(observed));
+    match &observed.result {
+        ConsumerCheck::Paused(_) => return Vec::new(),
+        ConsumerCheck::Read(reading) => all.extend(warnings_of_reading(reading)),
+        _ => {}
+    }
+    all.extend(transient_advice(observed).into_iter().chain(observed.spec_advice.iter().cloned()));
+    if let ObservedRollout::Assessed(assessment) = &observed.rollout {
+        all.extend(assessment.advice.clone());
+    }
+    all
+}
+
+fn warnings_of_reading(reading: &SubjectReading) -> Vec<Warning> {
     let behind = reading.references.iter().filter_map(|(declared, used)| reference_behind(declared, used));
     let mut all: Vec<_> = reading.readability.advice.iter().cloned().chain(behind).collect();
     if all.len() > MAX_ADVICE {
         let more = all.drain(MAX_ADVICE..).count();
-        all.push(advice(MORE_ADVICE, &format!("and {more} more warnings, which are not listed"), ""));
+        all.push(advice(Code::MoreAdvice, format!("and {more} more warnings, which are not listed"), ""));
     }
+    all
+}
+
+fn of_reading(reading: &SubjectReading) -> SchemaConsumerStatus {
     SchemaConsumerStatus {
         latest_version: Some(reading.latest.0.number()),
         id: Some(reading.latest.1.0),
@@ -183,19 +203,19 @@ fn of_reading(reading: &SubjectReading) -> SchemaConsumerStatus {
         checked_versions: Some(versions(&reading.versions)),
         references: reading.references.iter().map(|(_, used)| used.clone()).collect(),
         problems: reading.readability.problems.iter().take(MAX_PROBLEMS).cloned().collect(),
-        advice: all,
+        advice: warnings_of_reading(reading).iter().map(render::advice).collect(),
         ..SchemaConsumerStatus::default()
     }
 }
 
-pub fn block_not_allowed() -> AdviceStatus {
+pub fn block_not_allowed() -> Warning {
     let message = "enforcement: Block acts as Warn, because the subject's Schema is in another namespace; ask the \
                    registry's owner for an access rule for this subject with resources: [SchemaConsumer] and \
                    allow.block: true";
-    advice(BLOCK_NOT_ALLOWED, message, "")
+    advice(Code::BlockNotAllowed, message, "")
 }
 
-fn enforcement_advice(observed: &Observed) -> Option<AdviceStatus> {
+fn enforcement_advice(observed: &Observed) -> Option<Warning> {
     let has_verdict = matches!(observed.result, ConsumerCheck::AsBefore | ConsumerCheck::Read(_));
     match &observed.owner {
         // Only a consumer that asks to block is told that it cannot.
@@ -203,13 +223,13 @@ fn enforcement_advice(observed: &Observed) -> Option<AdviceStatus> {
         Some(owner) if !owner.is_written_here => {
             let message = "enforcement: Block cannot hold changes, because this cluster does not write to the \
                            registry; declare this consumer in the cluster that does";
-            Some(advice(REGISTRY_NOT_WRITTEN, message, ""))
+            Some(advice(Code::RegistryNotWritten, message, ""))
         }
         Some(owner) => (owner.enforcement != Enforcement::Block).then(block_not_allowed),
         None => has_verdict.then(|| {
             let message = "enforcement: Block cannot hold changes, because no Schema manages this subject; versions \
                            that other clients register are checked only afterwards";
-            advice(SUBJECT_NOT_MANAGED, message, "")
+            advice(Code::SubjectNotManaged, message, "")
         }),
     }
 }
@@ -222,7 +242,7 @@ fn deadline(observed: &Observed, before: &SchemaConsumerStatus) -> Deadline {
 
 /// The content of the conditions, or None to keep the current status.
 pub fn verdict(observed: &Observed, before: &SchemaConsumerStatus) -> Option<Verdict> {
-    let not_ready = |is_stalled, reason, message| {
+    let not_ready = |is_stalled, reason, message: Sentence| {
         let progress = if is_stalled { Progress::Stalled } else { Progress::Reconciling };
         Verdict::new(ConditionStatus::False, progress, reason, message)
     };
@@ -238,13 +258,13 @@ pub fn verdict(observed: &Observed, before: &SchemaConsumerStatus) -> Option<Ver
             && find_condition(&before.conditions, condition::STALLED)
                 .is_some_and(|stalled| stalled.reason == reason.as_str())
     };
-    let unreadable = |message| {
+    let unreadable = |message: String| {
         let may_recover =
             grace_left(observed).is_some() || observed.owner.as_ref().is_some_and(|owner| owner.is_changing);
-        not_ready((is_same && was_stalled(Reason::Unreadable)) || !may_recover, Reason::Unreadable, message)
+        not_ready((is_same && was_stalled(Reason::Unreadable)) || !may_recover, Reason::Unreadable, message.into())
     };
     let after_deadline = |verdict| deadline(observed, before).apply(verdict, Duration::ZERO, &observed.now);
-    let readable = |message| Verdict::new(ConditionStatus::True, Progress::Settled, Reason::Readable, message);
+    let readable = |message: String| Verdict::new(ConditionStatus::True, Progress::Settled, Reason::Readable, message);
     let has_verdict =
         is_same && [Reason::Readable, Reason::Unreadable].iter().any(|reason| has_reason(&before.conditions, *reason));
     Some(match &observed.result {
@@ -265,7 +285,7 @@ pub fn verdict(observed: &Observed, before: &SchemaConsumerStatus) -> Option<Ver
             } else {
                 waiting_for_registry(&observed.registry_name)
             };
-            not_ready(is_stalled, Reason::RegistryNotFound, message)
+            not_ready(is_stalled, Reason::RegistryNotFound, message.into())
         }
         // Keep the verdict during an outage, which the registry resource reports.
         ConsumerCheck::Failed(Fault::Registry(failure), _) if has_verdict && !failure.affects_converged() => {
@@ -283,7 +303,7 @@ pub fn verdict(observed: &Observed, before: &SchemaConsumerStatus) -> Option<Ver
         }
         ConsumerCheck::Failed(fault, lasted) => {
             let timed_out = *lasted >= observed.timings.missing_timeout || was_stalled(fault.reason());
-            after_deadline(not_ready(fault.is_stalled(timed_out), fault.reason(), fault.to_string()))
+            after_deadline(not_ready(fault.is_stalled(timed_out), fault.reason(), fault.message()))
         }
         ConsumerCheck::Read(reading) => match reading.readability.first_problem() {
             Some(message) => unreadable(message),
@@ -292,7 +312,7 @@ pub fn verdict(observed: &Observed, before: &SchemaConsumerStatus) -> Option<Ver
     })
 }
 
-fn transient_advice(observed: &Observed) -> Option<AdviceStatus> {
+fn transient_advice(observed: &Observed) -> Option<Warning> {
     let ConsumerCheck::Failed(Fault::SubjectMissing(subject), _) = &observed.result else { return None };
     if !observed.is_subject_transient || observed.enforcement == Some(Enforcement::Warn) {
         return None;
@@ -301,12 +321,12 @@ fn transient_advice(observed: &Observed) -> Option<AdviceStatus> {
         "subject {subject:?} has no version, and spec.transientSubjects gives up its ids, so nothing protects this \
          consumer; if it needs old messages, narrow that pattern in the registry resource"
     );
-    Some(AdviceStatus { code: SUBJECT_TRANSIENT.to_owned(), message: one_line(&message, MAX_MESSAGE), path: None })
+    Some(Warning::new(Code::SubjectTransient, message).within(MAX_MESSAGE))
 }
 
 fn readable_message(reading: &SubjectReading, subject: &str) -> String {
     let (all, advice) = (describe_versions(&reading.versions), &reading.readability.advice);
-    match advice.iter().any(|advice| advice.code == MAY_BE_UNREADABLE) {
+    match advice.iter().any(|advice| advice.code == Code::MayBeUnreadable) {
         true => format!(
             "no known problem with {all} of subject {subject:?}, but the check is incomplete; see status.advice"
         ),

@@ -1,16 +1,18 @@
 //! Loads manifests into an environment, as the watches would load them from an API server.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::HashSet;
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
 
-use super::manifests::{Manifests, MemoryStore, store};
+use super::manifests::{Manifests, MemoryStore, planned_globals, store};
 use crate::api::{
-    GlobalConfig, ManagedKind, Management, Reason, Schema, SchemaConsumer, SchemaConsumerStatus, SchemaRegistry,
-    SchemaRegistrySpec, SchemaStatus, SubjectConfig,
+    ManagedKind, Management, Reason, Schema, SchemaConsumer, SchemaConsumerStatus, SchemaRegistry, SchemaRegistrySpec,
+    SchemaStatus, SubjectConfig,
 };
-use crate::reconcile::bindings::registries::{Bindings, RegistryResource};
+use crate::findings::Term;
+use crate::findings::sentence;
+use crate::reconcile::bindings::registries::RegistryResource;
 use crate::reconcile::connection::pool::Connections;
 use crate::reconcile::index::ownership::Claimant;
 use crate::reconcile::other_levels::RepositoryLevels;
@@ -68,6 +70,7 @@ pub async fn load(
         planned_globals: planned_globals(&manifests.registries),
         has_volatile_statuses: manifests.is_for_apply,
         given_policies: std::mem::take(&mut manifests.policies),
+        earlier_releases: std::mem::take(&mut manifests.earlier_releases),
         repository_levels: manifests.repository_levels.clone(),
         ..environment(objects.clone(), secrets, manifests.answers.clone())
     };
@@ -140,21 +143,6 @@ pub(crate) async fn connect_only(
     Ok((connection, env))
 }
 
-/// For each registry resource, the global settings that its users would get once all resources are applied.
-fn planned_globals(registries: &[SchemaRegistry]) -> HashMap<ObjectKey, GlobalConfig> {
-    let mut planned = HashMap::new();
-    for registry in registries {
-        // Other resources may point to the same registry. `Bindings` picks those whose global settings apply.
-        let candidates =
-            registries.iter().filter(|other| other.spec.global.is_some() || key_of(*other).is_cluster_scoped());
-        let bindings = Bindings::new(RegistryResource::unprobed(registry), candidates.map(RegistryResource::unprobed));
-        if let Some(global) = bindings.global_sources().first().and_then(|source| source.object.spec.global.clone()) {
-            planned.insert(key_of(registry), global);
-        }
-    }
-    planned
-}
-
 /// Reduces a status to what the Schema has last applied.
 fn keep_applied_record(schema: &mut Schema, unedited: &HashSet<ObjectKey>) {
     let status = schema.status.take().unwrap_or_default();
@@ -222,7 +210,7 @@ fn probe(connection: Arc<Connection>, spec: &SchemaRegistrySpec, secrets: &Secre
         let is_transient = false;
         RegistryFailure::of_registry(
             Reason::InvalidCredentials,
-            format!("registry {:?}: {error}", connection.registry.name),
+            sentence!("{}: {error}", Term::registry(&connection.registry.name)),
             is_transient,
         )
     }));

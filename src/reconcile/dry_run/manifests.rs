@@ -1,13 +1,14 @@
 //! Resources held in memory, for a run without an API server.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::sync::{Arc, Mutex};
 
 use futures::future::BoxFuture;
 use k8s_openapi::api::core::v1::ConfigMap;
 use kube::Resource;
 
-use crate::api::{KeyRef, Schema, SchemaConsumer, SchemaRegistry, SubjectConfig};
+use crate::api::{GlobalConfig, KeyRef, Schema, SchemaConsumer, SchemaRegistry, SubjectConfig};
+use crate::reconcile::bindings::registries::{Bindings, RegistryResource};
 use crate::reconcile::connection::assumed_versions::AssumedVersions;
 use crate::reconcile::env::GivenPolicies;
 use crate::reconcile::other_levels::RepositoryLevels;
@@ -33,7 +34,9 @@ pub struct Manifests {
     /// versions that were read are used.
     pub(crate) consumers: Vec<SchemaConsumer>,
     /// The Schemas whose spec is known to be the one in the cluster.
-    pub(crate) unedited: std::collections::HashSet<ObjectKey>,
+    pub(crate) unedited: HashSet<ObjectKey>,
+    /// The Schemas that have the text of an earlier release.
+    pub(crate) earlier_releases: HashSet<ObjectKey>,
     /// Whether `apply` will write them, which keeps no status.
     pub(crate) is_for_apply: bool,
     /// Whether only the predictions are shown, and not the statuses.
@@ -48,6 +51,16 @@ pub struct Manifests {
 }
 
 impl Manifests {
+    /// Removes `spec.global` from the registry resources that are not `written`. Changes must still pass its level.
+    pub(crate) fn withhold_global_settings(&mut self, written: &HashSet<ObjectKey>) {
+        let declared = planned_globals(&self.registries).into_iter();
+        let levels = declared.filter_map(|(key, global)| Some((key, global.compatibility?)));
+        Arc::make_mut(&mut self.repository_levels).globals.extend(levels);
+        for registry in self.registries.iter_mut().filter(|registry| !written.contains(&key_of(*registry))) {
+            registry.spec.global = None;
+        }
+    }
+
     /// Puts the resources that name no namespace into `default`.
     pub(super) fn default_namespaces(&mut self) {
         let all = (self.registries.iter_mut().map(|registry| &mut registry.metadata))
@@ -125,4 +138,19 @@ impl Resources for MemoryStore {
     fn is_config_map_current(&self, _: &ObjectKey, _: Option<&str>) -> bool {
         true
     }
+}
+
+/// For each registry resource, the global settings that its users would get once all resources are applied.
+pub(super) fn planned_globals(registries: &[SchemaRegistry]) -> HashMap<ObjectKey, GlobalConfig> {
+    let mut planned = HashMap::new();
+    for registry in registries {
+        // Other resources may point to the same registry. `Bindings` picks those whose global settings apply.
+        let candidates =
+            registries.iter().filter(|other| other.spec.global.is_some() || key_of(*other).is_cluster_scoped());
+        let bindings = Bindings::new(RegistryResource::unprobed(registry), candidates.map(RegistryResource::unprobed));
+        if let Some(global) = bindings.global_sources().first().and_then(|source| source.object.spec.global.clone()) {
+            planned.insert(key_of(registry), global);
+        }
+    }
+    planned
 }

@@ -2,21 +2,18 @@
 
 use std::sync::Arc;
 
-use crate::api::{
-    AdviceStatus, Level, Reason, ReferenceStatus, SchemaConsumerStatus, SchemaStatus, SubjectConfigStatus,
-    ViolationStatus,
-};
+use crate::api::{Level, Reason, ReferenceStatus, SchemaConsumerStatus, SchemaStatus, SubjectConfigStatus};
 use crate::compat::advice::Loss;
+use crate::findings::Sentence;
+use crate::findings::Warning;
 use crate::policy::PolicyReview;
 use crate::reconcile::consumer::impact::AffectedConsumer;
 use crate::reconcile::producer::obstacle::LookupProblem;
 use crate::reconcile::schema::evaluate::ComparisonInput;
-use crate::reconcile::schema::report::advice::is_about_a_gap;
-use crate::reconcile::schema::report::{earlier_version, external, status, verdicts};
-use crate::reconcile::schema::{self, Answer, Change, InSync, Plan, Refused, Step};
+use crate::reconcile::schema::report::{compatibility, earlier_version, external, status, verdicts};
+use crate::reconcile::schema::{self, Answer, Change, Declarer, Explained, InSync, Plan, Refused, Step};
 use crate::reconcile::settings::LevelChange;
 use crate::reconcile::{ConditionStatus, Progress, Verdict, consumer, subject_config};
-use crate::registry::LevelSource;
 
 /// What the operator would do with a resource.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -46,12 +43,12 @@ pub struct Prediction {
     /// The conditions that the resource would get.
     pub verdict: Verdict,
     /// The writes, in one line.
-    pub plan: Option<String>,
-    pub violations: Vec<ViolationStatus>,
+    pub plan: Option<Sentence>,
+    pub violations: Vec<Explained>,
     /// The losses for which the change is rejected.
     pub losses: Vec<Loss>,
     /// The advice on a version that is not registered yet. None if there is no such version.
-    pub advice: Option<Vec<AdviceStatus>>,
+    pub advice: Option<Vec<Warning>>,
     /// Why the registry may still reject the change.
     pub caveat: Option<&'static str>,
     /// Set if the account may not use the registry's check.
@@ -67,7 +64,7 @@ pub struct Prediction {
     /// Whether the spec is the latest version, and only the subject's settings would be written.
     pub only_sets_level: bool,
     /// The warning that the Schema would be Ready at a version that is not the latest.
-    pub earlier_version: Option<String>,
+    pub earlier_version: Option<Sentence>,
     /// Why the subject is not adopted, without the operator's remedy.
     pub adoption_problem: Option<external::AdoptionProblem>,
     /// The versions that the references have resolved to.
@@ -81,12 +78,12 @@ pub struct Prediction {
     /// The planned change of the level, if it is a loosening that deserves a warning.
     pub(crate) loosening: Option<LevelChange>,
     /// The verdict on compatibility, in one line.
-    pub compatibility: String,
+    pub compatibility: Sentence,
     /// The new and the replaced fingerprint, if an override would permit the change.
     pub offer: Option<(String, String)>,
     /// The advice that the registry differs from the spec although there is nothing to write, as when it ignores an
     /// edit.
-    pub gaps: Vec<AdviceStatus>,
+    pub gaps: Vec<Warning>,
     /// Why producers may not find their version. None if that is not known.
     pub(crate) obstacles: Option<Vec<LookupProblem>>,
     /// The consumers that a pending change affects.
@@ -115,7 +112,7 @@ impl Prediction {
         Prediction {
             expected,
             verdict,
-            plan,
+            plan: plan.map(Sentence::from),
             violations: Vec::new(),
             losses: Vec::new(),
             advice: None,
@@ -135,7 +132,7 @@ impl Prediction {
             broken_level: None,
             level_change: None,
             loosening: None,
-            compatibility: String::new(),
+            compatibility: Sentence::default(),
             offer: None,
             consumers: Vec::new(),
             policies: PolicyReview::default(),
@@ -165,9 +162,8 @@ impl Prediction {
             references: observed.inputs.resolved.clone().unwrap_or_default(),
             compared: outcome.compared.clone(),
             denied_check: observed.settings.is_check_denied.then(|| DeniedCheck {
-                assumes_level: observed.reading().is_some_and(|reading| {
-                    reading.level_is_known && reading.level.source == LevelSource::RegistryDefault
-                }),
+                assumes_level: observed.reported_level().is_none()
+                    && observed.settings.levels.required.iter().any(|(_, by)| *by == Declarer::Assumed),
             }),
             level_change: observed.settings.levels.change,
             loosening: observed
@@ -179,9 +175,10 @@ impl Prediction {
             ..Prediction::of(status::verdict(observed, plan), status.plan.clone())
         };
 
+        let mut warnings = status::warnings(observed, plan, &outcome.before);
         if let Plan::InSync(InSync::EarlierVersion | InSync::Drifted(_)) = plan {
             prediction.earlier_version = earlier_version::warning(observed, status);
-            prediction.advice = Some(status.advice.clone());
+            prediction.advice = Some(warnings);
             prediction.consumers = observed.consumers.verdicts.clone().unwrap_or_default().affected;
             return prediction;
         }
@@ -195,17 +192,16 @@ impl Prediction {
         if observed.engine_refuses() || matches!(observed.answer, Some(Answer::Incompatible { .. })) {
             prediction.broken_level = observed.known_level();
         }
-        if let Some(compatibility) = &status.compatibility {
-            prediction.violations = compatibility.violations.clone();
-        }
+        prediction.violations = compatibility::violations(observed, plan);
         if *plan == Plan::Refused(Refused::LosesData) {
             prediction.losses = observed.losses().cloned().collect();
         }
         // The candidate is the text that would become the next version.
         if status.candidate.is_some() {
-            prediction.advice = Some(status.advice.clone());
+            prediction.advice = Some(warnings);
         } else {
-            prediction.gaps = status.advice.iter().filter(|advice| is_about_a_gap(&advice.code)).cloned().collect();
+            warnings.retain(|warning| warning.code.is_about_a_gap());
+            prediction.gaps = warnings;
         }
         if let Some(verdicts) = &observed.consumers.verdicts
             && !matches!(plan, Plan::InSync(_))
@@ -221,7 +217,7 @@ impl Prediction {
         {
             prediction.offer = Some((new.to_owned(), old.to_owned()));
             // Append no offer to the sentence, because callers present `offer` themselves.
-            prediction.compatibility = verdicts::compatible_with_offer(observed, plan, "");
+            prediction.compatibility = verdicts::compatible_with_offer(observed, plan, Sentence::default());
         } else {
             prediction.compatibility = verdicts::compatible(observed, plan);
         }
@@ -229,6 +225,21 @@ impl Prediction {
             prediction.compatibility += &earlier_version::note_on_rejection(observed);
         }
         prediction
+    }
+
+    /// The prediction for a run that registers the texts of `earlier` before that of `head`.
+    pub(crate) fn of_run<'a>(
+        mut earlier: impl DoubleEndedIterator<Item = &'a Prediction>,
+        head: &'a Prediction,
+    ) -> Prediction {
+        let Some(first) = earlier.next() else { return head.clone() };
+        let last = match head.expected {
+            ExpectedAction::Update if head.advice.is_some() => head,
+            // HEAD's text is no new version, so the run ends with an earlier one.
+            ExpectedAction::Unchanged | ExpectedAction::Update => earlier.next_back().unwrap_or(first),
+            _ => return head.clone(),
+        };
+        Prediction { expected: first.expected, loosening: first.loosening, ..last.clone() }
     }
 
     pub fn of_config(
@@ -244,14 +255,13 @@ impl Prediction {
 
     /// The prediction for a consumer. `status` is the status that `observed` would produce.
     pub fn of_consumer(observed: &consumer::observed::Observed, status: Option<&SchemaConsumerStatus>) -> Prediction {
-        let Some(status) = status else { return Prediction::registry_unreadable() };
-        let Some(verdict) = consumer::status::verdict(observed, &Default::default()) else {
+        let Some(verdict) = status.and_then(|_| consumer::status::verdict(observed, &Default::default())) else {
             return Prediction::registry_unreadable();
         };
         let prediction = Prediction::of(verdict, None);
         // A consumer causes no write, not even for a subject that is missing.
         let expected =
             if prediction.expected == ExpectedAction::Update { ExpectedAction::Blocked } else { prediction.expected };
-        Prediction { expected, advice: Some(status.advice.clone()), ..prediction }
+        Prediction { expected, advice: Some(consumer::status::warnings(observed)), ..prediction }
     }
 }

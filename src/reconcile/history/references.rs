@@ -139,7 +139,7 @@ pub(crate) async fn version_of(
 pub(crate) fn readable<T>(result: Result<T>, what: impl Fn() -> String) -> Result<Result<T, String>> {
     match result {
         // `passes` means transient.
-        Err(failure) if !failure.is_transient() => Ok(Err(format!("{} cannot be read: {}", what(), failure.message))),
+        Err(failure) if !failure.is_transient() => Ok(Err(format!("{} cannot be read: {}", what(), failure))),
         other => other.map(Ok),
     }
 }

@@ -4,9 +4,10 @@ use std::sync::Arc;
 
 use kube::core::PartialObjectMetaExt;
 
-use crate::api::{ManagedKind, Reason, SchemaRegistry};
+use crate::api::{Level, ManagedKind, Reason, SchemaRegistry};
 use crate::reconcile::bindings::access::denial;
 use crate::reconcile::bindings::floors::Floors;
+use crate::reconcile::bindings::none_access::NoneAccess;
 use crate::reconcile::bindings::registries::{Access, UnknownRules};
 use crate::reconcile::bindings::request::Request;
 use crate::reconcile::{Connection, Env, Managed, RegistryFailure, Result, is_paused, key_of};
@@ -50,10 +51,35 @@ impl Env {
         if self.run.is_authorized || (request.level.is_none() && !request.has_group) {
             return None;
         }
-        let namespace = key_of(object).namespace;
+        self.floors_of_request(registry, &key_of(object).namespace, subject, request)
+    }
+
+    /// Whether a resource may set NONE. A command has no access rules here, and passes on what its files say.
+    pub(crate) fn none_access(&self, object: &impl Managed, subject: &Subject) -> NoneAccess {
+        if let Some(known) = self.repository_levels.none_access.get(subject.without_default_context()) {
+            return known.clone();
+        }
+        let key = key_of(object);
+        let request = Request { level: Some(Level::None), ..object.request(subject) };
+        let ask = |registry: &SchemaRegistry| {
+            let cluster_registries = self.resources.cluster_registries();
+            let bindings = self.bindings(registry, &cluster_registries);
+            let access = bindings.access(self.namespace(&key.namespace).as_ref(), &request);
+            NoneAccess::new(&access, self.floors_of_request(registry, &key.namespace, subject, request.clone()))
+        };
+        self.with_registry(&key.registry(object.registry_ref()), ask).unwrap_or_default()
+    }
+
+    fn floors_of_request(
+        &self,
+        registry: &SchemaRegistry,
+        namespace: &str,
+        subject: &Subject,
+        request: Request,
+    ) -> Option<Floors> {
         let cluster_registries = self.resources.cluster_registries();
         let bindings = self.bindings(registry, &cluster_registries);
-        let mut floors = bindings.floors(self.namespace(&namespace).as_ref(), request)?;
+        let mut floors = bindings.floors(self.namespace(namespace).as_ref(), request)?;
 
         for key in self.claimants(ManagedKind::Schema, subject.without_default_context(), &bindings.id) {
             if key.namespace != namespace {

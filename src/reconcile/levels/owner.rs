@@ -42,6 +42,23 @@ pub fn declarations(registry: &SchemaRegistry, subject: &Subject, env: &Env) -> 
     }
 }
 
+/// The global level that is declared for a subject of `registry`, whether or not it has been written.
+pub fn declared_global(registry: &SchemaRegistry, subject: &Subject, env: &Env) -> Option<Level> {
+    if !is_in_context(registry, subject.without_default_context()) {
+        return None;
+    }
+    let key = key_of(registry);
+    let planned = env.planned_globals.get(&key).and_then(|global| global.compatibility);
+    let of_resources = || {
+        let mut others = env.resources.registries();
+        others.retain(|other| has_global(other) || key_of(&**other).is_cluster_scoped());
+        let bindings = env.bindings(registry, &others);
+        let source = bindings.global_sources().into_iter().min_by_key(|source| rank(source.object))?;
+        source.object.spec.global.as_ref()?.compatibility
+    };
+    planned.or_else(of_resources).or_else(|| env.repository_levels.globals.get(&key).copied())
+}
+
 /// The declared global level, if the `own` level of a Schema's subject accepts more, and no resource declares it.
 pub fn bypassed_global(schema: &Schema, subject: &Subject, own: Level, env: &Env) -> Option<Level> {
     if schema.spec.compatibility == Some(own) {
@@ -49,13 +66,7 @@ pub fn bypassed_global(schema: &Schema, subject: &Subject, own: Level, env: &Env
     }
     let resource = env.resources.registry(&key_of(schema).registry(&schema.spec.registry_ref))?;
     let registry = resource.known_part()?;
-    let shared = env.resources.cluster_registries();
-    let bindings = env.bindings(registry, &shared);
-    let source = bindings.global_sources().into_iter().min_by_key(|source| rank(source.object))?;
-    let global = source.object.spec.global.as_ref()?.compatibility?;
-    if own.implies(global) || !is_in_context(registry, subject.without_default_context()) {
-        return None;
-    }
+    let global = declared_global(registry, subject, env).filter(|global| !own.implies(*global))?;
 
     let config = config_of(registry, subject, env).filter(|config| sets_level(config, subject, env));
     let declared = match config {
@@ -126,10 +137,14 @@ pub(super) fn sets_level(key: &ObjectKey, subject: &Subject, env: &Env) -> bool 
 /// Whether an older resource in another namespace has the right to the registry's settings.
 fn is_outranked(registry: &SchemaRegistry, env: &Env) -> bool {
     let mut with_global = env.resources.registries();
-    with_global.retain(|other| other.known_part().is_some_and(|other| other.spec.global.is_some()));
+    with_global.retain(|other| has_global(other));
     env.bindings(registry, &with_global).global_sources().iter().any(|other| {
         other.object.metadata.namespace != registry.metadata.namespace && rank(other.object) < rank(registry)
     })
+}
+
+fn has_global(registry: &Guarded<SchemaRegistry>) -> bool {
+    registry.known_part().is_some_and(|registry| registry.spec.global.is_some())
 }
 
 fn has_levels(registry: &Guarded<SchemaRegistry>) -> bool {

@@ -5,8 +5,9 @@ use std::sync::Arc;
 use super::listing::all_subjects;
 use super::owner;
 use super::state::RemovedEntries;
-use crate::api::{AdviceStatus, AppliedSettings, Level, LevelEntry, Management, Reason, SchemaRegistry};
-use crate::codes::LEVEL_RETAINED;
+use crate::api::{AppliedSettings, Level, LevelEntry, Management, Reason, SchemaRegistry};
+use crate::codes::Code;
+use crate::findings::Warning;
 use crate::reconcile::bindings::entries::MatchedEntry;
 use crate::reconcile::settings::task::RetainedSetting;
 use crate::reconcile::settings::tracker::LevelWrite;
@@ -149,7 +150,7 @@ pub async fn reset_entries(
     Ok(result)
 }
 
-fn retained_advice(entry: &LevelEntry, subjects: &[String], connection: &Connection, env: &Env) -> AdviceStatus {
+fn retained_advice(entry: &LevelEntry, subjects: &[String], connection: &Connection, env: &Env) -> Warning {
     let first = one_line(&subjects[0], 200);
     let keep = match subjects.len() {
         1 => format!("subject {first:?} keeps"),
@@ -167,5 +168,5 @@ fn retained_advice(entry: &LevelEntry, subjects: &[String], connection: &Connect
         "{keep} the level {} of an entry that was removed from spec.levels; to go back, {remedy}",
         entry.compatibility
     );
-    AdviceStatus { code: LEVEL_RETAINED.to_owned(), message, path: None }
+    Warning::new(Code::LevelRetained, message)
 }

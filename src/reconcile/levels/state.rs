@@ -7,7 +7,8 @@ use tokio::sync::Notify;
 use tokio::time::Instant;
 
 use super::summary::Summary;
-use crate::api::{AdviceStatus, LevelEntry};
+use crate::api::LevelEntry;
+use crate::findings::Warning;
 use crate::reconcile::settings::{LevelChange, Record};
 use crate::reconcile::{RegistryFailure, Result};
 use crate::schema::Subject;
@@ -46,7 +47,7 @@ pub struct RemovedEntries {
     /// The subjects that inherit again, or would in a dry run.
     pub resets: Vec<(String, LevelChange)>,
     /// One warning for each remaining entry.
-    pub advice: Vec<AdviceStatus>,
+    pub advice: Vec<Warning>,
     /// The first error.
     pub failure: Option<RegistryFailure>,
 }

@@ -133,12 +133,12 @@ impl Summary {
         Some(match cause {
             Cause::Failed => {
                 let failure = counts.failure.as_ref()?;
-                (failure.reason, not_set(&failure.message))
+                (failure.reason, not_set(&failure.to_string()))
             }
             Cause::Waiting => {
                 let wait = counts.wait.as_ref()?;
                 let others = if group.count > 1 { format!(" ({} subjects wait)", group.count) } else { String::new() };
-                (wait.reason, format!("spec.levels[{index}]{others}: {}", wait.message))
+                (wait.reason, format!("spec.levels[{index}]{others}: {wait}"))
             }
             Cause::Planned => (Reason::Planned, format!("spec.levels[{index}] would set {level} on {subjects}")),
             Cause::Unreadable => {

@@ -3,8 +3,13 @@
 use super::java_strings::NEEDS_JAVA_STRINGS;
 use super::obstacle::LookupProblem;
 use super::running_builds::NORMALIZE;
-use crate::api::{AdviceStatus, SchemaType};
-use crate::codes::NOT_NORMALIZED;
+use crate::api::SchemaType;
+use crate::codes::Code;
+use crate::findings::Field;
+use crate::findings::Remedy;
+use crate::findings::Sentence;
+use crate::findings::Warning;
+use crate::findings::sentence;
 use crate::reconcile::one_line;
 
 /// Below the CRD's limits.
@@ -17,15 +22,12 @@ const GIVE_PROTOBUF_ID: &str = "give those producers the id of their own version
 
 impl LookupProblem {
     /// The advice for a resource.
-    pub fn advice(&self) -> AdviceStatus {
-        AdviceStatus {
-            code: self.code().to_owned(),
-            message: one_line(&format!("{}; {}", self.cause(), self.remedy()), MAX_MESSAGE),
-            path: self.path().map(|path| one_line(path, MAX_PATH)),
-        }
+    pub fn advice(&self) -> Warning {
+        let warning = Warning::new(self.code(), self.cause()).with_remedy(self.remedy());
+        warning.at(self.path().map(|path| one_line(path, MAX_PATH))).within(MAX_MESSAGE)
     }
 
-    pub fn cause(&self) -> String {
+    fn cause(&self) -> String {
         match self {
             LookupProblem::ImportUnderOtherSubject { import, subject } => format!(
                 "producers look up import {import:?} under that path, but its reference leads to subject {subject:?}, \
@@ -127,99 +129,99 @@ impl LookupProblem {
         }
     }
 
-    pub fn remedy(&self) -> String {
-        match self {
+    fn remedy(&self) -> Remedy {
+        let normalize = sentence!("{}: true", Field::Normalize);
+        let step: Sentence = match self {
             LookupProblem::ImportUnderOtherSubject { import, .. } => {
-                format!("add a Schema with that file's text and the subject {import:?}, and reference that one")
+                sentence!("add a Schema with that file's text and the subject {import:?}, and reference that one")
             }
-            LookupProblem::ImportWithoutReference { .. } => format!(
+            LookupProblem::ImportWithoutReference { .. } => sentence!(
                 "do not copy another owner's file; {GIVE_PROTOBUF_ID}, and have the platform register a stub with only \
                  syntax and package under that subject, which Apicurio also needs as a reference; the clients guide \
                  has a way without a stub; then acknowledge this advice"
             ),
-            LookupProblem::DottedOptions(merged) => format!("{GIVE_PROTOBUF_ID}; for Java classes from protoc, it is enough to write {merged}"),
-            LookupProblem::SurplusReference { .. } => "remove it from spec.references".to_owned(),
-            LookupProblem::ImportNotFound { .. } => "set spec.normalize: true on the import's Schema (or edit that, if it \
-                 is set), and follow: Always on the references that lead to it"
-                .to_owned(),
-            LookupProblem::ImportAtOtherVersion { found, .. } => format!(
+            LookupProblem::DottedOptions(merged) => sentence!("{GIVE_PROTOBUF_ID}; for Java classes from protoc, it is enough to write {merged}"),
+            LookupProblem::SurplusReference { .. } => return Remedy::RemoveReference,
+            LookupProblem::ImportNotFound { .. } => sentence!("set {normalize} on the import's Schema (or edit that, if it \
+                 is set), and follow: Always on the references that lead to it", normalize),
+            LookupProblem::ImportAtOtherVersion { found, .. } => sentence!(
                 "that subject's next version takes version {found}, unless the reference is pinned; until then, {}",
                 skip_the_lookup(SchemaType::Protobuf)
             ),
             LookupProblem::ImportWithContext { .. } => {
-                format!(
+                sentence!(
                     "that subject's next version corrects this; until then, {}",
                     skip_the_lookup(SchemaType::Protobuf)
                 )
             }
             LookupProblem::MessageWithoutSubject { .. } => {
-                "if it is sent, add a Schema with this text and that subject".to_owned()
+                "if it is sent, add a Schema with this text and that subject".into()
             }
             LookupProblem::NeedsNormalization | LookupProblem::Respelled { normalizing_helps: true, .. } => {
-                format!("set spec.normalize: true, and then {}", self.setting_for_normalized_text())
+                sentence!("set {normalize}, and then {}", self.setting_for_normalized_text(), normalize)
             }
             LookupProblem::StoredUnnormalized(SchemaType::Avro) => {
-                "set that only in the builds of the next version".to_owned()
+                "set that only in the builds of the next version".into()
             }
             LookupProblem::StoredUnnormalized(_) => {
-                "the next edit of this resource's spec registers a normalized version".to_owned()
+                "the next edit of this resource's spec registers a normalized version".into()
             }
             LookupProblem::StoredNormalized => {
-                "set normalize.schemas=true in the producers, and acknowledge this advice".to_owned()
+                "set normalize.schemas=true in the producers, and acknowledge this advice".into()
             }
             LookupProblem::Respelled { format, .. } => {
-                format!("restore the registered text, or {}", skip_the_lookup(*format))
+                sentence!("restore the registered text, or {}", skip_the_lookup(*format))
             }
             LookupProblem::HiddenBySetting { setting: NORMALIZE, .. } => {
                 "set normalize: false in that config; if a version \
                  was registered while it was on, first set normalize.schemas=true in that version's producers"
-                    .to_owned()
+                    .into()
             }
             LookupProblem::HiddenBySetting { .. } => {
-                "restore its earlier value, and declare the change in the Schema instead".to_owned()
+                "restore its earlier value, and declare the change in the Schema instead".into()
             }
-            LookupProblem::NormalizationEnds => "if there is one, first set normalize.schemas=true in its producers, and \
-                 spec.normalize: true for their later builds"
-                .to_owned(),
-            LookupProblem::ImportRenumbered => format!(
+            LookupProblem::NormalizationEnds => sentence!("if there is one, first set normalize.schemas=true in its producers, and \
+                 {normalize} for their later builds", normalize),
+            LookupProblem::ImportRenumbered => sentence!(
                 "set follow: Always on the references to it; if some were built with an earlier text of an importer, \
                  {GIVE_PROTOBUF_ID}"
             ),
             LookupProblem::JavaStringsAdded => {
-                "remove that property, and generate the classes with stringType=String instead".to_owned()
+                "remove that property, and generate the classes with stringType=String instead".into()
             }
             LookupProblem::HiddenByContract { format, .. } => {
-                format!("rebuild them, or {}", skip_the_lookup(*format))
+                sentence!("rebuild them, or {}", skip_the_lookup(*format))
             }
             LookupProblem::JavaStringsDropped => {
                 "once it is registered, set avro.remove.java.properties=true in the producers that are built from it"
-                    .to_owned()
+                    .into()
             }
-            LookupProblem::JavaStringsRegistered => "leave that setting out, and acknowledge this advice".to_owned(),
+            LookupProblem::JavaStringsRegistered => "leave that setting out, and acknowledge this advice".into(),
             LookupProblem::SomeJavaStrings => {
                 "put it on the type of every string and map; or remove it everywhere, and set \
                  avro.remove.java.properties=true in the new builds"
-                    .to_owned()
+                    .into()
             }
             LookupProblem::UnnamedSubject => {
-                "rename the file to TOPIC-value, or give it a subject in registrar.yaml".to_owned()
+                "rename the file to TOPIC-value, or give it a subject in registrar.yaml".into()
             }
             LookupProblem::CrlfInComment => {
-                "save the IDL files with LF, and add \"*.avdl text eol=lf\" to .gitattributes".to_owned()
+                "save the IDL files with LF, and add \"*.avdl text eol=lf\" to .gitattributes".into()
             }
             LookupProblem::AvroReferencesMissed { .. } => "write the shared types into \
                  the text, as avroTypes: Inline in registrar.yaml does, or give those producers the id of their own version"
-                .to_owned(),
+                .into(),
             LookupProblem::ProtobufNeedsId { id, .. } => {
                 let id = id.map_or_else(|| "the id that lookup prints".to_owned(), |id| format!("its id {}", id.0));
-                format!("give them {id}, as the clients guide shows, and acknowledge this advice")
+                sentence!("give them {id}, as the clients guide shows, and acknowledge this advice")
             }
-        }
+        };
+        Remedy::Edit(step)
     }
 
     /// What the producers need once the text is normalized.
     pub fn setting_for_normalized_text(&self) -> &'static str {
-        if self.code() == NOT_NORMALIZED {
+        if self.code() == Code::NotNormalized {
             // buf adds a `json_name` to each field, which normalization keeps.
             "normalize.schemas=true in the producers; classes from buf generate need their id instead"
         } else {

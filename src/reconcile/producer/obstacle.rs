@@ -1,13 +1,13 @@
 //! The reasons why a producer does not find its schema.
 
 use crate::api::SchemaType;
-use crate::codes::{NOT_FINDABLE, NOT_NORMALIZED};
+use crate::codes::Code;
 use crate::schema::SchemaId;
 
 /// The path of the advice that giving the producers their id ends.
 pub const LOOKUP_PATH: &str = "lookup";
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum LookupProblem {
     /// The reference of a Protobuf import leads to a subject other than the import's path.
     ImportUnderOtherSubject {
@@ -97,12 +97,12 @@ pub enum LookupProblem {
 }
 
 impl LookupProblem {
-    pub fn code(&self) -> &'static str {
+    pub fn code(&self) -> Code {
         match self {
             LookupProblem::NeedsNormalization
             | LookupProblem::StoredUnnormalized(_)
-            | LookupProblem::Respelled { format: SchemaType::Protobuf, normalizing_helps: true } => NOT_NORMALIZED,
-            _ => NOT_FINDABLE,
+            | LookupProblem::Respelled { format: SchemaType::Protobuf, normalizing_helps: true } => Code::NotNormalized,
+            _ => Code::NotFindable,
         }
     }
 
@@ -124,6 +124,16 @@ impl LookupProblem {
             | LookupProblem::AvroReferencesMissed { .. }
             | LookupProblem::DottedOptions(_) => Some(LOOKUP_PATH),
             _ => None,
+        }
+    }
+
+    /// Whether both are the same obstacle, before and after its version is registered.
+    pub fn is_same_as(&self, other: &LookupProblem) -> bool {
+        use LookupProblem::{AvroReferencesMissed, ProtobufNeedsId};
+        match (self, other) {
+            (ProtobufNeedsId { id, .. }, ProtobufNeedsId { id: other, .. }) => id == other,
+            (AvroReferencesMissed { .. }, AvroReferencesMissed { .. }) => true,
+            _ => self == other,
         }
     }
 

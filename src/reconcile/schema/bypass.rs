@@ -31,6 +31,9 @@ impl Bypass {
 
 pub async fn observe(observed: &Observed, target: &Target) -> Result<Bypass> {
     let quirks = target.session.quirks();
+    if observed.known_level().is_none() {
+        return Ok(Bypass::OwnCheckOnly);
+    }
     if !quirks.may_force {
         return Ok(Bypass::LowerLevel);
     }

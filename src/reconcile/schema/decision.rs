@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use crate::api::{Level, Reason, SchemaType};
+use crate::reconcile::schema::unusable::UnusableText;
 use crate::reconcile::{InputError, RegistryFailure};
 use crate::registry::{Placement, Rejection};
 use crate::schema::Version;
@@ -128,8 +129,10 @@ pub enum Refused {
     LosesData,
     /// The subject name is invalid.
     Subject(String),
-    /// The text does not parse, or no client could use it.
+    /// The text does not parse.
     Text(String),
+    /// No client could use the text.
+    Unusable(UnusableText),
     /// The text uses an undefined name.
     Undefined(String),
     /// The registry has the same text in this other format, and keeps one format for each text.

@@ -6,6 +6,8 @@ use super::observe::referents::share_registry;
 use super::state::{DependentKey, DependentVerdicts};
 use super::{Observed, Target, evaluate};
 use crate::api::{BrokenDependent, Schema};
+use crate::findings::Sentence;
+use crate::findings::render;
 use crate::reconcile::history::{self, references};
 use crate::reconcile::{Result, key_of, one_line, subject_of};
 use crate::schema::Version;
@@ -35,7 +37,10 @@ pub async fn broken(
         if let Some(violation) = &violation {
             let is_same_namespace = key.namespace == key_of(schema).namespace;
             broken.push(BrokenDependent {
-                message: one_line(&format!("would violate {}: {violation}", cache_key.level), 300),
+                message: one_line(
+                    &format!("would violate {}: {}", cache_key.level, render::for_resource(violation)),
+                    300,
+                ),
                 // Status does not reveal the names of resources in other namespaces.
                 name: is_same_namespace.then_some(key.name),
                 subject: cache_key.subject.to_string(),
@@ -68,7 +73,7 @@ fn cache_key(dependent: &Schema, schema: &Schema, observed: &Observed, target: &
 }
 
 /// Returns the dependent's first violation. None if it has none, or if it or one of its references is gone.
-async fn evaluate(cache_key: &DependentKey, target: &Target) -> Result<Option<String>> {
+async fn evaluate(cache_key: &DependentKey, target: &Target) -> Result<Option<Sentence>> {
     let session = &target.session;
     let live = if cache_key.level.is_transitive() {
         session.connection.versions(&cache_key.subject).await?

@@ -240,7 +240,7 @@ async fn observe_for_status(
     }
     if verdicts::can_be_overridden(plan) {
         let why = match logical_policy {
-            Some(policy) if is_of_level => Some(overrides::under_logical_policy(policy)),
+            Some(policy) if is_of_level => Some(overrides::under_logical_policy(policy).into()),
             _ => overrides::why_unavailable(schema, &target.subject, is_of_level, &target.session),
         };
         updates.extend(why.map(Update::OverrideUnavailable));

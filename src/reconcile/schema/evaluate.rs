@@ -5,19 +5,22 @@
 use super::reverted;
 use super::shared_types::same_text_with_other_data;
 use super::state::{EvaluationKey, LevelToCheck};
+use super::unusable::{UnusableText, unusable_text};
 use super::update::Update;
 use super::{EngineAnswer, Evaluation, Explained, Observed, SchemaState, Target};
 use crate::api::{Follow, Level, LevelVerdict, SchemaType, VerdictChoice};
-use crate::compat::advice::{self, Code};
+use crate::codes::Code;
+use crate::compat::advice::{self};
 use crate::compat::assess::{Assessed, Assessment, Detail, Request, Versions, assess};
 use crate::compat::formats::{self, Unreadable};
 use crate::compat::hint::model::{Candidate, Terms};
 use crate::compat::model::finding_id::FindingId;
 use crate::compat::model::levels::{Violation, compared};
 use crate::compat::model::profile::{CONFLUENT_7_9, DEFAULT_PROFILE, KARAPACE_6, Profile, TOLERANT_PROFILE};
+use crate::findings::Sentence;
+use crate::reconcile::Result;
 use crate::reconcile::history::History;
 use crate::reconcile::history::references::{NamedReference, borrowed};
-use crate::reconcile::{Result, one_line};
 use crate::registry::Stored;
 use crate::schema::json::recursion::is_recursive_in_newer_draft;
 use crate::schema::remote_refs::fetched_url;
@@ -39,7 +42,7 @@ const ABOUT_DATA: [Code; 6] = [
 /// Evaluates the candidate at each declared level that the registry does not enforce, stopping at the first failure,
 /// and then at the registry's level.
 pub async fn evaluate(observed: &Observed, target: &Target, state: &mut SchemaState) -> Result<Update> {
-    let enforced = observed.known_level().unwrap_or(Level::None);
+    let enforced = observed.reported_level().unwrap_or(Level::None);
     let mut losses = Vec::new();
     for (level, declarer) in &observed.settings.levels.required {
         if !needs_own_comparison(*level, enforced) {
@@ -170,7 +173,7 @@ pub async fn first_violation(
     references: Vec<NamedReference>,
     history: History,
     level: Level,
-) -> Option<String> {
+) -> Option<Sentence> {
     let Stored { schema_type, text, .. } = dependent;
     let profile = profile_or_confluent(target);
     let work = ComparisonInput {
@@ -221,7 +224,7 @@ fn parse_error(
 }
 
 /// Why the candidate must not be registered, although the registry would accept it.
-pub async fn why_unusable(target: &Target) -> Result<Option<String>> {
+pub async fn why_unusable(target: &Target) -> Result<Option<UnusableText>> {
     let (schema_type, text) = (target.candidate.schema_type, target.candidate.text.clone());
     if schema_type == SchemaType::Avro {
         return Ok(None);
@@ -232,29 +235,9 @@ pub async fn why_unusable(target: &Target) -> Result<Option<String>> {
         // Without their texts, the references are known by name.
         let by_name = || names.iter().map(|name| Reference::by_name(name)).collect();
         let references = referenced.as_deref().map_or_else(|_| by_name(), borrowed);
-        unusable_text(schema_type, &text, &references).map(|unusable| unusable.message)
+        unusable_text(schema_type, &text, &references)
     };
     Ok(target.session.blocking(find).await.flatten())
-}
-
-/// What makes a text invalid, although registries accept it.
-pub struct UnusableText {
-    pub message: String,
-    /// The path in the registry's notation.
-    pub path: Option<String>,
-}
-
-pub fn unusable_text(schema_type: SchemaType, text: &str, references: &[Reference<'_>]) -> Option<UnusableText> {
-    if schema_type == SchemaType::Protobuf {
-        return advice::duplicate_member(text).map(|(message, path)| UnusableText { message, path: Some(path) });
-    }
-    let url = fetched_url(schema_type, text, references)?;
-    let name = serde_json::Value::from(one_line(json::uri::without_fragment(&url), 200));
-    let message = format!(
-        "no reference provides the $ref {name}, and a registry would fetch it; register that schema, and add to \
-         spec.references: {{name: {name}, subject: ITS_SUBJECT}}"
-    );
-    Some(UnusableText { message, path: None })
 }
 
 /// The first name that the candidate uses but does not define. A URL counts as undefined if the latest version has
@@ -297,7 +280,7 @@ fn correct_hint_for_karapace(violation: &mut Explained) {
     }) {
         let hint = "Karapace accepts no new property in an open object; use an override, or start a new subject with \
                     \"additionalProperties\": false";
-        violation.hint = Some(hint.to_owned());
+        violation.advise(Some(hint.into()));
     }
 }
 
@@ -327,8 +310,9 @@ impl ComparisonInput {
             }
             evaluation.order = estimate.order;
             if self.schema_type != SchemaType::Protobuf {
-                estimate.advice.retain(|advice| ABOUT_DATA.contains(&advice.code) || advice.misread.is_some());
+                estimate.advice.retain(|advice| ABOUT_DATA.contains(&advice.code) || advice.misreads());
                 (evaluation.advice, evaluation.losses) = (estimate.advice, estimate.losses);
+                evaluation.questions = estimate.questions;
             }
         } else if evaluation.answer == EngineAnswer::Incompatible
             && self.schema_type == SchemaType::Json
@@ -344,13 +328,30 @@ impl ComparisonInput {
         if self.schema_type == SchemaType::Avro && evaluation.answer != EngineAnswer::Incompatible {
             evaluation.advice.extend(same_text_with_other_data(&self.text, &self.references, &self.history));
         }
+        if self.reading == Reading::New && !evaluation.compared.is_empty() {
+            self.add_losses_of_default_rules(&mut evaluation);
+        }
         evaluation
     }
 
+    /// A registry must not let a change through whose data a check without a registry shows to be lost or unreadable.
+    fn add_losses_of_default_rules(&self, evaluation: &mut Evaluation) {
+        let of_default = (self.profile != DEFAULT_PROFILE).then(|| self.evaluate_with(DEFAULT_PROFILE));
+        let violations = &of_default.as_ref().unwrap_or(evaluation).violations;
+        let mut rejecting: Vec<_> = violations.iter().filter_map(|violation| violation.version).collect();
+        rejecting.dedup();
+        evaluation.add_losses(of_default.map(|of_default| of_default.losses).unwrap_or_default());
+        if !rejecting.is_empty() {
+            let references = borrowed(&self.references);
+            let unreadable = self.request(DEFAULT_PROFILE, &references).unreadable_data(&rejecting);
+            evaluation.add_losses(unreadable);
+        }
+    }
+
     /// Returns the message for an undefined name, or else for the first violation.
-    fn first_violation(&self) -> Option<String> {
+    fn first_violation(&self) -> Option<Sentence> {
         match formats::read(self.schema_type, &self.text, &borrowed(&self.references), self.reading, self.profile) {
-            Err(Unreadable::Undefined(why)) => Some(why),
+            Err(Unreadable::Undefined(why)) => Some(why.into()),
             _ => self.evaluate().violations.into_iter().next().map(|violation| violation.message),
         }
     }
@@ -390,7 +391,7 @@ impl ComparisonInput {
             && let Some(first) = violations.first_mut()
             && let Some(frozen) = advice::frozen(level, &self.history.parse_all(profile), profile, policy)
         {
-            first.hint = frozen.remedy.clone();
+            first.advise(frozen.remedy.clone());
             assessment.advice.insert(0, frozen);
         }
         Evaluation {
@@ -398,6 +399,7 @@ impl ComparisonInput {
             compared: compared(level, &live),
             advice: assessment.advice,
             losses: assessment.losses,
+            questions: assessment.questions,
             levels: if live.is_empty() { None } else { Some(assessment.levels.map(level_verdict).into()) },
             answer: EngineAnswer::from(&assessment.verdict),
             order: assessment.order,
@@ -418,6 +420,7 @@ fn unknown() -> Evaluation {
         compared: Vec::new(),
         advice: Vec::new(),
         losses: Vec::new(),
+        questions: Vec::new(),
         remote_reference: None,
         is_of_candidate: true,
         is_only_check: false,
@@ -433,7 +436,7 @@ fn level_verdict(answer: EngineAnswer) -> LevelVerdict {
     }
 }
 
-fn explained(Assessed { violation, message, hint, .. }: Assessed) -> Explained {
+fn explained(Assessed { violation, message, hint, fixed_text }: Assessed) -> Explained {
     let Violation { version, direction, difference } = violation;
     Explained {
         id: Some(FindingId::of_violation(&difference, direction)),
@@ -442,6 +445,7 @@ fn explained(Assessed { violation, message, hint, .. }: Assessed) -> Explained {
         version: Some(version),
         message,
         hint,
+        fixed_text: fixed_text.map(|text| FindingId::of(&[&text])),
     }
 }
 
@@ -487,7 +491,7 @@ mod tests {
             work(SchemaType::Protobuf, &[&text("string note = 2;"), &text("")], &text(field)).evaluate().advice;
         let reused = advice.iter().find(|advice| advice.code == Code::NumberReused);
         assert_eq!(reused.map(|advice| &*advice.path), expected.then_some("#/M/2"), "{advice:?}");
-        assert!(reused.is_none_or(|advice| advice.message.contains(r#"was string "note" in version 1"#)));
+        assert!(reused.is_none_or(|advice| advice.message.words().contains(r#"was string "note" in version 1"#)));
     }
 
     fn work(schema_type: SchemaType, old: &[&str], new: &str) -> ComparisonInput {
@@ -550,6 +554,9 @@ mod tests {
             ComparisonInput { level, ..work(SchemaType::Avro, &history.each_ref().map(String::as_str), &new) }
                 .evaluate();
         assert_eq!(evaluation.order, Some(order));
-        assert_eq!(evaluation.violations.first().and_then(|first| first.hint.as_deref()), hint);
+        assert_eq!(
+            evaluation.violations.first().and_then(|first| first.hint.as_ref()).map(|hint| hint.words()).as_deref(),
+            hint
+        );
     }
 }

@@ -29,6 +29,7 @@ mod shared_types;
 pub mod state;
 pub mod target;
 pub mod timeouts;
+pub mod unusable;
 pub mod update;
 
 pub use super::bindings::levels::Declarer;

@@ -7,6 +7,8 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 use crate::api::RECONCILE_ANNOTATION;
+use crate::findings::Field;
+use crate::findings::sentence;
 use crate::reconcile::RegistryFailure;
 
 const PAUSE: Duration = Duration::from_secs(3600);
@@ -21,10 +23,11 @@ pub struct OverridePause {
 
 impl OverridePause {
     pub fn after(failure: RegistryFailure, generation: i64) -> OverridePause {
-        let message = format!(
-            "{}; spec.override waits an hour before it lowers the level again, unless you set the annotation \
+        let message = sentence!(
+            "{}; {} waits an hour before it lowers the level again, unless you set the annotation \
              {RECONCILE_ANNOTATION}",
-            failure.message
+            failure.message,
+            Field::Override
         );
         OverridePause { generation, since: Instant::now(), failure: RegistryFailure { message, ..failure } }
     }

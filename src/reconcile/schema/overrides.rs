@@ -14,6 +14,10 @@ use super::observed::OverrideDenial;
 use super::state::Journal;
 use super::target::declared_level_of;
 use crate::api::{AppliedSettings, Level, OverrideStatus, Reason, Schema, SchemaStatus};
+use crate::findings::Field;
+use crate::findings::Phrase;
+use crate::findings::Sentence;
+use crate::findings::sentence;
 use crate::reconcile::bindings::registries::{Access, may_override};
 use crate::reconcile::bindings::request::Request;
 use crate::reconcile::common::deletion;
@@ -40,8 +44,12 @@ pub fn late_level_record(status: &SchemaStatus, tracker: &Tracker) -> Option<App
 const UNDECLARED_LEVEL: &str = "an override lowers the level for one request, and after a crash only a declared level \
     is put back; declare this subject's compatibility";
 
-pub const FOREIGN_LEVEL: &str =
-    "spec.override cannot bypass a SubjectConfig in another namespace; ask its owner to change the level";
+pub fn foreign_level() -> Sentence {
+    sentence!(
+        "{} cannot bypass a SubjectConfig in another namespace; ask its owner to change the level",
+        Field::Override
+    )
+}
 
 /// Why no override passes the level of a subject with a logical policy.
 pub fn under_logical_policy(policy: &str) -> String {
@@ -55,12 +63,12 @@ pub fn denial(schema: &Schema, session: &Session) -> Option<OverrideDenial> {
     let _requested_override = schema.spec.breaking_change.as_ref()?;
     let env = &session.env;
     let key = key_of(schema);
-    let denied = |why: &str| RegistryFailure::permanent(Reason::AccessDenied, why.to_owned());
+    let denied = |why: Sentence| RegistryFailure::permanent(Reason::AccessDenied, why);
     // On the command line, status is lost in a crash, so only a declared level could be restored.
     if env.has_volatile_statuses && declared_level_of(schema, env).is_none() {
-        return Some(OverrideDenial::UndeclaredLevel(denied(UNDECLARED_LEVEL)));
+        return Some(OverrideDenial::UndeclaredLevel(denied(UNDECLARED_LEVEL.into())));
     }
-    has_foreign_level(&key, session).then(|| OverrideDenial::Always(denied(FOREIGN_LEVEL)))
+    has_foreign_level(&key, session).then(|| OverrideDenial::Always(denied(foreign_level())))
 }
 
 fn has_foreign_level(schema: &ObjectKey, session: &Session) -> bool {
@@ -70,7 +78,7 @@ fn has_foreign_level(schema: &ObjectKey, session: &Session) -> bool {
 }
 
 /// Why an override would be denied if the Schema had one. One that only bypasses consumers leaves the level alone.
-pub fn why_unavailable(schema: &Schema, subject: &Subject, lowers_level: bool, session: &Session) -> Option<String> {
+pub fn why_unavailable(schema: &Schema, subject: &Subject, lowers_level: bool, session: &Session) -> Option<Sentence> {
     let key = key_of(schema);
     let request = Request { overrides: true, ..schema.request(subject) };
     // From the cache, because a connection outlives an edit of the access rules.
@@ -78,9 +86,12 @@ pub fn why_unavailable(schema: &Schema, subject: &Subject, lowers_level: bool, s
     let access =
         env.with_registry(&session.connection.registry, |registry| env.access(registry, &key.namespace, &request));
     if let Some(Access::Denied { by, .. }) = access {
-        return Some(format!("{} allows no override here, so change the schema, or ask its owner", registry_name(&by)));
+        return Some(sentence!(
+            "{} allows no override here, so change the schema, or ask its owner",
+            registry_name(&by)
+        ));
     }
-    (lowers_level && has_foreign_level(&key, session)).then(|| FOREIGN_LEVEL.to_owned())
+    (lowers_level && has_foreign_level(&key, session)).then(foreign_level)
 }
 
 /// Lowers the level to NONE, and returns whether it wrote. The following register request serves as the read-back.
@@ -128,7 +139,8 @@ pub async fn restore(
         };
         result.await.map_err(|failure| not_restored(level, &failure.message))?;
         if late_writes.is_expected(subject.as_str()) {
-            let message = format!("spec.override was interrupted; confirming for 90 s that the level stays {level}");
+            let message =
+                sentence!("{} was interrupted; confirming for 90 s that the level stays {level}", Field::Override);
             return Err(RegistryFailure::transient(Reason::AwaitingReadback, message));
         }
     }
@@ -136,10 +148,10 @@ pub async fn restore(
     Ok(())
 }
 
-fn not_restored(level: Level, why: &dyn std::fmt::Display) -> RegistryFailure {
+fn not_restored(level: Level, why: impl Phrase) -> RegistryFailure {
     RegistryFailure::transient(
         Reason::NotHeld,
-        format!("spec.override may have left the level at NONE, and {level} is not restored yet: {why}"),
+        sentence!("{} may have left the level at NONE, and {level} is not restored yet: {why}", Field::Override, why),
     )
 }
 

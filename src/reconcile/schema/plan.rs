@@ -53,7 +53,12 @@ pub(super) fn plan_with_rule(observed: &Observed) -> (&'static str, Plan) {
 pub(super) fn needs_level_alone(observed: &Observed) -> bool {
     let is_unusable = matches!(
         first_match(PRECONDITIONS, observed),
-        Some((_, Plan::Refused(Refused::Text(_)) | Plan::Blocked(Blocked::Input(_)) | Plan::Wait(Wait::Input(_))))
+        Some((
+            _,
+            Plan::Refused(Refused::Text(_) | Refused::Unusable(_))
+                | Plan::Blocked(Blocked::Input(_))
+                | Plan::Wait(Wait::Input(_))
+        ))
     );
     is_unusable && observed.has_version() && !observed.provenance.is_restored
 }
@@ -349,7 +354,7 @@ fn drifted(observed: &Observed) -> Option<Plan> {
 
 /// A registry would accept the text, and harm would follow.
 fn unusable(observed: &Observed) -> Option<Plan> {
-    observed.inputs.unusable.clone().map(|why| Plan::Refused(Refused::Text(why)))
+    observed.inputs.unusable.clone().map(|why| Plan::Refused(Refused::Unusable(why)))
 }
 
 /// No client could use a schema with an undefined name, even if the registry accepts it.
@@ -373,7 +378,8 @@ fn accepts_earlier_version(observed: &Observed) -> Option<Plan> {
     let is_settled = observed.spec.fingerprint.as_ref().is_ok_and(|spec| observed.provenance.settled_as.contains(spec));
     if is_drifted_at_earlier_version(observed) {
         let drifted = Blocked::Drifted { latest: observed.latest()?.version, revert: RevertHindrance::NotAsked };
-        return (is_settled || observed.spec.is_key).then_some(Plan::Blocked(drifted));
+        let is_edit = !is_settled && !observed.spec.is_key && observed.last_applied.is_some();
+        return if is_edit { None } else { Some(Plan::Blocked(drifted)) };
     }
     let is_requested = observed.provenance.alternation == Some(Alternation::Permitted);
     let promotion = if (is_settled && !is_requested) || observed.spec.is_key || observed.only_follows_earlier_version()
@@ -385,11 +391,12 @@ fn accepts_earlier_version(observed: &Observed) -> Option<Plan> {
     earlier_version::plan(observed, earlier.version, promotion)
 }
 
-/// Whether another client's version follows those of a reverted Schema. A revert must not hide that.
+/// Whether another client's version follows those that the Schema knows. A revert or an adoption must not hide that.
 fn is_drifted_at_earlier_version(observed: &Observed) -> bool {
     let accepts_drift =
         observed.spec.ready_when == Some(ReadyWhen::Registered) || observed.spec.drift_policy == DriftPolicy::Ignore;
-    !accepts_drift && observed.has_external_version() && !observed.has_only_earlier_version()
+    let follows_own_version = observed.has_external_version() && !observed.has_only_earlier_version();
+    !accepts_drift && (follows_own_version || observed.has_version_since_adoption())
 }
 
 /// A new resource whose spec is an older version, or not in the history: stale YAML never moves a subject backwards.

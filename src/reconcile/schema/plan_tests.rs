@@ -125,6 +125,7 @@ fn evaluation(answer: EngineAnswer) -> Evaluation {
     Evaluation {
         remote_reference: None,
         losses: Vec::new(),
+        questions: Vec::new(),
         answer,
         violations: Vec::new(),
         levels: Some([LevelVerdict::Compatible; 7].into()),
@@ -851,7 +852,7 @@ fn planner_follows_the_decision_table(#[case] given: Scenario, #[case] expected:
 #[case::risky(|takeover: &mut Takeover| takeover.may_break_readers = true, "put version 2 in spec.schema")]
 fn not_adopted_gives_one_safe_step(#[case] change: fn(&mut Takeover), #[case] step: &str) {
     let observed = addition().adoption(Adoption::IfLatest).takeover(change).observed();
-    let message = crate::reconcile::schema::report::messages::message(&observed, &plan(&observed));
+    let message = crate::reconcile::schema::report::messages::message(&observed, &plan(&observed)).words();
     assert!(message.contains(step) && !message.contains("Update"), "{message}");
     assert_eq!(message.contains("IfAdditive"), step.contains("IfAdditive"), "{message}");
 }
@@ -859,7 +860,7 @@ fn not_adopted_gives_one_safe_step(#[case] change: fn(&mut Takeover), #[case] st
 #[test]
 fn rejected_revert_of_drift_names_the_other_client() {
     let observed = given().history([A, B]).applied(A, 1).drift(DriftPolicy::Revert).answer(incompatible()).observed();
-    let message = crate::reconcile::schema::report::messages::message(&observed, &plan(&observed));
+    let message = crate::reconcile::schema::report::messages::message(&observed, &plan(&observed)).words();
     assert!(message.contains("another client registered version 2, and driftPolicy: Revert cannot"), "{message}");
 }
 
@@ -941,7 +942,7 @@ impl Scenario {
             contact: None,
             enforcement,
             rule: crate::policy::Rule::FieldNames,
-            problem: Default::default(),
+            problem: crate::policy::Problem::new(crate::compat::model::finding_id::FindingId::of(&[]), "why", "fix"),
             is_of_former_policy: false,
             is_assumed: false,
             is_advice: false,

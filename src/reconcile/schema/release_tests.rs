@@ -147,7 +147,7 @@ fn java_variant_is_no_drift_and_may_be_taken_over() {
     let unadopted = addition().diff(|diff| diff.added.clear());
     assert_eq!(plan(&unadopted.clone().java_variant()), register(Change::Next));
     let observed = unadopted.adoption(Adoption::IfLatest).java_variant();
-    let message = verdict(&observed, &plan(&observed)).message;
+    let message = verdict(&observed, &plan(&observed)).message.words();
     assert!(message.contains("avro.java properties") && message.contains("set adoption: IfAdditive"), "{message}");
 }
 
@@ -169,7 +169,7 @@ fn earlier_version_keeps_the_verdict_and_the_record_of_the_higher_version() {
 #[case::new_text(changed().rejected().observed(), "readyWhen", false)]
 #[case::edit_after_a_revert(reverted().accepted().spec(C).rejected().observed(), "version 2 was reverted in git", true)]
 fn message_names_the_revert_or_the_way_out(#[case] observed: Observed, #[case] part: &str, #[case] is_named: bool) {
-    let message = verdict(&observed, &plan(&observed)).message;
+    let message = verdict(&observed, &plan(&observed)).message.words();
     assert_eq!(message.contains(part), is_named, "{message}");
 }
 

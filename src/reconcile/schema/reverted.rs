@@ -4,7 +4,7 @@
 //! is the latest version depends on the registry, and the losses must not.
 
 use super::Evaluation;
-use crate::compat::advice::{self, Change, Loss};
+use crate::compat::advice::{self, Advice, Change, Loss};
 use crate::compat::assess::{Request, Versions};
 use crate::compat::formats::Parsed;
 use crate::compat::hint::model::{Candidate, Terms};
@@ -31,6 +31,7 @@ pub fn correct_losses(
     // A revert is no loss. A key that is registered again gets another id all the same.
     if !evaluation.losses.is_empty() && !request.is_key && comparison.repeats_a_version() {
         evaluation.losses.clear();
+        evaluation.advice = evaluation.advice.drain(..).map(Advice::on_a_revert).collect();
     }
 }
 
@@ -46,17 +47,19 @@ impl Comparison<'_> {
         let new = self.request.parse(self.request.terms.profile).ok()?;
         let (current, reverted) = (self.parse(in_use)?, self.parse(latest)?);
 
-        let of_revert = advice::losses_of(&self.change(&current, &reverted, &self.history.name(latest)));
+        let level = self.request.terms.level;
+        let of_revert = advice::misreadings(&self.change(&current, &reverted, &self.history.name(latest)));
+        let of_revert = Loss::of_all(&of_revert.advice, level);
         evaluation.losses.retain(|loss| !loss.is_among(of_revert.iter()));
-        evaluation.add_losses(advice::losses_of(&self.change(&new, &current, &self.history.name(in_use))));
+        let mut found = advice::misreadings(&self.change(&new, &current, &self.history.name(in_use)));
 
         // Against the latest version alone, a number that the revert has dropped looks renamed.
         let later = self.history.numbers().into_iter().rev().take_while(|version| *version > in_use);
         let texts = later.filter_map(|version| Some((version, self.history.text(version)?)));
         let read = |version| Some((self.history.name(version), self.parse(version)?));
-        let mut reused = Vec::new();
-        advice::review_added_numbers((&new, &current), texts, read, &mut reused);
-        evaluation.add_losses(reused.iter().filter_map(|advice| Loss::of(advice, self.request.terms.level)).collect());
+        found.is_cut |= advice::review_added_numbers((&new, &current), texts, read, &mut found.advice);
+        evaluation.add_losses(Loss::of_all(&found.advice, level));
+        self.note_limit(found.is_cut, evaluation);
         Some(())
     }
 
@@ -69,8 +72,14 @@ impl Comparison<'_> {
 
         let new = self.request.parse(self.request.terms.profile).ok()?;
         let (old, name) = (self.parse(reverted)?, self.history.name(reverted));
-        advice::add_losses_since(&self.change(&new, &old, &name), &self.parse(latest)?, &mut evaluation.losses);
+        let change = self.change(&new, &old, &name);
+        let is_cut = advice::add_losses_since(&change, &self.parse(latest)?, &mut evaluation.losses);
+        self.note_limit(is_cut, evaluation);
         Some(())
+    }
+
+    fn note_limit(&self, is_cut: bool, evaluation: &mut Evaluation) {
+        evaluation.add_losses(is_cut.then(|| self.request.losses_unknown()).flatten().into_iter().collect());
     }
 
     /// Whether a version has the candidate's text, and the texts of its references.

@@ -16,6 +16,7 @@ use super::override_pause::OverridePause;
 use super::{Applied, Change, Evaluation, Observed};
 use crate::api::{Level, ReferenceStatus, SchemaStatus, UnansweredWrite};
 use crate::compat::model::profile::Policy;
+use crate::findings::Sentence;
 use crate::reconcile::consumer::impact::Consumer;
 use crate::reconcile::history::Texts;
 use crate::reconcile::producer::running_builds::ComparedVersion;
@@ -392,7 +393,7 @@ pub struct MatchingVersions {
 }
 
 /// The first violation of each dependent, if it has one.
-pub type DependentVerdicts = HashMap<DependentKey, Option<String>>;
+pub type DependentVerdicts = HashMap<DependentKey, Option<Sentence>>;
 
 /// Everything that the verdict on one dependent depends on.
 #[derive(Debug, PartialEq, Eq, Hash)]

@@ -10,11 +10,13 @@ use super::observed::{
 use super::references::DeclaredReference;
 use super::{Answer, Applied, ConfigView, Declarer, Evaluation, Observed, RegistryView};
 use crate::api::{
-    AdviceStatus, BrokenDependent, DriftPolicy, Level, Management, Mode, Reason, ReferenceStatus, SchemaType,
-    UnansweredWrite,
+    BrokenDependent, DriftPolicy, Level, Management, Mode, Reason, ReferenceStatus, SchemaType, UnansweredWrite,
 };
+use crate::findings::Sentence;
+use crate::findings::Warning;
 use crate::policy::PolicyReview;
 use crate::reconcile::common::deadline::Deadline;
+use crate::reconcile::schema::unusable::UnusableText;
 use crate::reconcile::{FailedWrite, InputError, NoSession, RegistryFailure};
 use crate::registry::{LevelInForce, LevelSource};
 use crate::schema::{Fingerprint, Version};
@@ -44,7 +46,7 @@ pub enum Update {
     /// `spec.compatibility` could not be written or read back.
     LevelFailed(RegistryFailure),
     Normalization {
-        advice: Vec<AdviceStatus>,
+        advice: Vec<Warning>,
         /// Whether the latest version has to be registered again, normalized.
         is_due: bool,
     },
@@ -84,8 +86,8 @@ pub enum Update {
     Alternation(Alternation),
     Bypass(Bypass),
     /// Why a rejected change is not offered an override.
-    OverrideUnavailable(String),
-    BreaksDeletedVersion(AdviceStatus),
+    OverrideUnavailable(Sentence),
+    BreaksDeletedVersion(Warning),
     OtherVersion(super::observed::OtherVersion),
     DeletedInUse(Option<Version>),
     /// An outage hides whether the version in use was deleted.
@@ -98,6 +100,7 @@ pub struct SessionFacts {
     pub is_replica: bool,
     /// Whether a loss of the registry's data does not matter.
     pub is_disposable: bool,
+    pub is_earlier_release: bool,
     /// Whether the text is no longer sent, because requests with it keep timing out.
     pub times_out: bool,
     /// The time until such a text is sent again, if it ever is.
@@ -130,7 +133,7 @@ pub struct SubjectRead {
     pub undeclared: Vec<ContractEntry>,
     pub type_clash: Option<SchemaType>,
     pub undefined: Option<String>,
-    pub unusable: Option<String>,
+    pub unusable: Option<UnusableText>,
     pub override_fingerprints: OverrideFingerprints,
     pub unread_write: Option<Unread>,
     pub regressed_for: Option<Duration>,
@@ -272,6 +275,7 @@ impl Observed {
         self.inputs.has_unsupported_draft = facts.has_unsupported_draft;
         self.settings.override_denied = facts.override_denied;
         self.settings.is_disposable = facts.is_disposable;
+        self.settings.is_earlier_release = facts.is_earlier_release;
         self.settings.may_hide_subjects = facts.may_hide_subjects;
         self.consumers.count = Some(facts.consumer_count);
 
@@ -312,18 +316,13 @@ impl Observed {
         self.provenance.regressed_for = read.regressed_for;
     }
 
-    /// The engine decides instead. Without any level it would accept everything, so it takes the registries' default.
+    /// The engine decides instead.
     fn merge_denied_check(&mut self) -> Result<(), SubjectNotRead> {
-        let has_declared_level = !self.settings.levels.required.is_empty();
         let snapshot = self.snapshot_mut()?;
         snapshot.can_check = false;
         // A connection that writes gets the registry's verdict when it registers.
         if snapshot.management == Management::Observe {
             snapshot.engine_binds = true;
-            if !snapshot.level_is_known && !has_declared_level {
-                snapshot.level_is_known = true;
-                self.judged = None;
-            }
             self.settings.is_check_denied = true;
         }
         Ok(())

@@ -10,8 +10,12 @@ use serde_json::Value;
 use sha2::{Digest, Sha256};
 
 use super::FoundSettings;
-use crate::api::{AdviceStatus, Level};
-use crate::codes::{INHERITED_SETTINGS_LOST, LEVEL_PINNED};
+use crate::api::Level;
+use crate::codes::Code;
+use crate::findings::LevelToSet;
+use crate::findings::Remedy;
+use crate::findings::Warning;
+use crate::findings::sentence;
 use crate::registry::admin::{LEVEL, level_of};
 use crate::registry::settings::Settings;
 
@@ -114,21 +118,21 @@ impl Inheritance {
         }
     }
 
-    pub(crate) fn advice(&self) -> Vec<AdviceStatus> {
+    pub(crate) fn advice(&self) -> Vec<Warning> {
         let remedy = "to inherit again, send DELETE /config/{subject} to the registry, and the operator recreates the \
                       config with copies (save it first: the subject's own settings are deleted too)";
         let mut advice = Vec::new();
         if let Some((own, parent)) = self.pinned {
-            let message = format!(
-                "the subject keeps its own level {own} instead of inheriting {parent}; set spec.compatibility, or \
-                 {remedy}"
+            let message = sentence!(
+                "the subject keeps its own level {own} instead of inheriting {parent}; {}, or {remedy}",
+                Remedy::SetLevel(LevelToSet::Any)
             );
-            advice.push(AdviceStatus { code: LEVEL_PINNED.to_owned(), message, path: None });
+            advice.push(Warning::new(Code::LevelPinned, message));
         }
         let lost = self.lost.join(", ");
         if !lost.is_empty() {
             let message = format!("the subject has its own config, so it does not inherit {lost}; {remedy}");
-            advice.push(AdviceStatus { code: INHERITED_SETTINGS_LOST.to_owned(), message, path: None });
+            advice.push(Warning::new(Code::InheritedSettingsLost, message));
         }
         advice
     }
@@ -298,6 +302,6 @@ mod tests {
         let declared = from_value(json!({"normalize": true})).unwrap();
         let result = Inheritance::of(&found, &declared, &CopyRecord { is_new, ..CopyRecord::default() });
         let is_copy = result.copies.iter().flatten().any(|copy| copy.starts_with(LEVEL));
-        assert_eq!((is_copy, result.advice().iter().any(|advice| advice.code == LEVEL_PINNED)), expected);
+        assert_eq!((is_copy, result.advice().iter().any(|advice| advice.code == Code::LevelPinned)), expected);
     }
 }

@@ -34,6 +34,19 @@ impl LevelChange {
     }
 }
 
+/// What a dry run says about writing a level. `scope` is empty, or starts with " of".
+pub fn describe_planned(level: Level, change: Option<LevelChange>, scope: &str) -> String {
+    match change {
+        Some(LevelChange { from, was_inherited: true, .. }) if from == level => {
+            format!("would pin the level{scope} at {level}, which it only inherits so far")
+        }
+        Some(change) if change.is_loosening() => {
+            format!("would set the level{scope} to {level}, which accepts changes that {} rejects", change.from)
+        }
+        _ => format!("would set the level{scope} to {level}"),
+    }
+}
+
 /// As in a diff.
 impl std::fmt::Display for LevelChange {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {

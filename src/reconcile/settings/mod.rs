@@ -21,7 +21,7 @@ pub(crate) mod unanswered;
 pub use found::{FoundSettings, declared, differing, only_level};
 pub use goal::{SettingsGoal, Step};
 pub use inheritance::{CopyRecord, Inheritance};
-pub use level::LevelChange;
+pub use level::{LevelChange, describe_planned};
 pub use plan::Decision;
 pub use record::{Record, Removal, Resets};
 pub use task::{Assessment, Task};

@@ -1,7 +1,8 @@
 //! The record of what a resource has applied, and the report on a setting that outlives its declaration.
 
-use crate::api::{AdviceStatus, AppliedSettings, Level, Mode, SchemaRegistrySpec};
-use crate::codes::{LEVEL_RETAINED, MODE_RETAINED};
+use crate::api::{AppliedSettings, Level, Mode, SchemaRegistrySpec};
+use crate::codes::Code;
+use crate::findings::Warning;
 use crate::reconcile::bindings::floors::Floors;
 use crate::registry::settings::Settings;
 
@@ -89,14 +90,16 @@ impl SettingLeftBehind {
     }
 
     /// `scope` names what keeps the setting.
-    pub fn advice(self, scope: &str, removal: Removal) -> AdviceStatus {
+    pub fn advice(self, scope: &str, removal: Removal) -> Warning {
         let (code, setting, line) = match self {
             SettingLeftBehind::Level { level, instead_of } => {
-                (LEVEL_RETAINED, format!("the level {level}"), format!("compatibility: {instead_of}"))
+                (Code::LevelRetained, format!("the level {level}"), format!("compatibility: {instead_of}"))
             }
-            SettingLeftBehind::Mode(mode) => (MODE_RETAINED, format!("the mode {mode}"), "mode: READWRITE".to_owned()),
+            SettingLeftBehind::Mode(mode) => {
+                (Code::ModeRetained, format!("the mode {mode}"), "mode: READWRITE".to_owned())
+            }
             SettingLeftBehind::Lenient(policy) => {
-                (LEVEL_RETAINED, format!("the policy {policy}"), "compatibilityPolicy: STRICT".to_owned())
+                (Code::LevelRetained, format!("the policy {policy}"), "compatibilityPolicy: STRICT".to_owned())
             }
         };
         let place = match removal {
@@ -106,11 +109,11 @@ impl SettingLeftBehind {
         };
         let message =
             format!("{scope} keeps {setting}, which is no longer declared; to go back, declare {line}{place}");
-        AdviceStatus { code: code.to_owned(), message, path: None }
+        Warning::new(code, message)
     }
 }
 
 /// Whether an advice code is that of a [`SettingLeftBehind`] setting.
-pub fn is_about_retained(advice: &AdviceStatus) -> bool {
-    [LEVEL_RETAINED, MODE_RETAINED].contains(&advice.code.as_str())
+pub fn is_about_retained(code: Code) -> bool {
+    matches!(code, Code::LevelRetained | Code::ModeRetained)
 }

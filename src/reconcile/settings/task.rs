@@ -3,6 +3,7 @@
 use super::global::check_owner;
 use super::goal::Changes;
 use super::inheritance::is_unchanged_copy;
+use super::level::describe_planned;
 use super::level::{LevelPlan, ReasonToWait, plan_level};
 use super::plan::plan;
 use super::record::{SettingLeftBehind, is_read_only};
@@ -12,7 +13,11 @@ use super::{
     Decision, FoundSettings, LevelChange, Record, Resets, SettingsGoal, Step, Tracker, doubts, found, logged,
     unanswered,
 };
-use crate::api::{AdviceStatus, AppliedSettings, Management, Mode, Reason};
+use crate::api::{AppliedSettings, Management, Mode, Reason};
+use crate::findings::Sentence;
+use crate::findings::Term;
+use crate::findings::Warning;
+use crate::findings::sentence;
 use crate::reconcile::bindings::floors::SettingsWrite;
 use crate::reconcile::connection::writer::Guard;
 use crate::reconcile::unanswered::{Content, MAY_ARRIVE, is_awaited};
@@ -57,9 +62,9 @@ pub struct Assessment {
 }
 
 /// The report on a setting that outlives its declaration.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug)]
 pub struct RetainedSetting {
-    pub advice: AdviceStatus,
+    pub advice: Warning,
     /// False for a level that is only stricter than the earlier one.
     pub is_warning: bool,
 }
@@ -279,7 +284,7 @@ impl<'a> Task<'a> {
         let mut advice = retained.advice(&self.scope.to_string(), record.removal);
         if matches!(retained, SettingLeftBehind::Level { instead_of, .. } if record.denied_levels.contains(&instead_of))
         {
-            advice.message += ", once an access rule allows that level";
+            advice.cause += ", once an access rule allows that level";
         }
         RetainedSetting { advice, is_warning: retained.is_warning() }
     }
@@ -308,8 +313,9 @@ impl<'a> Task<'a> {
         tracker.unanswered.send(step.as_entry(&env.now()).content());
         match writer.settings((section, scope), settings, logged::change(step, found), guard).await? {
             WriteResult::Absent if settings.is_some() => {
-                let message = format!(
-                    "registry {registry:?} accepts no level before the first version of {scope}; it is set as soon as there is one"
+                let message = sentence!(
+                    "{registry} accepts no level before the first version of {scope}; it is set as soon as there is one",
+                    registry = Term::registry(registry)
                 );
                 Err(RegistryFailure::transient(Reason::SubjectMissing, message))
             }
@@ -332,7 +338,11 @@ impl<'a> Task<'a> {
             WriteResult::ReadOnly(why) => Err(self.read_only(&one_line(&why, 300))),
             WriteResult::Rejected(why) => {
                 let what = if section == Section::Mode { "mode" } else { "configuration" };
-                let message = format!("registry {registry:?} rejected the {what} of {scope}: {}", one_line(&why, 300));
+                let message = sentence!(
+                    "{registry} rejected the {what} of {scope}: {}",
+                    one_line(&why, 300),
+                    registry = Term::registry(registry)
+                );
                 Err(RegistryFailure::permanent(Reason::RegistryError, message))
             }
         }
@@ -390,23 +400,35 @@ impl<'a> Task<'a> {
             Decision::ReadOnly(mode) => self.read_only(&format!("the mode is {mode}")),
             Decision::Planned => {
                 let message = match level_of(&changes.requested) {
-                    Some(level) if changes.requested.len() == 1 => format!("would set the level of {scope} to {level}"),
+                    Some(level) if changes.requested.len() == 1 => {
+                        describe_planned(level, *level_change, &format!(" of {scope}"))
+                    }
+                    Some(level) if let Some(change) = level_change.filter(|change| change.is_loosening()) => {
+                        format!("would set {what} of {scope}, with the level {level} instead of {}", change.from)
+                    }
                     Some(level) => format!("would set {what} of {scope}, with the level {level}"),
                     None => format!("would set {what} of {scope}"),
                 };
                 RegistryFailure::permanent(Reason::Planned, message)
             }
             Decision::Readback => {
-                let message = format!("registry {registry:?} accepted {what} for {scope} but does not return it yet");
+                let message = sentence!(
+                    "{registry} accepted {what} for {scope} but does not return it yet",
+                    registry = Term::registry(registry)
+                );
                 RegistryFailure::transient(Reason::AwaitingReadback, message)
             }
             Decision::Failing(FailedWrite { times, message, .. }) if *times < FAILURE_TRIES => {
-                let message = format!("registry {registry:?} did not confirm {what} of {scope} ({message})");
+                let message = sentence!(
+                    "{registry} did not confirm {what} of {scope} ({message})",
+                    registry = Term::registry(registry)
+                );
                 RegistryFailure::transient(Reason::RegistryError, message)
             }
             Decision::Failing(FailedWrite { message, .. }) => {
-                let message = format!(
-                    "registry {registry:?} repeatedly fails to set {what} of {scope} ({message}); see the registry's log"
+                let message = sentence!(
+                    "{registry} repeatedly fails to set {what} of {scope} ({message}); see the registry's log",
+                    registry = Term::registry(registry)
                 );
                 RegistryFailure::permanent(Reason::RegistryError, message)
             }
@@ -417,31 +439,35 @@ impl<'a> Task<'a> {
     }
 
     /// Explains that the registry does not apply the settings with these names.
-    fn not_held_message(&self, names: &[String], found: &FoundSettings) -> String {
+    fn not_held_message(&self, names: &[String], found: &FoundSettings) -> Sentence {
         let registry = &self.session.connection.registry.name;
         let product = self.session.server.implementation;
         let scope = self.scope;
         let listed = names.join(", ");
         if matches!(self.goal, SettingsGoal::Reset(..)) {
-            return format!(
-                "registry {registry:?} accepted the reset but kept {listed}, as Confluent does before 7.7.4, 7.8.3 and \
-                 7.9.2; to finish it, delete the subject's config in the registry and set its other settings again"
+            return sentence!(
+                "{registry} accepted the reset but kept {listed}, as Confluent does before 7.7.4, 7.8.3 and \
+                 7.9.2; to finish it, delete the subject's config in the registry and set its other settings again",
+                registry = Term::registry(registry)
             );
         }
 
         let enforced_instead = if names.iter().any(|name| name == LEVEL) { found.level() } else { None };
         match enforced_instead {
-            Some(LevelInForce { own: None, .. }) if self.session.quirks().hides_level_of_deleted_subject => format!(
-                "registry {registry:?} accepted the level for {scope} but does not return it; {product} hides the \
-                 level of a soft-deleted subject until it has a new version"
+            Some(LevelInForce { own: None, .. }) if self.session.quirks().hides_level_of_deleted_subject => sentence!(
+                "{registry} accepted the level for {scope} but does not return it; {product} hides the \
+                 level of a soft-deleted subject until it has a new version",
+                registry = Term::registry(registry)
             ),
-            Some(LevelInForce { level, .. }) => format!(
-                "registry {registry:?} accepted the level for {scope} but still enforces {level}; change the global \
-                 level or this spec"
+            Some(LevelInForce { level, .. }) => sentence!(
+                "{registry} accepted the level for {scope} but still enforces {level}; change the global \
+                 level or this spec",
+                registry = Term::registry(registry)
             ),
-            None => format!(
-                "registry {registry:?} ({product}) ignores {listed}, so do not declare that; it takes the other \
-                 settings"
+            None => sentence!(
+                "{registry} ({product}) ignores {listed}, so do not declare that; it takes the other \
+                 settings",
+                registry = Term::registry(registry)
             ),
         }
     }
@@ -454,8 +480,10 @@ impl<'a> Task<'a> {
             ", or set mode: READWRITE in {place} and afterwards READONLY (removing the field would leave READWRITE)"
         );
         let remedy = if matches!(self.goal, SettingsGoal::Declared(..)) { &remedy } else { "" };
-        let message =
-            format!("registry {registry:?} is read-only for {scope} ({why}); wait until the mode is READWRITE{remedy}");
+        let message = sentence!(
+            "{registry} is read-only for {scope} ({why}); wait until the mode is READWRITE{remedy}",
+            registry = Term::registry(registry)
+        );
         RegistryFailure::permanent(Reason::RegistryReadOnly, message)
     }
 }

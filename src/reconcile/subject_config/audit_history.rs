@@ -8,7 +8,8 @@ use crate::compat::model::levels::{Verdict, Violation};
 use crate::compat::model::profile::Profile;
 use crate::compat::verdicts::evaluate_history;
 use crate::compat::{advice, formats};
-use crate::reconcile::common::messages::{advice_status, versions};
+use crate::findings::render;
+use crate::reconcile::common::messages::versions;
 use crate::reconcile::history::{self, History};
 use crate::reconcile::{Session, one_line};
 use crate::schema::Version;
@@ -56,7 +57,7 @@ fn evaluate(history: &History, level: Level, profile: &Profile) -> HistoryStatus
     let frozen = advice::frozen(level, &past, profile, history.policy);
     // A subject that can accept no new version matters more than past violations.
     let summary = match &frozen {
-        Some(advice) => advice_status(advice).message,
+        Some(advice) => render::advice(&advice.warning()).message,
         None => summary(level, &numbers, &broken),
     };
     warnings.extend(frozen);
@@ -71,7 +72,11 @@ fn evaluate(history: &History, level: Level, profile: &Profile) -> HistoryStatus
         summary: one_line(&summary, 700),
         level,
         compared_versions: Some(versions(&numbers)).filter(|all| !all.is_empty()),
-        advice: warnings.iter().take(MAX_LISTED).map(advice_status).collect::<Vec<AdviceStatus>>(),
+        advice: warnings
+            .iter()
+            .take(MAX_LISTED)
+            .map(|advice| render::advice(&advice.warning()))
+            .collect::<Vec<AdviceStatus>>(),
         violations: violations.flatten().take(MAX_LISTED).collect(),
     }
 }

@@ -5,6 +5,10 @@ use std::time::Duration;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 
 use crate::api::{Level, ManagedKind, RECONCILE_ANNOTATION, Reason};
+use crate::findings::Field;
+use crate::findings::Sentence;
+use crate::findings::Term;
+use crate::findings::sentence;
 use crate::reconcile::common::messages::subject_conflict_message;
 use crate::reconcile::common::missing_registry::Alternatives;
 use crate::reconcile::common::rules::named_rules;
@@ -136,7 +140,7 @@ const RULES: &[Rule] = named_rules![
     unwritten_level
 ];
 
-fn stalled(reason: Reason, message: String) -> Option<Plan> {
+fn stalled(reason: Reason, message: impl Into<Sentence>) -> Option<Plan> {
     Some(Plan::Report(RegistryFailure::permanent(reason, message)))
 }
 
@@ -197,13 +201,16 @@ fn contested(observed: &Observed) -> Option<Plan> {
         return None;
     }
     let change = describe_change(observed, own);
-    let remedy =
-        own.map_or("leave spec.compatibility unset".to_owned(), |own| format!("put {own} in spec.compatibility"));
-    let message = format!(
+    let remedy = match own {
+        Some(own) => sentence!("put {own} in {}", Field::Compatibility),
+        None => sentence!("leave {} unset", Field::Compatibility),
+    };
+    let message = sentence!(
         "another client {change} after {} was restored {PUT_BACKS_AN_HOUR} times within an hour; stop it (it may be a \
-         SubjectConfig that reaches registry {:?} by another URL) and set the annotation {RECONCILE_ANNOTATION}, or {remedy}",
+         SubjectConfig that reaches {} by another URL) and set the annotation {RECONCILE_ANNOTATION}, or {remedy}",
         observed.wanted()?,
-        observed.registry_name
+        Term::registry(&observed.registry_name),
+        remedy
     );
     stalled(Reason::NotHeld, message)
 }
@@ -229,9 +236,11 @@ fn settings(observed: &Observed) -> Option<Plan> {
 fn level_of_alias(observed: &Observed) -> Option<Plan> {
     let (target, declared) = (observed.alias()?, level_of(&observed.declared)?);
     let enforced = observed.snapshot()?.level.filter(|in_force| in_force.level != declared)?.level;
-    let message = format!(
-        "subject {} is an alias, so the level of {target:?} applies, which is {enforced}; move spec.compatibility to a SubjectConfig for {target:?}",
-        observed.name()
+    let message = sentence!(
+        "subject {} is an alias, so the level of {target:?} applies, which is {enforced}; move {} to a SubjectConfig for \
+         {target:?}",
+        observed.name(),
+        Field::Compatibility
     );
     stalled(Reason::NotHeld, message)
 }
@@ -246,10 +255,11 @@ fn unwritten_level(observed: &Observed) -> Option<Plan> {
     {
         return None;
     }
-    let message = format!(
+    let message = sentence!(
         "subject {} inherits the level {inherited}, because {FILLED_LEVEL} was never written; put {inherited} in \
-         spec.compatibility, and change it back afterwards if you want to loosen the level",
-        observed.name()
+         {}, and change it back afterwards if you want to loosen the level",
+        observed.name(),
+        Field::Compatibility
     );
     stalled(Reason::NotHeld, message)
 }

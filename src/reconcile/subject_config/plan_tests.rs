@@ -57,7 +57,12 @@ fn unread(why: NoSession, was_in_sync: bool) -> Observed {
 }
 
 fn outage() -> RegistryFailure {
-    RegistryFailure { reason: Reason::RegistryUnavailable, message: String::new(), passes: true, is_of_subject: false }
+    RegistryFailure {
+        reason: Reason::RegistryUnavailable,
+        message: Sentence::default(),
+        passes: true,
+        is_of_subject: false,
+    }
 }
 
 fn changed(put_backs: usize) -> Observed {

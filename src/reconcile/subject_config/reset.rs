@@ -54,7 +54,7 @@ pub async fn drive(
     match task.converge(assessment, &mut writer, &mut state.settings).await {
         Ok(()) => Ok(format!("reset {names} of subject {:?}", subject.as_str())),
         // The registry would ignore the same request again, so waiting would only delay the deletion.
-        Err(failure) if failure.reason == Reason::NotHeld => Err(DeletionError::Keep(failure.message)),
+        Err(failure) if failure.reason == Reason::NotHeld => Err(DeletionError::Keep(failure.to_string())),
         Err(failure) => Err(failure.into()),
     }
 }
@@ -107,7 +107,7 @@ pub async fn restore_level(
         Ok(()) => {}
         // Neither ends by waiting.
         Err(failure) if matches!(failure.reason, Reason::NotHeld | Reason::RegistryReadOnly) => {
-            return Err(DeletionError::Keep(failure.message));
+            return Err(DeletionError::Keep(failure.to_string()));
         }
         Err(failure) => return Err(failure.into()),
     }

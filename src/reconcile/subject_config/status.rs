@@ -5,9 +5,10 @@ use std::time::Duration;
 use super::audit_history::Audit;
 use super::drive::ConfigOutcome;
 use super::plan::{Observed, Plan};
-use crate::api::{AdviceStatus, LevelStatus, Reason, SubjectConfigStatus};
-use crate::codes::{NOT_FINDABLE, WILDCARD_IN_SUBJECT};
-use crate::compat::advice::Code;
+use crate::api::{LevelStatus, Reason, SubjectConfigStatus};
+use crate::codes::Code;
+use crate::findings::Warning;
+use crate::findings::render;
 use crate::reconcile::common::deadline::Deadline;
 use crate::reconcile::common::messages::paused_message;
 use crate::reconcile::common::missing_registry;
@@ -32,7 +33,7 @@ pub fn status(outcome: &ConfigOutcome) -> Option<SubjectConfigStatus> {
             let conditions = frozen(&verdict, &before.conditions, before.observed_generation, &observed.now);
             return Some(SubjectConfigStatus { conditions, ..before.clone() });
         }
-        Plan::Report(failure) if failure.reason == Reason::Planned => Some(one_line(&failure.message, MAX_PLAN)),
+        Plan::Report(failure) if failure.reason == Reason::Planned => Some(one_line(&failure.to_string(), MAX_PLAN)),
         _ => None,
     };
     let inheritance = observed.snapshot().and_then(|snapshot| snapshot.settings.changes.inheritance.as_ref());
@@ -42,11 +43,11 @@ pub fn status(outcome: &ConfigOutcome) -> Option<SubjectConfigStatus> {
             let warnings = snapshot.settings.retained.iter().filter(|retained| retained.is_warning);
             advice.extend(warnings.map(|retained| retained.advice.clone()));
         }
-        None => advice.extend(before.advice.iter().filter(|advice| is_about_retained(advice)).cloned()),
+        None => advice.extend(Warning::recorded(&before.advice).filter(|advice| is_about_retained(advice.code))),
     }
     match &outcome.obstacles {
         Some(obstacles) => advice.extend(obstacles.iter().map(LookupProblem::advice)),
-        None => advice.extend(before.advice.iter().filter(|advice| advice.code == NOT_FINDABLE).cloned()),
+        None => advice.extend(Warning::recorded(&before.advice).filter(|advice| advice.code == Code::NotFindable)),
     }
     let has_versions = match audit {
         Audit::Done(_) => true,
@@ -76,7 +77,7 @@ pub fn status(outcome: &ConfigOutcome) -> Option<SubjectConfigStatus> {
         unanswered_writes: outcome.unanswered_writes.clone(),
         plan: planned,
         owned_elsewhere: observed.claim.is_owned_elsewhere(),
-        advice,
+        advice: advice.iter().map(render::advice).collect(),
         conditions: deadline(outcome).record(conditions(
             &verdict,
             &before.conditions,
@@ -86,7 +87,7 @@ pub fn status(outcome: &ConfigOutcome) -> Option<SubjectConfigStatus> {
     })
 }
 
-fn wildcard_advice(subject: &str) -> Option<AdviceStatus> {
+fn wildcard_advice(subject: &str) -> Option<Warning> {
     if !subject.contains(['*', '?']) {
         return None;
     }
@@ -95,7 +96,7 @@ fn wildcard_advice(subject: &str) -> Option<AdviceStatus> {
          spec.levels of the registry resource",
         one_line(subject, 200)
     );
-    Some(AdviceStatus { code: WILDCARD_IN_SUBJECT.to_owned(), message, path: None })
+    Some(Warning::new(Code::WildcardInSubject, message))
 }
 
 pub fn level_status(level: LevelInForce) -> LevelStatus {
@@ -162,7 +163,7 @@ fn findings(audit: &Audit) -> String {
         }
         Audit::Done(history) => history,
     };
-    match history.advice.iter().find(|advice| advice.code == Code::SubjectFrozen.as_str()) {
+    match history.advice.iter().find(|advice| advice.code() == Some(Code::SubjectFrozen)) {
         Some(advice) => format!("; {}", advice.message),
         None if !history.violations.is_empty() => format!("; {}", history.summary),
         None => String::new(),

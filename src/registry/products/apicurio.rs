@@ -12,7 +12,6 @@ pub(super) fn dialect(release: Option<Release>) -> Dialect {
     Dialect {
         capabilities: Capabilities { enforces_mode: false, ..assumed.capabilities },
         quirks: Quirks {
-            checks_nothing_by_default: true,
             unset_level_reads_none: true,
             unknown_level_is_500: is_before(Release(3, 3, 0)),
             check_gives_no_reasons: true,

@@ -100,8 +100,6 @@ pub(crate) struct Quirks {
     pub merging: Merging,
     /// It ignores null in a config. Only a setting that is text can be removed, with an empty text.
     pub ignores_null_settings: bool,
-    /// Its level is NONE until someone sets one.
-    pub checks_nothing_by_default: bool,
     /// `GET /config/{subject}` answers NONE for a subject without a level of its own.
     pub unset_level_reads_none: bool,
     /// An unknown level gets a plain HTTP 500.
@@ -171,11 +169,6 @@ impl Quirks {
     /// How JSON Schemas are compared under LOGICAL and LOGICAL_V3.
     pub(crate) fn policy_of_logical(&self) -> Policy {
         if self.has_strict_logical { Policy::Strict } else { Policy::Lenient }
-    }
-
-    /// Whether a global level is the product's own NONE, which nobody has chosen.
-    pub(crate) fn is_unset_global(&self, level: Level) -> bool {
-        self.checks_nothing_by_default && level == Level::None
     }
 }
 

@@ -87,7 +87,11 @@ impl DiscoveryOptions {
     ) -> DiscoveryOptions {
         let named: Vec<_> = named.iter().filter(|path| path.is_absolute()).cloned().collect();
         let top = named.first().map_or(paths::current_directory(), |path| tree.top_of(path).unwrap_or(path)).to_owned();
-        let remotes = if tree.is_top(&top) { git::remote_urls(&top) } else { Vec::new() };
+        let remotes = if tree.is_top(&top) {
+            tree.unread().answer(git::remote_urls(&top)).unwrap_or_default()
+        } else {
+            Vec::new()
+        };
         DiscoveryOptions { named, project_files, plain_resources: plain, top, remotes }
     }
 

@@ -60,7 +60,9 @@ fn counterpart_without_deployer(environment: &Environment, files: &CachedTree<'_
 
     let needs_values = !earlier.values.is_empty();
     // A file that git ignores is in no commit, although it was used.
-    earlier.values.retain(|file| files.has_file(file) || git::is_ignored(file));
+    earlier
+        .values
+        .retain(|file| files.has_file(file) || files.tree.unread().answer(git::is_ignored(file)) == Some(true));
     // With some of its values files, it existed before the others were added.
     let lacks_all_values = needs_values && earlier.values.is_empty();
 

@@ -6,6 +6,7 @@ use serde::Deserialize;
 use serde_json::Value;
 
 use crate::api::{Level, SchemaType, UnknownWord};
+use crate::codes::Code;
 use crate::compat::advice::{ANY_PATH, Advice, Loss};
 use crate::reconcile::common::naming::schema_subject;
 use crate::schema::Subject;
@@ -33,7 +34,7 @@ impl DeclaredSettings {
     pub fn acknowledges(&self, advice: &Advice) -> bool {
         self.entries().any(|(code, path)| {
             let has_path = path.is_none_or(|path| path == ANY_PATH || path == advice.path);
-            (code == advice.code.as_str() && has_path) || advice.is_named_by(code, path)
+            (code == Some(advice.code) && has_path) || advice.is_named_by(code, path)
         })
     }
 
@@ -42,8 +43,10 @@ impl DeclaredSettings {
     }
 
     /// The code and the path of each acknowledgement.
-    fn entries(&self) -> impl Iterator<Item = (&str, Option<&str>)> {
-        self.acknowledged.iter().filter_map(|known| Some((known["code"].as_str()?, known["path"].as_str())))
+    fn entries(&self) -> impl Iterator<Item = (Option<Code>, Option<&str>)> {
+        self.acknowledged
+            .iter()
+            .filter_map(|known| Some((known["code"].as_str()?.parse().ok(), known["path"].as_str())))
     }
 
     fn of_resource(schema: &Value, text: &str, documents: &[Value]) -> Result<DeclaredSettings, ManifestError> {
@@ -79,7 +82,7 @@ pub struct LineStarts(Vec<(usize, usize)>);
 /// Why there is no schema to compare.
 #[derive(Debug, thiserror::Error)]
 pub enum ManifestError {
-    #[error("invalid YAML: {0}")]
+    #[error("{0}")]
     NotYaml(String),
     #[error("contains no Schema; use a file with a resource of kind Schema, or a plain schema file")]
     NoSchema,
@@ -110,7 +113,7 @@ pub fn parse_documents(text: &str) -> Result<Vec<Value>, ManifestError> {
     let all: Vec<Value> = serde_json::from_str(text)
         .map(|json| vec![json])
         .or_else(|_| serde_saphyr::from_multiple_with_options(text, super::yaml_parser::options()))
-        .map_err(|error| ManifestError::NotYaml(error.to_string().lines().next().unwrap_or_default().to_owned()))?;
+        .map_err(|error| ManifestError::NotYaml(super::yaml_parser::invalid_yaml(&error)))?;
     let items = |document: Value| match (document["kind"].as_str(), &document["items"]) {
         (Some(kind), Value::Array(items)) if kind.ends_with("List") => items.clone(),
         _ => vec![document],

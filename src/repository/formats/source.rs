@@ -90,6 +90,23 @@ pub enum InputError {
     },
 }
 
+impl InputError {
+    /// The file whose content is at fault.
+    pub fn file(&self) -> Option<&str> {
+        use InputError::{AvroInJson, Blank, NoSchema, NotUtf8, TooLarge, UnknownType, Unreadable};
+        match self {
+            Unreadable { file, .. }
+            | NotUtf8 { file, .. }
+            | TooLarge { file, .. }
+            | Blank { file }
+            | UnknownType { file }
+            | AvroInJson { file, .. }
+            | NoSchema { file, .. } => Some(file),
+            _ => None,
+        }
+    }
+}
+
 fn describe_io_error(error: &io::Error) -> String {
     match error.kind() {
         io::ErrorKind::NotFound => "no such file".to_owned(),

@@ -12,10 +12,18 @@ pub fn options() -> Options {
 }
 
 pub fn invalid_yaml(error: &serde_saphyr::Error) -> String {
-    if let serde_saphyr::Error::Budget { breach, .. } = error.without_snippet() {
-        return describe_limit(breach);
+    match error.without_snippet() {
+        serde_saphyr::Error::Budget { breach, .. } => describe_limit(breach),
+        serde_saphyr::Error::DuplicateMappingKey { key, location } => format!(
+            "invalid YAML: {} appears twice in one mapping, again in line {}; keep one, and move the other's content into it",
+            key.as_ref().map_or("a key".to_owned(), |key| format!("the key {key:?}")),
+            location.line()
+        ),
+        _ => format!(
+            "invalid YAML: {}",
+            error.to_string().lines().next().unwrap_or_default().trim_start_matches("error: ")
+        ),
     }
-    format!("invalid YAML: {}", error.to_string().lines().next().unwrap_or_default().trim_start_matches("error: "))
 }
 
 /// Names the parser's limit on one YAML document.

@@ -163,7 +163,7 @@ impl InventoryBuilder<'_> {
                 &members,
                 &modules.roots,
                 has_manifest,
-                |file| self.tree.has_file(file),
+                self.tree,
             ));
         }
     }

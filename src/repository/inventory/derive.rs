@@ -1,8 +1,8 @@
-//! Turns the plain files of one project into Schemas, and into the SubjectConfigs that their settings need. No IO.
+//! Turns the plain files of one project into Schemas, and into the SubjectConfigs that their settings need.
 
 use std::cell::LazyCell;
 use std::collections::{HashMap, HashSet};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::rc::Rc;
 
 use serde_json::{Value, json};
@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use super::missing_imports::{self, ImportCandidates};
 use super::usage::{Candidate, usages};
 use crate::api::{Acknowledgement, Adoption, Level, SchemaType};
-use crate::codes::{self, Code};
+use crate::codes::Code;
 use crate::repository::formats::document::Document;
 use crate::repository::formats::outline::SchemaFile;
 use crate::repository::formats::plain::{PlainFile, ResolvedReferences};
@@ -19,6 +19,7 @@ use crate::repository::paths;
 use crate::repository::project::{AvroTypes, Project, RuleReference, SubjectPlacement, resource_name};
 use crate::repository::references::imports::ImportIndex;
 use crate::repository::resources::resource::{Resource, ResourceSource, Role, Usage};
+use crate::repository::tree::Tree;
 
 /// The limit of the CRD on `spec.references`.
 const MAX_REFERENCES: usize = 100;
@@ -80,7 +81,7 @@ impl<'a> DerivedSubject<'a> {
         // Warnings that only the CLI gives mean nothing to the operator, so they stay out of the manifest.
         let mut acknowledged: Vec<_> = project
             .acknowledgements_of(&self.subject)
-            .filter(|entry| !codes::is_command_line_warning(&entry.code))
+            .filter(|entry| !entry.code().is_some_and(Code::is_command_line_warning))
             .collect();
         let has_avro_references = body.schema_type == SchemaType::Avro && !references.is_empty();
         if has_avro_references && project.avro_types == Some(AvroTypes::References) {
@@ -158,13 +159,13 @@ impl<'a> DerivedSubject<'a> {
 }
 
 /// Builds a Schema for each subject of each member, with the references between them. `has_manifest` says whether a
-/// Schema of some name was generated before, and `has_file` whether a file exists.
+/// Schema of some name was generated before. `tree` is searched only for what an error can name.
 pub fn derive_resources(
     project: &Rc<Project>,
     members: &[ProjectMember],
     import_roots: &[PathBuf],
     has_manifest: impl Fn(&str) -> bool,
-    has_file: impl Fn(&Path) -> bool,
+    tree: &dyn Tree,
 ) -> Vec<Rc<Resource>> {
     let files: Vec<_> = members.iter().map(|member| &*member.plain).collect();
     let index = ImportIndex::new(&files, import_roots);
@@ -183,12 +184,18 @@ pub fn derive_resources(
 
     let candidates =
         LazyCell::new(|| ImportCandidates::new(subjects.iter().map(|one| (&*one.member.plain, &*one.subject))));
+    let mut neighbours = missing_imports::AvroNeighbours::new(&files, tree);
     let mut resources = Vec::new();
     for (derived, (imports, problem)) in subjects.iter().zip(resolved) {
         let plain = &derived.member.plain;
         let missing = missing_imports::of(plain, project, &imports);
-        let import_remedy =
-            (!missing.is_empty()).then(|| candidates.remedy(plain, project, &missing, &has_file)).flatten();
+        let import_remedy = if !missing.is_empty() {
+            candidates.remedy(plain, project, &missing, |file| tree.has_file(file))
+        } else if project.references_of(plain).is_empty() {
+            neighbours.remedy(plain)
+        } else {
+            None
+        };
         let found = imports.into_iter().map(|(name, target)| (name, names_by_file[&target.key()].as_str())).collect();
         let mut references = references_as_json(found, project.references_of(plain), &names_by_subject);
         let too_many = (references.len() > MAX_REFERENCES).then(|| {

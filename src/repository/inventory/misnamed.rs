@@ -5,7 +5,7 @@ use std::path::Path;
 use crate::repository::formats::shape::{self, AVRO_PRIMITIVES};
 use crate::repository::paths;
 use crate::repository::project::names_a_subject;
-use crate::repository::tree::{Tree, TreeEntry, unread};
+use crate::repository::tree::{Tree, TreeEntry};
 use crate::schema::encoding::decode_lossy;
 use crate::schema::json_text::Json;
 
@@ -17,7 +17,9 @@ const SAMPLE_BYTES: u64 = 4_096;
 /// `path` has no extension that is read. Its name is tested first, so that most files need not be opened.
 pub fn is_misnamed_schema(tree: &dyn Tree, path: &Path, entry: &TreeEntry) -> bool {
     suggests_a_schema(paths::file_name(path))
-        && unread::may_fail(|| tree.read(entry, SAMPLE_BYTES))
+        && tree
+            .unread()
+            .may_fail(|| tree.read(entry, SAMPLE_BYTES))
             .is_ok_and(|start| starts_like_a_schema(&decode_lossy(&start)))
 }
 

@@ -1,16 +1,20 @@
-//! Finds the file that a Protobuf import probably means, if no import root leads to it.
+//! Finds the file that a Protobuf import or an Avro name probably means, if the input lacks it.
 //!
 //! It is only named. Another package's `money.proto` has the same file name, so a guess must not become a reference.
 
-use std::collections::HashMap;
-use std::path::Path;
+use std::collections::{HashMap, HashSet};
+use std::path::{Path, PathBuf};
 
+use serde::Deserialize;
 use serde_json::json;
 
 use crate::api::SchemaType;
 use crate::repository::formats::plain::{PlainFile, References};
+use crate::repository::formats::shape::AVRO_PRIMITIVES;
+use crate::repository::formats::source::extension;
 use crate::repository::paths;
 use crate::repository::project::{FILE_NAME, Project};
+use crate::repository::tree::{MAX_MIB, Tree};
 use crate::schema::protobuf::is_built_in_file;
 
 /// The imports of a file that nothing provides.
@@ -22,6 +26,52 @@ pub fn of<'a>(file: &'a PlainFile, project: &Project, resolved: &References<'_>)
     };
     let imports = file.body.uses.iter().filter(|_| file.body.schema_type == SchemaType::Protobuf);
     imports.map(String::as_str).filter(is_missing).collect()
+}
+
+/// The Avro files that lie beside those of a project, and are not among them.
+pub struct AvroNeighbours<'a> {
+    tree: &'a dyn Tree,
+    input: HashSet<&'a Path>,
+    known_types: HashSet<&'a String>,
+    /// For each directory that was searched, the files by the short name of their type.
+    by_directory: HashMap<&'a Path, HashMap<String, PathBuf>>,
+}
+
+impl<'a> AvroNeighbours<'a> {
+    pub fn new(files: &[&'a PlainFile], tree: &'a dyn Tree) -> AvroNeighbours<'a> {
+        let input = files.iter().map(|file| &*file.path).collect();
+        let known_types = files.iter().flat_map(|file| &file.body.defines).collect();
+        AvroNeighbours { tree, input, known_types, by_directory: HashMap::new() }
+    }
+
+    /// Names the file that defines a type which the input lacks.
+    pub fn remedy(&mut self, file: &'a PlainFile) -> Option<String> {
+        let uses = file.body.uses.iter().filter(|_| file.body.schema_type == SchemaType::Avro);
+        let missing = uses.filter(|name| !self.known_types.contains(name)).filter_map(|name| name.rsplit('.').next());
+        let mut missing = missing.filter(|name| !AVRO_PRIMITIVES.contains(name)).peekable();
+        missing.peek()?;
+        let directory = paths::parent(&file.path);
+        let files = self.by_directory.entry(directory).or_insert_with(|| {
+            let others = self.tree.walk_files(directory).into_iter();
+            let others = others.filter(|path| extension(path) == "avsc" && !self.input.contains(&**path));
+            others.filter_map(|path| Some((short_name_in(self.tree, &path)?, path))).collect()
+        });
+        let found = missing.find_map(|name| files.get(name))?;
+        Some(format!(
+            "{} defines it, but is not among the input; name the directory {}, or list it under include in {FILE_NAME}",
+            paths::display(found),
+            paths::display(directory)
+        ))
+    }
+}
+
+fn short_name_in(tree: &dyn Tree, path: &Path) -> Option<String> {
+    #[derive(Deserialize)]
+    struct Named {
+        name: String,
+    }
+    let Named { name } = serde_json::from_str(&tree.text(path, MAX_MIB)?.ok()?).ok()?;
+    name.rsplit('.').next().map(str::to_owned)
 }
 
 /// The project's files by their last path component, each with its subject.

@@ -127,8 +127,8 @@ impl FileClassifier {
             }
             bytes = tree.read_filtered(entry);
         }
-        // Each read has to record that git has failed.
-        let is_final = !bytes.as_ref().is_err_and(unread::is_recorded);
+        // Each read has to log that git has failed.
+        let is_final = !bytes.as_ref().is_err_and(unread::is_logged);
         let classified = classify_bytes(tree.name(path), path, bytes, hint, &mut self.by_content);
         if is_final {
             match in_commit {

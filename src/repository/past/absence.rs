@@ -104,7 +104,8 @@ impl<'a> AbsenceCheck<'a> {
     }
 
     fn is_ignored(&self, file: &Path) -> bool {
-        *self.ignored_files.borrow_mut().entry(file.to_owned()).or_insert_with(|| git::is_ignored(file))
+        let ask = || self.base.loader.unread.answer(git::is_ignored(file)) == Some(true);
+        *self.ignored_files.borrow_mut().entry(file.to_owned()).or_insert_with(ask)
     }
 
     /// Explains that a predecessor was rendered with an empty text, if so. Helm does that for a missing file.

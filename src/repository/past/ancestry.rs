@@ -19,6 +19,7 @@ use crate::repository::resources::resource::ResourceId;
 use crate::repository::scope::InputScope;
 use crate::repository::tree::commit::Commit;
 use crate::repository::tree::disk::Disk;
+use crate::repository::tree::unread::UnreadLog;
 use crate::repository::tree::{Tree, git};
 
 /// How many merges are searched for a version that only their other parents have.
@@ -62,18 +63,18 @@ struct HistoryStart {
 impl Ancestry {
     /// None if `path` is in no repository, or that has no commit. Fails if it has a history that cannot be read.
     pub fn open(path: &Path, loader: &Loader) -> Result<Option<Ancestry>, CommandError> {
-        if !path.is_absolute() || !path.ancestors().any(|directory| directory.join(".git").exists()) {
+        if !path.is_absolute() || !git::is_in_repository(path) {
             return Ok(None);
         }
         let top = git::repository_root(path)?;
         let Some(head) = git::resolve_revision(&top, "HEAD")? else { return Ok(None) };
         let loader = Loader { cluster: None, follows_renamed_deployers: true, ..loader.clone() };
-        Ok(Some(Ancestry { is_shallow: git::is_shallow(&top), top, head, loader, starts: RefCell::default() }))
+        Ok(Some(Ancestry { is_shallow: git::is_shallow(&top)?, top, head, loader, starts: RefCell::default() }))
     }
 
     /// The first parent of HEAD. None for the first commit, or if a shallow clone lacks it.
-    pub fn parent(&self) -> Option<String> {
-        git::ask(&self.top, &["rev-parse", "--verify", "--quiet", "HEAD^"]).ok()?
+    pub fn parent(&self) -> Result<Option<String>, CommandError> {
+        git::ask(&self.top, &["rev-parse", "--verify", "--quiet", "HEAD^"])
     }
 
     /// The newest commit that HEAD has in common with a revision.
@@ -91,23 +92,14 @@ impl Ancestry {
         Ok(git::run(&self.top, &["rev-list", "--first-parent", "HEAD"])?.lines().map(str::to_owned).collect())
     }
 
-    /// The hash of a revision, unless HEAD contains it.
-    pub fn commit_outside_head(&self, revision: &str) -> Result<Option<String>, CommandError> {
-        let fork = self.merge_base(revision)?;
-        Ok(git::resolve_revision(&self.top, revision)?.filter(|hash| *hash != fork))
-    }
-
-    /// The hash of a revision that HEAD replaces without containing it, such as a hotfix or a commit before a rebase.
-    pub fn replaced_commit(&self, revision: &str) -> Result<Option<String>, CommandError> {
-        let Some(hash) = self.commit_outside_head(revision)? else { return Ok(None) };
+    /// Whether HEAD supersedes a commit that it does not contain, such as a hotfix or a commit before a rebase.
+    pub fn replaces(&self, hash: &str) -> Result<bool, CommandError> {
         // HEAD is merely behind a commit that descends from it, or that is on the default branch.
-        if self.merge_base(&hash)? == self.head || self.is_on_default_branch(&hash)? {
-            return Ok(None);
+        if self.merge_base(hash)? == self.head || self.is_on_default_branch(hash)? {
+            return Ok(false);
         }
         // The default branch replaces a side branch. Of two side branches, the newer one wins.
-        let is_replaced =
-            self.is_on_default_branch(&self.head)? || self.commit_time(&self.head)? >= self.commit_time(&hash)?;
-        Ok(is_replaced.then_some(hash))
+        Ok(self.is_on_default_branch(&self.head)? || self.commit_time(&self.head)? >= self.commit_time(hash)?)
     }
 
     fn is_on_default_branch(&self, hash: &str) -> Result<bool, CommandError> {
@@ -115,7 +107,7 @@ impl Ancestry {
         Ok(!git::run(&self.top, &arguments)?.is_empty())
     }
 
-    fn commit_time(&self, hash: &str) -> Result<i64, CommandError> {
+    pub fn commit_time(&self, hash: &str) -> Result<i64, CommandError> {
         let line = git::run(&self.top, &["rev-list", "--timestamp", "--max-count=1", hash])?;
         let seconds = line.split(' ').next().and_then(|seconds| seconds.parse().ok());
         seconds.ok_or_else(|| CommandError::Git(format!("cannot read the date of commit {hash:.8}")))
@@ -130,15 +122,23 @@ impl Ancestry {
         Ok(ahead.map(|(hash, name)| (name.to_owned(), hash.to_owned())))
     }
 
+    pub fn unread(&self) -> &UnreadLog {
+        &self.loader.unread
+    }
+
+    pub fn commit(&self, hash: &str) -> Result<Commit, CommandError> {
+        Commit::open(&self.top, Some(hash), self.unread())
+    }
+
     pub fn revision(&self, hash: &str) -> Result<Revision, CommandError> {
-        self.loader.load(&Commit::open(&self.top, Some(hash))?)
+        self.loader.load(&self.commit(hash)?)
     }
 
     /// A commit as a command in its own checkout would read it, without the project files of the working tree.
     pub fn revision_by_itself(&self, hash: &str) -> Result<Revision, CommandError> {
         let scope = InputScope { working_tree_projects: Some(Default::default()), ..self.loader.scope.clone() };
         let loader = Loader { scope, ..self.loader.clone() };
-        let rendering = loader.read(&Commit::open(&self.top, Some(hash))?)?;
+        let rendering = loader.read(&self.commit(hash)?)?;
         match rendering.failure() {
             Some(error) => Err(CommandError::Usage(error.to_string())),
             None => Ok(loader.revision_of(rendering)),
@@ -147,7 +147,7 @@ impl Ancestry {
 
     /// All files of a commit, whatever the paths are, and without rendering.
     pub fn whole_revision(&self, hash: &str) -> Result<Revision, CommandError> {
-        self.loader.load_all(&Commit::open(&self.top, Some(hash))?, &self.top)
+        self.loader.load_all(&self.commit(hash)?, &self.top)
     }
 
     /// The further revisions whose settings the registry may have, if `applied` is taken for the last applied commit:
@@ -211,7 +211,7 @@ impl Ancestry {
         hash: &str,
         schemas: &[&'a PlacedSchema],
     ) -> Result<Vec<&'a PlacedSchema>, CommandError> {
-        let commit = Commit::open(&self.top, Some(hash))?;
+        let commit = self.commit(hash)?;
         let revisions = [self.loader.load(&commit)?, self.loader.load_all(&commit, &self.top)?];
         let lacks = |revision: &Revision, placed: &PlacedSchema| {
             let inventory = &revision.inventory;
@@ -226,14 +226,14 @@ impl Ancestry {
     }
 
     pub fn has_file(&self, hash: &str, file: &Path) -> Result<bool, CommandError> {
-        Ok(Commit::open(&self.top, Some(hash))?.has_file(file))
+        Ok(self.commit(hash)?.has_file(file))
     }
 
     /// Like [`revision`](Self::revision), with everything in these directories and their projects.
     pub fn revision_around(&self, hash: &str, directories: Vec<PathBuf>) -> Result<Revision, CommandError> {
         let loader =
             Loader { scope: InputScope { paths: directories, ..self.loader.scope.clone() }, ..self.loader.clone() };
-        loader.load(&Commit::open(&self.top, Some(hash))?)
+        loader.load(&self.commit(hash)?)
     }
 
     /// The other parents of the latest merges that concern these Schemas.
@@ -257,7 +257,7 @@ impl Ancestry {
         if let Some(known) = self.starts.borrow().get(hash) {
             return Ok(known.clone());
         }
-        let commit = Commit::open(&self.top, Some(hash))?;
+        let commit = self.commit(hash)?;
         let start = Rc::new(HistoryStart { tip: self.loader.load(&commit)?, commit, searches: RefCell::default() });
         self.starts.borrow_mut().insert(hash.to_owned(), start.clone());
         Ok(start)
@@ -310,14 +310,5 @@ impl Ancestry {
         let pair = RevisionPair { earlier: &self.revision(hash)?, later: working_tree, later_tree: None };
         let found = schemas.iter().zip(pair.relatives(schemas, |_| true));
         Ok(found.map(|(placed, found)| Version::declared_by(found.predecessors.first()?, placed, "")).collect())
-    }
-
-    /// Whether some Schema has a text that HEAD does not have.
-    pub fn has_uncommitted_schemas(&self, working_tree: &Revision) -> Result<bool, CommandError> {
-        let committed = &self.start(&self.head)?.tip;
-        let text = |placed: &PlacedSchema| placed.snapshot().map(|snapshot| snapshot.stored.text.replace('\r', ""));
-        let is_committed =
-            |placed: &PlacedSchema| committed.schemas_of_subject(&placed.subject).any(|old| text(old) == text(placed));
-        Ok(!working_tree.schemas.iter().all(is_committed))
     }
 }

@@ -126,7 +126,7 @@ impl Base {
     /// Whether the working tree undoes the base's last change of this file.
     pub fn is_reverted(&self, file: &Path) -> bool {
         let BaseOrigin::Git(Branch { tip, hash: Some(hash), .. }) = &self.origin else { return false };
-        git::is_reverted(&tip.top, hash, &paths::absolute(file))
+        tip.unread().answer(git::is_reverted(&tip.top, hash, &paths::absolute(file))) == Some(true)
     }
 
     /// The files as they were before the change. A cluster has none.

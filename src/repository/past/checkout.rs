@@ -7,7 +7,7 @@ use crate::repository::formats::document::{self, API_GROUP_PREFIX};
 use crate::repository::paths;
 use crate::repository::scope::Projects;
 use crate::repository::tree::commit::Commit;
-use crate::repository::tree::unread::{self, Cause, Unread};
+use crate::repository::tree::unread::{Cause, Unread, UnreadLog};
 use crate::repository::tree::{MAX_MIB, Tree, git};
 
 /// Returns the submodules that are not checked out, and records the needed ones, also if they are stale.
@@ -19,6 +19,7 @@ pub fn missing_submodules<'a>(
     base: Option<&Commit>,
     named: &[PathBuf],
     projects: &Projects,
+    log: &UnreadLog,
 ) -> Result<Vec<&'a Path>, CommandError> {
     let mut missing = Vec::new();
     for (path, id) in &index.submodules {
@@ -28,14 +29,14 @@ pub fn missing_submodules<'a>(
 
         let is_changed = base.is_some_and(|base| base.submodules.get(path) != Some(id));
         // A later commit is an edit that is not staged yet.
-        let has_commit = || unread::may_fail(|| git::affirms(path, &["merge-base", "--is-ancestor", id, "HEAD"]));
+        let has_commit = || git::contains(path, "HEAD", id).unwrap_or(false);
         let is_needed = if is_changed { is_needed_if_changed } else { is_needed_even_if_unchanged };
         if is_needed(path, root, projects) && !(is_checked_out && has_commit()) {
             let unread = Unread::of_file(path, if is_checked_out { Cause::StaleSubmodule } else { Cause::Submodule });
             if is_changed {
                 return Err(unread.error());
             }
-            unread.record();
+            log.add(unread);
         }
     }
     Ok(missing)
@@ -104,7 +105,8 @@ fn is_needed_if_changed(path: &Path, root: Root<'_>, projects: &Projects) -> boo
 /// Whether a commit has sources of resources that only another tool can read, or kustomize settings that change subjects.
 pub fn has_templates(commit: &Commit, hash: &str) -> bool {
     let pattern = format!("{API_GROUP_PREFIX}|^name(Prefix|Suffix):|spec[./]subject");
-    let Ok(Some(output)) = git::ask(&commit.top, &["grep", "-z", "-l", "-I", "-E", &pattern, hash]) else {
+    let found = git::ask(&commit.top, &["grep", "-z", "-l", "-I", "-E", &pattern, hash]);
+    let Some(output) = commit.unread().answer(found).flatten() else {
         return false;
     };
     let mut matches = output.split('\0').filter_map(|line| line.split_once(':'));

@@ -8,7 +8,10 @@ use std::rc::Rc;
 use super::revision::{PlacedSchema, Revision};
 use crate::api::{ConfigDeletionPolicy, Level, Mode, SubjectConfigSpec};
 use crate::reconcile::bindings::entries::{MatchedEntry, is_in_context};
-use crate::reconcile::bindings::levels::{ConfigLevel, ConfigRole, DeclaredLevels, declared_levels};
+use crate::reconcile::bindings::levels::{
+    ConfigLevel, ConfigRole, DeclaredLevels, LevelContext, RegistryLevel, declared_levels,
+};
+use crate::reconcile::bindings::none_access::NoneAccess;
 use crate::reconcile::schema::evaluate::needs_own_comparison;
 use crate::reconcile::settings;
 use crate::registry::Comparison;
@@ -219,14 +222,14 @@ pub fn levels_to_pass(
     level_flag: Option<Level>,
 ) -> Vec<Level> {
     // The registry enforces the `written` level. The operator itself checks the `required` ones.
-    let DeclaredLevels { written, required } = levels_declared_for(placed);
-    let in_registry = match written {
+    let declared = levels_declared_for(placed);
+    let retained = predecessor.and_then(|old| level_after_reset(placed, old, level_flag));
+    let in_registry = match declared.written {
         Some((level, _)) => vec![level],
         None => {
             // The entries of the base were written first, and a subject that stops matching keeps its level.
             let mut entries = predecessor.map(tightening_entries).unwrap_or_default();
             entries.extend(entries_for(placed));
-            let retained = predecessor.and_then(|old| level_after_reset(placed, old, level_flag));
             let inherited = inherited_levels(placed, level_flag);
             // No reset loosens the global level.
             let is_stricter =
@@ -241,9 +244,42 @@ pub fn levels_to_pass(
             defaults.into_iter().map(|level| entries.iter().fold(level, level_after)).collect()
         }
     };
-    let mut levels = in_registry.into_iter().chain(required.into_iter().map(|(level, _)| level));
+    let further = further_levels(placed, &declared, retained, level_flag);
+    let required = declared.required.into_iter().map(|(level, _)| level);
+    let mut levels = in_registry.into_iter().chain(required).chain(further);
     let enforced = levels.next().unwrap_or(Level::Backward);
-    levels.filter(|level| needs_own_comparison(*level, enforced)).chain([enforced]).collect()
+    let mut levels: Vec<_> = levels.filter(|level| needs_own_comparison(*level, enforced)).chain([enforced]).collect();
+    levels.dedup();
+    levels
+}
+
+/// The levels that the operator requires beyond the `declared` ones. `retained` is the level that the subject keeps.
+fn further_levels(
+    placed: &PlacedSchema,
+    declared: &DeclaredLevels,
+    retained: Option<Level>,
+    level_flag: Option<Level>,
+) -> Vec<Level> {
+    let is_none = matches!(declared.written, Some((Level::None, _)));
+    let floors = &if is_none { none_access(placed).floors } else { Vec::new() };
+    let is_disposable =
+        placed.catalog.registry_of(&placed.resource).is_some_and(|own| own.spec.disposable == Some(true));
+    let mut levels = Vec::new();
+    for global in declared_globals(placed, level_flag) {
+        let in_registry =
+            retained.map_or(RegistryLevel::Inherited(inherited_level(placed, global)), RegistryLevel::Own);
+        let context = LevelContext { in_registry, global, floors, is_disposable };
+        levels.extend(declared.further_levels(&context).into_iter().map(|(level, _)| level));
+    }
+    levels
+}
+
+/// What the access rules say about NONE for the resource that sets a Schema's level, or else for the Schema.
+pub fn none_access(placed: &PlacedSchema) -> NoneAccess {
+    let Ok(subject) = Subject::parse(&placed.subject) else { return NoneAccess::default() };
+    let sets_level =
+        |config: &&Rc<Resource>| config.level().is_some() && standing_of(config, placed) == ConfigRole::Owner;
+    placed.catalog.none_access(config_resources(placed).find(sets_level).unwrap_or(&placed.resource), &subject)
 }
 
 /// Whether a change is checked at BACKWARD only because nothing names a level.
@@ -268,7 +304,16 @@ fn level_after(in_force: Level, entry: &MatchedEntry) -> Level {
 
 /// The levels that a subject may inherit. There are several if its registry is in doubt.
 fn inherited_levels(placed: &PlacedSchema, level_flag: Option<Level>) -> Vec<Level> {
-    let assumed = level_flag.or(placed.project_level).or_else(|| level_in_status(placed)).unwrap_or(Level::Backward);
+    declared_globals(placed, level_flag).into_iter().map(|global| inherited_level(placed, global)).collect()
+}
+
+fn inherited_level(placed: &PlacedSchema, declared_global: Option<Level>) -> Level {
+    declared_global.or_else(|| level_in_status(placed)).unwrap_or(Level::Backward)
+}
+
+/// The declared global level of each registry that a Schema may use. None stands for one that declares none.
+fn declared_globals(placed: &PlacedSchema, level_flag: Option<Level>) -> Vec<Option<Level>> {
+    let assumed = level_flag.or(placed.project_level);
     let registries: Vec<_> = placed.catalog.registries_of(&placed.resource).collect();
     let mut levels = Vec::new();
     // No registry resource is certain to be deployed with the Schema. That includes having none at all.
@@ -282,13 +327,13 @@ fn inherited_levels(placed: &PlacedSchema, level_flag: Option<Level>) -> Vec<Lev
 }
 
 /// The global levels that the users of a registry resource may get. They include `assumed` unless one is certain.
-fn global_levels(registry: &Resource, placed: &PlacedSchema, assumed: Level) -> Vec<Level> {
+fn global_levels(registry: &Resource, placed: &PlacedSchema, assumed: Option<Level>) -> Vec<Option<Level>> {
     let Some(bindings) = placed.catalog.bindings(registry) else { return vec![assumed] };
     let mut levels = Vec::new();
     let mut is_certain = false;
     for source in bindings.global_sources() {
         let Some(level) = source.object.spec.global.as_ref().and_then(|global| global.compatibility) else { continue };
-        levels.push(level);
+        levels.push(Some(level));
         // It is the Schema's own registry resource, or one that is known to be deployed with it.
         is_certain |= registry.is_origin_of(source)
             || placed.catalog.origin_of(source).is_some_and(|other| other.certainly_binds(&placed.resource));
@@ -296,7 +341,7 @@ fn global_levels(registry: &Resource, placed: &PlacedSchema, assumed: Level) -> 
     if !is_certain {
         levels.insert(0, assumed);
         // The shared registry that would overrule the own resource may not be deployed.
-        levels.extend(registry.registry().and_then(|own| own.spec.global.as_ref()?.compatibility));
+        levels.extend(registry.registry().and_then(|own| own.spec.global.as_ref()?.compatibility).map(Some));
     }
     levels
 }

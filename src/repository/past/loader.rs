@@ -15,6 +15,7 @@ use crate::repository::renderers::definition::Environment;
 use crate::repository::resources::resource::Resource;
 use crate::repository::scope::InputScope;
 use crate::repository::tree::Tree;
+use crate::repository::tree::unread::UnreadLog;
 
 #[derive(Clone, Default)]
 pub struct Loader {
@@ -30,6 +31,8 @@ pub struct Loader {
     pub reading: LoadMode,
     /// Whether to look for the environment's Flux or Argo CD object under other names in a commit that lacks it.
     pub follows_renamed_deployers: bool,
+    /// The log of the working tree, for the commits that are opened beside it.
+    pub unread: UnreadLog,
 }
 
 /// How a tree becomes resources.

@@ -15,6 +15,7 @@ use crate::repository::renderers::kustomization;
 use crate::repository::tree::commit::Commit;
 use crate::repository::tree::disk::Disk;
 use crate::repository::tree::merged::MergedTree;
+use crate::repository::tree::unread::UnreadLog;
 use crate::repository::tree::{Omission, Tree, git};
 
 /// How many earlier states of an environment are tried if the base cannot be rendered.
@@ -55,7 +56,12 @@ pub struct Branch {
 }
 
 impl BaseOrigin {
-    pub fn from_directory(named: &Path, head: &Inventory, checked: &[PathBuf]) -> Result<BaseOrigin, CommandError> {
+    pub fn from_directory(
+        named: &Path,
+        head: &Inventory,
+        checked: &[PathBuf],
+        unread: &UnreadLog,
+    ) -> Result<BaseOrigin, CommandError> {
         let path = if is_standard_input(named) { named.to_owned() } else { paths::absolute(named) };
         let has_only_plain_files =
             !head.resources.is_empty() && head.resources.iter().all(|resource| resource.is_outside_project());
@@ -72,11 +78,15 @@ impl BaseOrigin {
             ));
         }
         let original = directory_copied_from(&path, head, checked);
-        let tree = Disk::mounted(original.clone().unwrap_or_else(|| path.clone()), path.clone());
+        let tree = Disk::mounted(original.clone().unwrap_or_else(|| path.clone()), path.clone()).logging_to(unread);
         Ok(BaseOrigin::Directory(Directory { named: named.to_owned(), path, original, tree }))
     }
 
-    pub fn from_git_revision(revision: &str, checked: &[PathBuf]) -> Result<BaseOrigin, CommandError> {
+    pub fn from_git_revision(
+        revision: &str,
+        checked: &[PathBuf],
+        unread: &UnreadLog,
+    ) -> Result<BaseOrigin, CommandError> {
         if checked.iter().any(|path| is_standard_input(path)) {
             return Err(CommandError::Usage(
                 "standard input has no git history; render the base revision too, and use --against".into(),
@@ -92,10 +102,10 @@ impl BaseOrigin {
             }
             _ => None,
         };
-        let fork = fork_hash.as_ref().map(|fork| Commit::open(&top, Some(fork))).transpose()?;
+        let fork = fork_hash.as_ref().map(|fork| Commit::open(&top, Some(fork), unread)).transpose()?;
         let start = fork_hash.or(hash.clone());
 
-        let tip = Commit::open(&top, hash.as_deref())?;
+        let tip = Commit::open(&top, hash.as_deref(), unread)?;
         let index = Rc::new(git::Index::read(&top)?);
         let name =
             if hash.as_deref() == Some(revision) { format!("commit {revision:.8}") } else { revision.to_owned() };
@@ -133,7 +143,7 @@ impl BaseOrigin {
     pub fn report_missing_submodules(&self, checked: &[PathBuf], head: &mut Inventory) -> Result<(), CommandError> {
         let BaseOrigin::Git(Branch { tip, fork, index, .. }) = self else { return Ok(()) };
         let start = fork.as_ref().unwrap_or(tip);
-        for path in checkout::missing_submodules(index, Some(start), checked, &head.projects)? {
+        for path in checkout::missing_submodules(index, Some(start), checked, &head.projects, tip.unread())? {
             head.record_omission(path, Omission::Submodule);
         }
         Ok(())
@@ -141,7 +151,7 @@ impl BaseOrigin {
 }
 
 impl Branch {
-    /// Returns the parent of each recent commit that changed these paths, newest first. Skips what git cannot read.
+    /// Returns the parent of each recent commit that changed these paths, newest first.
     pub fn earlier_states(&self, changed: &[&Path]) -> impl Iterator<Item = Branch> {
         let top = &self.tip.top;
         let limit = format!("--max-count={MAX_EARLIER_STATES}");
@@ -150,15 +160,22 @@ impl Branch {
         arguments.push("--");
         arguments.extend(changed.iter().filter(|path| path.starts_with(top)).filter_map(|path| path.to_str()));
 
-        let commits: Vec<_> = git::run(top, &arguments).unwrap_or_default().lines().map(str::to_owned).collect();
+        let commits: Vec<_> = self
+            .tip
+            .unread()
+            .answer(git::run(top, &arguments))
+            .unwrap_or_default()
+            .lines()
+            .map(str::to_owned)
+            .collect();
         commits.into_iter().filter_map(move |commit| self.state_before(&commit))
     }
 
     /// Opens the parent of a commit. None if it has none, or if this clone lacks it.
     fn state_before(&self, commit: &str) -> Option<Branch> {
-        let top = &self.tip.top;
-        let Ok(Some(hash)) = git::resolve_revision(top, &format!("{commit}^")) else { return None };
-        let tip = Commit::open(top, Some(&hash)).ok()?;
+        let (top, unread) = (&self.tip.top, self.tip.unread());
+        let hash = unread.answer(git::resolve_revision(top, &format!("{commit}^")))??;
+        let tip = unread.answer(Commit::open(top, Some(&hash), unread))?;
         Some(Branch {
             name: format!("commit {hash:.8}"),
             tip,

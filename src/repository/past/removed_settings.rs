@@ -5,10 +5,9 @@ use std::rc::Rc;
 
 use super::levels::{RETAINED_REMEDY, assumed_global, declared_in};
 use super::revision::Revision;
-use crate::api::{
-    AdviceStatus, AppliedSettings, ConfigDeletionPolicy, DeletionPolicy, Level, LevelEntry, Mode, SchemaRegistry,
-};
-use crate::codes::LEVEL_RETAINED;
+use crate::api::{AppliedSettings, ConfigDeletionPolicy, DeletionPolicy, Level, LevelEntry, Mode, SchemaRegistry};
+use crate::codes::Code;
+use crate::findings::Warning;
 use crate::matching::has_word;
 use crate::reconcile::levels::removed::removed_entries;
 use crate::reconcile::settings::record::{SettingLeftBehind, is_read_only};
@@ -98,7 +97,7 @@ impl RemovedSetting {
     }
 
     /// The warnings as far as the files show them. A Schema's verdict has the one about its subject's level.
-    pub fn predicted_warnings(&self) -> Vec<AdviceStatus> {
+    pub fn predicted_warnings(&self) -> Vec<Warning> {
         let Record { applied, removal, resets, .. } = self.record;
         let (scope, levels) = match &self.scope {
             RemovedFrom::Subject(name) if self.has_schema => (format!("subject {name:?}"), Vec::new()),
@@ -115,7 +114,7 @@ impl RemovedSetting {
             levels.into_iter().filter(|level| resets == Resets::Nothing && level.is_weaker_than(self.inherited))
         {
             let message = format!("{scope} keeps the level {level}, which is no longer declared; {RETAINED_REMEDY}");
-            warnings.push(AdviceStatus { code: LEVEL_RETAINED.to_owned(), message, path: None });
+            warnings.push(Warning::new(Code::LevelRetained, message));
         }
         if resets != Resets::All || removal == Removal::Deletion {
             warnings.extend(applied.mode.map(|mode| SettingLeftBehind::Mode(mode).advice(&scope, removal)));

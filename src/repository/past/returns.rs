@@ -1,4 +1,4 @@
-//! Finds out cheaply whether a plain file's Schema may have had one of its recent texts before, or a new number.
+//! Finds out cheaply whether a plain file's Schema may have had one of its recent texts before, or what a change adds.
 //!
 //! Most changes are no revert and follow none, but only the whole history proves that. So this compares the Schema's
 //! files alone. A change of layout that it recognises counts as a possible return, and is left to a full search.
@@ -9,7 +9,7 @@ use std::rc::Rc;
 
 use super::revision::PlacedSchema;
 use crate::api::SchemaType;
-use crate::compat::advice::AddedNumbers;
+use crate::compat::advice::Additions;
 use crate::repository::formats::document::{API_GROUP_PREFIX, parse_values};
 use crate::repository::formats::file_names::{PROJECT_FILE, is_candidate};
 use crate::repository::paths::file_name;
@@ -39,7 +39,7 @@ pub struct ReturnSearch {
     /// The commit that has introduced the oldest recent text, until the search has reached it.
     recent_since: Option<String>,
     /// With these, it asks whether one of them returns, and not a whole text.
-    numbers: Option<AddedNumbers>,
+    additions: Option<Additions>,
     /// None while it is undecided.
     may_have_returned: Option<bool>,
 }
@@ -71,15 +71,18 @@ impl ReturnSearch {
             may_have_returned: paths.is_none().then_some(true),
             files: paths.into_iter().flatten().map(followed).collect(),
             recent_since: recent_since.map(str::to_owned),
-            numbers: None,
+            additions: None,
         }
     }
 
     /// `recent` has the Schema in the working tree and in the commit at which the search starts.
-    pub fn of_numbers(recent: &[&PlacedSchema], numbers: AddedNumbers) -> ReturnSearch {
+    pub fn of_additions(recent: &[&PlacedSchema], additions: Additions) -> ReturnSearch {
         let mut search = ReturnSearch::new(recent, None, usize::MAX);
-        search.files.truncate(1);
-        ReturnSearch { numbers: Some(numbers), ..search }
+        // An import has a subject of its own, but an Avro type may be written into this one.
+        if search.schema_type == SchemaType::Protobuf {
+            search.files.truncate(1);
+        }
+        ReturnSearch { additions: Some(additions), ..search }
     }
 
     /// Whether any of its files differs between two trees.
@@ -147,9 +150,9 @@ impl ReturnSearch {
             return;
         }
         file.path.clone_from(&source.path);
-        if let Some(numbers) = &self.numbers {
+        if let Some(additions) = &self.additions {
             let text = trees.parent.text(&source.path, MAX_MIB).and_then(Result::ok);
-            self.may_have_returned = text.is_none_or(|text| numbers.may_be_in(&text)).then_some(true);
+            self.may_have_returned = text.is_none_or(|text| additions.may_be_in(&text)).then_some(true);
             return;
         }
         if older == file.text {
@@ -272,7 +275,8 @@ impl<'a> ReturnSearches<'a> {
                 self.by_path.entry(file.path.clone()).or_default().push(search_id);
             } else if position == 0 && !file.is_followed {
                 // To miss a number would pass a loss, so the file may even have had another name.
-                let name = if search.numbers.is_some() { ANY_PROTOBUF_FILE } else { file_name(&file.path) };
+                let has_numbers = matches!(search.additions, Some(Additions::ProtobufNumbers(_)));
+                let name = if has_numbers { ANY_PROTOBUF_FILE } else { file_name(&file.path) };
                 self.by_added_name.entry(name.to_owned()).or_default().push(search_id);
                 search.files.iter_mut().for_each(|shared| shared.is_followed = false);
             }

@@ -14,7 +14,7 @@ use super::schema_past::{EarlierSubject, SchemaPast};
 use crate::repository::error::CommandError;
 use crate::repository::paths;
 use crate::repository::resources::deployed;
-use crate::repository::tree::{Tree, git};
+use crate::repository::tree::Tree;
 
 impl Base {
     /// The past of each Schema in `head`. One that the base lacks may be in `removed_schemas`, or anywhere else in the
@@ -124,7 +124,7 @@ impl Base {
 
     /// Whether git has the whole history of the base.
     pub fn has_full_history(&self) -> bool {
-        matches!(&self.origin, BaseOrigin::Git(branch) if !git::is_shallow(&branch.tip.top))
+        matches!(&self.origin, BaseOrigin::Git(branch) if !branch.tip.is_in_shallow_clone())
     }
 
     pub fn is_cluster(&self) -> bool {

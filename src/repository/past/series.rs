@@ -53,7 +53,7 @@ impl<'a> CommitSeries<'a> {
         Ok(CommitSeries {
             loader: &ancestry.loader,
             log: Log::of_chain(&ancestry.top, hashes)?,
-            commit: Commit::open(&ancestry.top, hashes.first().copied())?,
+            commit: Commit::open(&ancestry.top, hashes.first().copied(), ancestry.unread())?,
             changes: Vec::new(),
             layout: None,
         })

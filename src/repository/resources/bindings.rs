@@ -7,8 +7,10 @@ use std::rc::Rc;
 use super::catalog::Catalog;
 use super::kind::Kind;
 use super::resource::Resource;
+use crate::api::Level;
 use crate::matching::{Labels, NAME_LABEL, Namespace};
 use crate::reconcile::bindings::floors::Floors;
+use crate::reconcile::bindings::none_access::NoneAccess;
 use crate::reconcile::bindings::registries::{Access, Bindings, RegistryResource};
 use crate::reconcile::bindings::request::Request;
 use crate::reconcile::connection::registry_id::RegistryId;
@@ -109,6 +111,13 @@ impl Catalog {
             }
         }
         Some(floors)
+    }
+
+    /// What the access rules would say if a resource set NONE.
+    pub fn none_access(&self, user: &Resource, subject: &Subject) -> NoneAccess {
+        let Some(bindings) = self.bindings_of(user) else { return NoneAccess::default() };
+        let request = Request { level: Some(Level::None), ..request_of(user, subject) };
+        NoneAccess::new(&bindings.access(Some(&self.namespace_of(user)), &request), self.floors_of(user, subject))
     }
 
     /// Whether the access rules would deny a Schema if it had `spec.override`.

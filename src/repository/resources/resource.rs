@@ -12,6 +12,7 @@ use serde_json::json;
 
 use super::flux;
 use super::kind::Kind;
+use crate::api::SchemaType;
 use crate::api::{Level, ManagedKind, RegistryRef, Schema, SchemaConsumer, SchemaRegistry, SubjectConfig};
 use crate::reconcile::bindings::registries::RegistryResource;
 use crate::reconcile::common::object::ObjectKey;
@@ -21,6 +22,7 @@ use crate::repository::formats::document::Document;
 use crate::repository::formats::plain::PlainFile;
 use crate::repository::formats::validate::{API_VERSION, remove_null_fields};
 use crate::repository::formats::variables;
+use crate::repository::project::AvroTypes;
 use crate::repository::project::Project;
 use crate::schema::CanonicalForm;
 
@@ -268,6 +270,14 @@ impl Resource {
     /// Whether it is a plain file that no project includes.
     pub fn is_outside_project(&self) -> bool {
         matches!(self.source.role, Role::Loose | Role::Incidental)
+    }
+
+    /// Whether it is an Avro file with references although its project inlines types, as the events of a union are.
+    pub fn keeps_references_despite_inlining(&self) -> bool {
+        let inlines = self.source.project.as_ref().is_some_and(|project| project.avro_types == Some(AvroTypes::Inline));
+        let has_references =
+            |schema: &Schema| schema.spec.schema_type == SchemaType::Avro && !schema.spec.references.is_empty();
+        inlines && self.source.plain.is_some() && self.schema().is_some_and(has_references)
     }
 
     /// Returns a key that is equal for resources that are deployed together, whose names and subjects must differ. The

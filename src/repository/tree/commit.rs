@@ -8,7 +8,7 @@ use std::rc::Rc;
 
 use super::git::filters::{self, Filters};
 use super::git::{self, BlobReader, ChangedPath, Index};
-use super::unread::{self, Cause, Unread};
+use super::unread::{Cause, Unread, UnreadLog};
 use super::{Omission, Tree, TreeEntry, TreeListing};
 use crate::repository::error::CommandError;
 use crate::repository::formats::source::InputError;
@@ -41,13 +41,16 @@ pub struct Commit {
     /// The object readers of the repository and its submodules.
     readers: Rc<RefCell<HashMap<PathBuf, BlobReader>>>,
     filters: Rc<RefCell<HashMap<PathBuf, Filters>>>,
+    unread: UnreadLog,
 }
 
 impl Commit {
     /// Opens a commit. Without a hash, the result has no files.
-    pub fn open(top: &Path, hash: Option<&str>) -> Result<Commit, CommandError> {
+    pub fn open(top: &Path, hash: Option<&str>, unread: &UnreadLog) -> Result<Commit, CommandError> {
         let (nodes, submodules, repositories, index, readers, filters) = Default::default();
-        let mut commit = Commit { top: top.to_owned(), nodes, submodules, repositories, index, readers, filters };
+        let unread = unread.clone();
+        let mut commit =
+            Commit { top: top.to_owned(), nodes, submodules, repositories, index, readers, filters, unread };
         if let Some(hash) = hash {
             commit.add_repository(top, top, hash)?;
         }
@@ -70,7 +73,13 @@ impl Commit {
             index: self.index.clone(),
             readers: self.readers.clone(),
             filters: self.filters.clone(),
+            unread: self.unread.clone(),
         }
+    }
+
+    /// Whether the commits before it may be missing.
+    pub fn is_in_shallow_clone(&self) -> bool {
+        self.unread.answer(git::is_shallow(&self.top)).unwrap_or(true)
     }
 
     /// Whether it has a file, a link or an unavailable submodule at this very path.
@@ -93,9 +102,9 @@ impl Commit {
         Some(Unread::of_file(submodule, cause))
     }
 
-    /// The submodules of the working tree. A failure to read them is on record.
+    /// The submodules of the working tree.
     fn todays_submodules(&self) -> impl Iterator<Item = &PathBuf> {
-        self.index.get_or_init(|| Index::read(&self.top).unwrap_or_default()).submodules.keys()
+        self.index.get_or_init(|| self.unread.answer(Index::read(&self.top)).unwrap_or_default()).submodules.keys()
     }
 
     fn is_gone(&self, submodule: &Path) -> bool {
@@ -129,10 +138,12 @@ impl Commit {
             candidates = self.todays_submodules().chain([&self.top, &removed]).cloned().collect();
         }
         candidates.retain(|repository| repository.join(".git").exists() || git::is_kept_submodule(repository));
-        // A shallow submodule lacks its earlier commits. Any other failure stays on record.
+        // A shallow submodule lacks its earlier commits. Any other failure is logged.
+        let unread = self.unread.clone();
         let found = candidates.into_iter().find(|repository| {
-            (repository == checkout && unread::may_fail(|| self.add_repository(&path, repository, id)).is_ok())
-                || (git::has_commit(repository, id) && self.add_repository(&path, repository, id).is_ok())
+            (repository == checkout && self.add_repository(&path, repository, id).is_ok())
+                || (unread.answer(git::has_commit(repository, id)) == Some(true)
+                    && unread.answer(self.add_repository(&path, repository, id)).is_some())
         });
         if let Some(repository) = found {
             self.repositories.insert(path.clone(), repository);
@@ -163,7 +174,7 @@ impl Commit {
 
     fn read_blob(&self, path: &Path, id: &str, limit: u64) -> io::Result<Vec<u8>> {
         let bytes = self.with_blob_reader(self.locate(path).0, |blobs| blobs.read(id, limit));
-        bytes.flatten().map_err(|_| Unread::of_file(path, Cause::Blob).record())
+        bytes.flatten().map_err(|_| self.unread.add(Unread::of_file(path, Cause::Blob)))
     }
 
     /// The repository that has a file, and the file's path in its working tree.
@@ -294,7 +305,11 @@ impl Tree for Commit {
 
     fn read_filtered(&self, entry: &TreeEntry) -> io::Result<Vec<u8>> {
         let (top, file) = self.locate(&entry.real);
-        filters::filtered_text(top, &file, entry.id.as_deref())
+        filters::filtered_text(top, &file, entry.id.as_deref()).map_err(|unread| self.unread.add(unread))
+    }
+
+    fn unread(&self) -> &UnreadLog {
+        &self.unread
     }
 
     fn walk_files(&self, directory: &Path) -> Vec<PathBuf> {

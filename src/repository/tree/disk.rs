@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 
 use super::commit::Commit;
 use super::git::filters;
+use super::unread::UnreadLog;
 use super::{Omission, Tree, TreeEntry, TreeListing, git, sparse};
 use crate::repository::error::CommandError;
 use crate::repository::formats::file_names::is_candidate;
@@ -20,6 +21,7 @@ pub struct Disk {
     excluded: Option<PathBuf>,
     /// The files outside a sparse checkout.
     absent: Option<Commit>,
+    unread: UnreadLog,
 }
 
 /// What a walk does with the files that git ignores.
@@ -31,20 +33,24 @@ enum IgnoredFiles {
 
 impl Disk {
     /// All files, under their own paths.
-    pub const WHOLE: &'static Disk = &Disk { mount: None, excluded: None, absent: None };
+    pub const WHOLE: &'static Disk = &Disk { mount: None, excluded: None, absent: None, unread: UnreadLog::UNKEPT };
 
     /// Shows the files of `copy` under the paths of `original`, and nothing else.
     pub fn mounted(original: PathBuf, copy: PathBuf) -> Disk {
-        Disk { mount: Some((original, copy)), excluded: None, absent: None }
+        Disk { mount: Some((original, copy)), ..Disk::default() }
     }
 
     pub fn excluding_path(base: Option<PathBuf>) -> Disk {
-        Disk { mount: None, excluded: base, absent: None }
+        Disk { excluded: base, ..Disk::default() }
+    }
+
+    pub fn logging_to(self, unread: &UnreadLog) -> Disk {
+        Disk { unread: unread.clone(), ..self }
     }
 
     /// Also shows the files that a sparse checkout of the repository at `path` leaves out.
     pub fn with_absent_files(self, path: &Path) -> Result<Disk, CommandError> {
-        Ok(Disk { absent: sparse::absent_files(path)?, ..self })
+        Ok(Disk { absent: sparse::absent_files(path, &self.unread)?, ..self })
     }
 
     fn list_on_disk(&self, path: &Path) -> Result<TreeListing, InputError> {
@@ -94,7 +100,7 @@ impl Disk {
         let (mut listing, directories) = files_and_directories(walk, root)?;
         self.add_omitted_entries(&mut listing, &directories, root)?;
         if listing.values().any(|entry| entry.omission == Some(Omission::Ignored)) {
-            add_tracked_ignored_files(&mut listing, root);
+            self.unread.answer(add_tracked_ignored_files(&mut listing, root));
         }
         Ok(listing)
     }
@@ -179,15 +185,16 @@ fn files_and_directories(walk: ignore::Walk, root: &Path) -> Result<(TreeListing
 }
 
 /// Adds the committed files that match an ignore rule, because the rule has no effect on them.
-fn add_tracked_ignored_files(listing: &mut TreeListing, root: &Path) {
-    // Git fails outside a repository, where nothing is tracked.
-    let Ok(output) = git::run(root, &["ls-files", "-z", "--cached", "--ignored", "--exclude-standard"]) else { return };
+/// Outside a repository it fails, and nothing is tracked there.
+fn add_tracked_ignored_files(listing: &mut TreeListing, root: &Path) -> Result<(), CommandError> {
+    let output = git::run(root, &["ls-files", "-z", "--cached", "--ignored", "--exclude-standard"])?;
     for name in output.split_terminator('\0') {
         let path = root.join(name);
         if path.is_file() {
             listing.insert(path.clone(), file_entry(&path));
         }
     }
+    Ok(())
 }
 
 fn is_dangling_or_cyclic(link: &Path) -> bool {
@@ -256,8 +263,13 @@ impl Tree for Disk {
                 Disk::WHOLE.top_of(&entry.real).unwrap_or(paths::parent(&entry.real)),
                 &entry.real,
                 None,
-            ),
+            )
+            .map_err(|unread| self.unread.add(unread)),
         }
+    }
+
+    fn unread(&self) -> &UnreadLog {
+        &self.unread
     }
 
     fn text(&self, path: &Path, mib: u64) -> Option<Result<String, InputError>> {

@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 
 use super::commit::Commit;
 use super::disk::Disk;
+use super::unread::UnreadLog;
 use super::{MAX_MIB, Tree, TreeEntry, TreeListing, git};
 use crate::repository::error::CommandError;
 use crate::repository::formats::file_names::{PROJECT_FILE, is_candidate};
@@ -43,7 +44,7 @@ impl MergedTree {
         let their_edits = fork.paths_that_differ_in(theirs);
         let submodules = their_edits.iter().filter(|path| theirs.submodules.contains_key(*path));
         for unread in submodules.filter_map(|path| theirs.unread_submodule(path)) {
-            unread.record();
+            ours.unread().add(unread);
         }
 
         // Finding a moved file costs reads, and matters only if both sides have touched it.
@@ -206,6 +207,10 @@ impl Tree for MergedTree {
 
     fn read_filtered(&self, entry: &TreeEntry) -> io::Result<Vec<u8>> {
         self.holder_of(entry).read_filtered(entry)
+    }
+
+    fn unread(&self) -> &UnreadLog {
+        self.ours.unread()
     }
 
     fn text(&self, path: &Path, mib: u64) -> Option<Result<String, InputError>> {

@@ -12,6 +12,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
+use self::unread::UnreadLog;
 use super::formats::file_names::{PROJECT_FILE, is_schema_name};
 use super::formats::source::{InputError, decode_text};
 
@@ -92,6 +93,9 @@ pub trait Tree {
 
     /// The text of such a file. That may need a download.
     fn read_filtered(&self, entry: &TreeEntry) -> std::io::Result<Vec<u8>>;
+
+    /// What git has failed to deliver for this tree.
+    fn unread(&self) -> &UnreadLog;
 
     /// Announces files that will be read in this order.
     fn read_ahead(&self, _entries: &[&TreeEntry]) {}

@@ -1,23 +1,19 @@
 //! Remembers what git has failed to deliver.
 //!
 //! Much of the code above treats a file that it cannot parse as absent, which is right for a typo in an old commit. A
-//! file that git has and cannot deliver must not pass that way. So the failure is recorded where it happens, and no
-//! caller can turn it into an answer: a command takes the record before it reports or writes. Trees are not shared
-//! between threads, and neither is the record.
+//! file that git has and cannot deliver must not pass that way. So the tree that was read keeps the failure, and a command
+//! asks for it before it reports or writes. A commit shares the log of the working tree that it is compared with.
 
 use std::cell::RefCell;
 use std::io;
 use std::path::{Path, PathBuf};
+use std::rc::Rc;
 
 use crate::repository::error::CommandError;
 use crate::repository::paths;
 
 /// The most files that an error names.
 const MAX_NAMED: usize = 5;
-
-thread_local! {
-    static RECORD: RefCell<Vec<Unread>> = const { RefCell::new(Vec::new()) };
-}
 
 #[derive(Clone, PartialEq)]
 pub struct Unread {
@@ -59,13 +55,6 @@ impl Unread {
         Unread { file: Some(file.to_owned()), cause }
     }
 
-    /// Returns the error for the read that has failed.
-    pub fn record(self) -> io::Error {
-        let error = io::Error::other(self.cause.clone());
-        RECORD.with_borrow_mut(|record| record.push(self));
-        error
-    }
-
     pub fn error(&self) -> CommandError {
         match &self.file {
             Some(file) => CommandError::for_file(paths::display(file), &self.cause),
@@ -74,34 +63,75 @@ impl Unread {
     }
 }
 
-/// Whether a read has failed in this way, so that it is on record.
-pub fn is_recorded(error: &io::Error) -> bool {
+/// Whether a read has failed in a way that its tree has logged.
+pub fn is_logged(error: &io::Error) -> bool {
     error.get_ref().is_some_and(|cause| cause.is::<Cause>())
 }
 
-pub fn has_file(file: &Path) -> bool {
-    RECORD.with_borrow(|record| record.iter().any(|unread| unread.file.as_deref() == Some(file)))
+/// The failed reads of a tree. A clone is the same log.
+#[derive(Clone)]
+pub struct UnreadLog(Option<Rc<RefCell<Vec<Unread>>>>);
+
+impl Default for UnreadLog {
+    fn default() -> UnreadLog {
+        UnreadLog(Some(Rc::default()))
+    }
 }
 
-/// Returns the failures of `read`, and keeps them off the record.
-pub fn apart<T>(read: impl FnOnce() -> T) -> (T, Vec<Unread>) {
-    let earlier = RECORD.take();
-    let result = read();
-    (result, RECORD.replace(earlier))
-}
+impl UnreadLog {
+    /// For a tree that is only consulted about files which another tree has read.
+    pub const UNKEPT: UnreadLog = UnreadLog(None);
 
-/// Runs a read on which no verdict and no write depends, or whose caller reports the failure.
-pub fn may_fail<T>(read: impl FnOnce() -> T) -> T {
-    apart(read).0
-}
+    fn replace(&self, entries: Vec<Unread>) -> Vec<Unread> {
+        self.0.as_ref().map(|log| log.replace(entries)).unwrap_or_default()
+    }
 
-/// Empties the record. Fails if it has a command, or a file that `is_needed`.
-pub fn require(is_needed: impl Fn(&Path) -> bool) -> Result<(), CommandError> {
-    let mut needed: Vec<Unread> = Vec::new();
-    for unread in RECORD.take().into_iter().filter(|unread| unread.file.as_deref().is_none_or(&is_needed)) {
-        if needed.len() < MAX_NAMED && !needed.contains(&unread) {
-            needed.push(unread);
+    /// Returns the error for the read that has failed.
+    pub fn add(&self, unread: Unread) -> io::Error {
+        let error = io::Error::other(unread.cause.clone());
+        if let Some(log) = &self.0 {
+            log.borrow_mut().push(unread);
+        }
+        error
+    }
+
+    /// Logs a failure of git, for a caller that cannot return it.
+    pub fn note(&self, error: &CommandError) {
+        if let CommandError::GitFailed(message) = error {
+            self.add(Unread { file: None, cause: Cause::Command(message.clone()) });
         }
     }
-    if needed.is_empty() { Ok(()) } else { Err(CommandError::Several(needed.iter().map(Unread::error).collect())) }
+
+    /// Like [`Result::ok`], and [notes](Self::note) the error.
+    pub fn answer<T>(&self, result: Result<T, CommandError>) -> Option<T> {
+        result.inspect_err(|error| self.note(error)).ok()
+    }
+
+    pub fn has_file(&self, file: &Path) -> bool {
+        self.0.iter().any(|log| log.borrow().iter().any(|unread| unread.file.as_deref() == Some(file)))
+    }
+
+    /// Returns the failures of `read`, and keeps them out of the log.
+    pub fn apart<T>(&self, read: impl FnOnce() -> T) -> (T, Vec<Unread>) {
+        let earlier = self.replace(Vec::new());
+        let result = read();
+        (result, self.replace(earlier))
+    }
+
+    /// Runs a read on which no verdict and no write depends.
+    pub fn may_fail<T>(&self, read: impl FnOnce() -> T) -> T {
+        self.apart(read).0
+    }
+
+    /// Empties the log. Fails if it has a command, or a file that `is_needed`.
+    pub fn require(&self, is_needed: impl Fn(&Path) -> bool) -> Result<(), CommandError> {
+        let mut needed: Vec<Unread> = Vec::new();
+        let entries = self.replace(Vec::new());
+        for unread in entries.into_iter().filter(|unread| unread.file.as_deref().is_none_or(&is_needed)) {
+            if needed.len() < MAX_NAMED && !needed.contains(&unread) {
+                needed.push(unread);
+            }
+        }
+        if needed.is_empty() { Ok(()) } else { Err(CommandError::Several(needed.iter().map(Unread::error).collect())) }
+    }
 }

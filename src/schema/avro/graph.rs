@@ -103,7 +103,7 @@ pub struct Field {
     /// A hash of its `doc`, unless that is empty.
     pub(crate) doc: Option<u64>,
     pub(super) order: Order,
-    pub(super) properties: Box<[Property]>,
+    pub(crate) properties: Box<[Property]>,
 }
 
 /// A field's sort order. Only affects the equality of definitions.

@@ -21,7 +21,7 @@ mod types;
 pub use aliased::Clash;
 pub use defaults::DefaultFit;
 pub use error::ParseError;
-pub use graph::{Enum, Field, Fixed, Kind, Primitive, Record, Schema, TypeId};
+pub use graph::{Enum, Field, Fixed, Kind, Primitive, Property, Record, Schema, TypeId};
 pub use name::{Name, is_plain};
 pub use parse::parse;
 pub use rules::{Checks, Letters, Library, ParsingRules};

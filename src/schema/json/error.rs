@@ -45,7 +45,7 @@ pub enum ParseError {
     #[error("the schema's names have more than {0} bytes once they are resolved against its $id")]
     LongNames(usize),
     /// The schema uses a feature that the engine does not support.
-    #[error("the operator cannot check schemas with {0}")]
+    #[error("schema-registrar cannot check schemas with {0}")]
     NotKnown(&'static str),
     /// The schema refers to a remote one, which only the registry may be able to fetch.
     #[error("the schema refers to {0}, which is not among its references")]

@@ -62,12 +62,15 @@ fn write_text(text: &mut String, string: &str) {
 pub fn shown(key: &str) -> String {
     match key.strip_prefix('s') {
         Some(text) => text.split_once(':').map_or(text, |(_, text)| text).to_owned(),
-        None => {
-            let mut json = String::new();
-            write_json(&mut json, key);
-            json
-        }
+        None => json_text(key),
     }
+}
+
+/// Renders the value behind a comparison key as JSON.
+pub fn json_text(key: &str) -> String {
+    let mut json = String::new();
+    write_json(&mut json, key);
+    json
 }
 
 /// Writes the first value in a comparison key as JSON, and returns the rest of the key.

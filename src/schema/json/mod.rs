@@ -30,7 +30,7 @@ use source::Source;
 
 pub use dangling::dangling;
 pub use error::ParseError;
-pub(crate) use keys::{by_value, key as canonical, shown};
+pub(crate) use keys::{by_value, json_text, key as canonical, shown};
 pub use model::Schema;
 pub(crate) use model::{
     Annotations, ArrayNode, CombinedNode, ConstNode, Criterion, EnumNode, Kind, Node, NodeId, NumberNode, ObjectNode,

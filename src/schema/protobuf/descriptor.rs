@@ -17,7 +17,7 @@ const BASE64: GeneralPurpose = GeneralPurpose::new(
 /// Returns an "unsupported" error if the text is a base64 descriptor, and otherwise `error`.
 pub(super) fn or_descriptor(text: &str, error: ParseError) -> ParseError {
     if BASE64.decode(text).is_ok_and(|bytes| is_message(&bytes)) {
-        let what = "the operator cannot check a base64 descriptor".to_owned();
+        let what = "schema-registrar cannot check a base64 descriptor".to_owned();
         return ParseError::Unsupported { what, line: 1, column: 1 };
     }
     error

@@ -367,7 +367,7 @@ impl<'a> Parser<'a> {
             return Ok(FieldType::Named(Named { written: word.into(), target: None }));
         }
         if depth > 0 {
-            return Err(self.unsupported_here("the operator cannot check nested maps"));
+            return Err(self.unsupported_here("schema-registrar cannot check nested maps"));
         }
         let at = self.scanner.at();
         self.require(b'<')?;

@@ -25,7 +25,7 @@ async fn rename_is_rejected_until_it_has_its_alias() {
 
     let rejected = stage.until_schema_is("orders", "False", "LosesData").await;
     assert!(rejected.is("Stalled") && rejected.state("Compatible") == "False", "{rejected}");
-    assert_eq!(rejected.text("/status/advice/0/path"), "Order.user_id");
+    assert!(rejected.text("/status/advice/0/path").starts_with("Order.user_id@"), "{rejected}");
     let (cause, _line) = rejected.message().split_once("; to register it anyway").unwrap();
     assert!(cause.len() <= 300 && cause.ends_with(r#"add alias "user_id" to field "userId""#), "{cause}");
     stage.until_event("Schema", "orders", "Warning LosesData").await;
@@ -47,10 +47,10 @@ async fn printed_line_passes_its_loss_and_no_later_one() {
     let orders = stage.until_version("orders", 2).await;
     assert_eq!(orders.advice("RenameWithoutAlias"), None, "{orders}");
     let event = stage.until_event("Schema", "orders", "Warning LosesData: registered version 2").await;
-    assert!(event.ends_with("Order.user_id: intended"), "{event}");
+    assert!(event.contains("Order.user_id@") && event.ends_with(": intended"), "{event}");
     stage.apply_schema("orders", &order("shopId userId"), line).await;
     stage
-        .until_message("Schema", "orders", r#"spec.acknowledge: {code: RenameWithoutAlias, path: "Order.shop_id""#)
+        .until_message("Schema", "orders", r#"spec.acknowledge: {code: RenameWithoutAlias, path: "Order.shop_id@"#)
         .await;
     stage.end().await;
 }

@@ -50,9 +50,9 @@ fn texts(schema_type: &str) -> (&'static str, String, [String; 3]) {
 async fn a_reference_is_registered_adopted_followed_and_checked(#[case] schema_type: &str) {
     let features = if schema_type == "JSON" { &[Feature::JsonReferenceChecks][..] } else { &[] };
     let Some(stage) = Stage::with_all(&format!("refs-{}", schema_type.to_lowercase()), features).await else { return };
-    stage.registry.set_level(&stage.subject("money"), "NONE").await;
     let (name, order, money) = texts(schema_type);
     let typed = |name, text| with_spec(stage.schema(name, text), json!({"schemaType": schema_type}));
+    let unchecked_money = |at: usize| with_spec(typed("money", &money[at]), json!({"compatibility": "NONE"}));
     let order = |follow| {
         let reference = json!({"name": name, "schemaRef": {"name": "money"}, "follow": follow});
         with_spec(typed("order", &order), json!({"references": [reference]}))
@@ -60,12 +60,12 @@ async fn a_reference_is_registered_adopted_followed_and_checked(#[case] schema_t
 
     stage.apply(&order("OnOwnChange")).await;
     assert!(stage.until_schema_is("order", "False", "ReferenceNotFound").await.message().contains(r#"Schema "money""#));
-    stage.apply(&typed("money", &money[0])).await;
+    stage.apply(&unchecked_money(0)).await;
     let id = stage.until_version("money", 1).await.object["status"]["id"].clone();
     let expected = json!([{"name": name, "subject": stage.subject("money"), "version": 1, "id": id}]);
     assert_eq!(stage.until_version("order", 1).await.object["status"]["references"], expected);
 
-    stage.apply(&typed("money", &money[1])).await;
+    stage.apply(&unchecked_money(1)).await;
     assert!(stage.until_version("money", 2).await.object["status"]["brokenDependents"].is_null());
     stage.until("Schema", "order", "behind", TIMEOUT, |it| it.advice("ReferenceBehind").is_some()).await;
     stage.delete("Schema", "order").await;
@@ -74,7 +74,7 @@ async fn a_reference_is_registered_adopted_followed_and_checked(#[case] schema_t
     stage.apply(&order("Always")).await;
     assert!(stage.until_version("order", 2).await.advice("ReferenceBump").is_none());
 
-    stage.apply(&typed("money", &money[2])).await;
+    stage.apply(&unchecked_money(2)).await;
     let broken = stage.until_version("money", 3).await;
     assert_eq!(broken.text("/status/brokenDependents/0/name"), "order", "{broken}");
     assert!(stage.until_schema_is("order", "False", "Incompatible").await.message().contains("string"));

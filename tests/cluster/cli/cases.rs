@@ -74,7 +74,7 @@ async fn each_command_gives_a_report_or_an_error(
     }
     run("check --against-git HEAD~1".to_owned()).await;
     run(format!("plan --against-git HEAD~1 {flags}")).await;
-    run(format!("apply {flags}")).await;
+    run(format!("apply --catch-up {flags}")).await;
 }
 
 /// The Action renders unless it is told not to, or has a registry without an environment.

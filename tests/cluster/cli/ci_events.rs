@@ -128,3 +128,19 @@ async fn consumer_outside_a_sparse_checkout_still_holds(#[case] flag: &str) {
 
     assert!(ran.code == 1 && ran.stdout.contains("billing") && !ran.stdout.contains("1 removed"), "{}", ran.stdout);
 }
+
+#[rstest]
+#[case::on_the_target("main")]
+#[case::on_another_default_branch("merge")]
+#[tokio::test]
+async fn action_does_not_pass_a_pull_request_that_was_not_checked_out(#[case] checked_out: &str) {
+    let server = server();
+    server.git("checkout --quiet -b other start");
+    server.commit();
+    let event = "pull_request_target GITHUB_SHA=$(git rev-parse HEAD) TARGET_BRANCH=main GITHUB_BASE_REF=main \
+                 PULL_REQUEST_HEAD=$(hash_of other)";
+
+    let ran = run_action(&server, checked_out, event).await;
+
+    assert!(ran.code == 2 && ran.stdout.contains("lacks that change"), "{}", ran.stdout);
+}

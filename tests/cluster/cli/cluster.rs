@@ -11,7 +11,7 @@ use crate::fixture::world::World;
 
 const ORIGINAL: &str = r#"id:string user_id:string="" note:int=0"#;
 /// The names are unlike, so only a consumer stops this change.
-const RENAMED: &str = r#"id:string customer:string="" note:int=0"#;
+const RENAMED: &str = "id:string customer:long=0 note:int=0";
 const SHARED: &str = "registryRef: {kind: ClusterSchemaRegistry, name: main}";
 const ROLE: &str = "schema-registrar-check";
 

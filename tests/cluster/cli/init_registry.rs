@@ -58,7 +58,8 @@ async fn apply_then_changes_nothing_there_and_fills_a_new_registry_alike() {
     for line in ["src/v1/User.avsc: left out; it is version 1 of users-value", "src/unused-value.avsc: left out"] {
         assert!(output.contains(line), "{output}");
     }
-    workspace.expect(&format!("apply {}", flags(&fake.url())), 0, "7 unchanged").await;
+    workspace.commit();
+    workspace.expect(&format!("apply --catch-up {}", flags(&fake.url())), 0, "7 unchanged").await;
     assert_eq!(writes(&fake), [""; 0]);
     let empty = registry(Flavour::Confluent).await;
     workspace.expect(&format!("apply --new-registry --global {}", flags(&empty.url())), 0, "7 new").await;
@@ -93,7 +94,8 @@ async fn equal_keys_go_to_the_subjects_of_their_names() {
 
     workspace.expect(&format!("init {}", flags(&fake.url())), 0, "without a file (1):\n  another-team-key").await;
 
-    workspace.expect(&format!("apply {}", flags(&fake.url())), 0, "2 unchanged").await;
+    workspace.commit();
+    workspace.expect(&format!("apply --catch-up {}", flags(&fake.url())), 0, "2 unchanged").await;
 }
 
 #[tokio::test]
@@ -127,7 +129,8 @@ async fn references_that_the_texts_do_not_show_are_kept() {
 
     workspace.expect(&format!("init {}", flags(&fake.url())), 0, "it references rules, which needs a file").await;
 
-    workspace.expect(&format!("apply {}", flags(&fake.url())), 0, "3 unchanged").await;
+    workspace.commit();
+    workspace.expect(&format!("apply --catch-up {}", flags(&fake.url())), 0, "3 unchanged").await;
     let empty = registry(Flavour::Confluent).await;
     workspace.expect(&format!("apply --new-registry {}", flags(&empty.url())), 1, "ReferenceNotFound").await;
 }
@@ -170,7 +173,8 @@ async fn of_two_equal_files_the_imported_one_is_the_source() {
 
     workspace.expect(&format!("init {}", flags(&fake.url())), 0, "b/shared.proto: common").await;
 
-    workspace.expect(&format!("apply {}", flags(&fake.url())), 0, "2 unchanged").await;
+    workspace.commit();
+    workspace.expect(&format!("apply --catch-up {}", flags(&fake.url())), 0, "2 unchanged").await;
 }
 
 #[tokio::test]
@@ -241,5 +245,6 @@ async fn level_that_nobody_has_set_on_apicurio_is_not_declared() {
     workspace.write("schemas/users-value.avsc", record("User", "id:string"));
 
     workspace.expect("check", 1, "not BACKWARD compatible").await;
-    workspace.expect(&format!("apply {}", flags(&fake.url())), 1, "not BACKWARD compatible").await;
+    workspace.commit();
+    workspace.expect(&format!("apply --catch-up {}", flags(&fake.url())), 1, "not BACKWARD compatible").await;
 }

@@ -60,5 +60,5 @@ async fn if_additive_works_in_a_project_file(#[case] fields: &str, #[case] code:
     workspace.write("orders.avsc", record("Order", fields));
     workspace.commit();
 
-    workspace.expect(&format!("apply --registry {}", fake.url()), code, part).await;
+    workspace.expect(&format!("apply --catch-up --registry {}", fake.url()), code, part).await;
 }

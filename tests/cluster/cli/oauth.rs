@@ -65,7 +65,7 @@ async fn variables_replace_the_flags_and_empty_ones_count_as_unset(
     let workspace = Workspace::new();
     workspace.write("a.avsc", "\"int\"");
     let run = async |line: &str| {
-        let mut command = std::process::Command::new(operator::binary());
+        let mut command = tools::outside_ci(operator::binary());
         command.current_dir(workspace.0.path()).args(line.split(' ')).env("SCHEMA_REGISTRAR_PASSWORD", "secret");
         command.env("SCHEMA_REGISTRAR_OAUTH2_AUDIENCE", audience);
         command.env("SCHEMA_REGISTRAR_OAUTH2_CLIENT_AUTHENTICATION", authentication);

@@ -76,11 +76,19 @@ impl Tool {
     }
 }
 
+const WITHOUT_QUESTIONS: &str =
+    "compatibilityPolicy: LENIENT\nacknowledge: [{subject: '*', code: FieldReplaced, path: '*', reason: generated}]";
 const CLOSED_WITH_NOTE: &str = "model_config = ConfigDict(extra='forbid'); note: str = ''";
 
 #[rstest]
 #[case::optional_field(Pydantic, "", "note: str | None = None", "set compatibilityPolicy: LENIENT", Setting(LENIENT))]
-#[case::rename(Pydantic, "note: str = ''", "comment: str = ''", "warning[RenameWithoutAlias]", Setting(LENIENT))]
+#[case::rename(
+    Pydantic,
+    "note: str = ''",
+    "comment: str = ''",
+    "warning[RenameWithoutAlias]",
+    Setting(WITHOUT_QUESTIONS)
+)]
 #[case::enum_becomes_optional(
     Pydantic,
     "state: State",
@@ -145,8 +153,7 @@ async fn help_can_be_followed_without_editing_the_export(
         }
     }
 
-    // A rename must not pass in silence.
-    workspace.expect(CHECK, 0, if help.starts_with("warning") { help } else { "" }).await;
+    workspace.expect(CHECK, 0, "").await;
 }
 
 /// Runs the guide's CI step with bash, which by itself would go on after a failed command.

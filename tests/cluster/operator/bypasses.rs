@@ -48,13 +48,24 @@ async fn drift_shows_while_the_schema_is_ready() {
     levels.stage.end().await;
 }
 
-#[rstest]
 #[tokio::test]
-async fn weaker_level_shows_and_a_version_that_needs_it_gets_a_warning(#[values("NONE", "FORWARD")] level: &str) {
-    let levels = with_global_level(&format!("bypass-{level}").to_lowercase()).await;
+async fn undeclared_none_shows() {
+    let levels = with_global_level("bypass-none").await;
+
+    levels.stage.registry.set_level(&levels.subject, "NONE").await;
+
+    until_bypasses(&levels.stage, &["UndeclaredLevel"]).await;
+    let harmless = levels.stage.register("orders", WITH_COUPON, 2).await;
+    assert!(harmless.advice("UndeclaredLevelNone").unwrap().ends_with("set spec.compatibility to BACKWARD"));
+    levels.stage.end().await;
+}
+
+#[tokio::test]
+async fn weaker_level_shows_and_a_version_that_needs_it_gets_a_warning() {
+    let levels = with_global_level("bypass-forward").await;
     let stage = &levels.stage;
 
-    stage.registry.set_level(&levels.subject, level).await;
+    stage.registry.set_level(&levels.subject, "FORWARD").await;
 
     until_bypasses(stage, &["UndeclaredLevel"]).await;
     let harmless = stage.register("orders", WITH_COUPON, 2).await;

@@ -35,7 +35,9 @@ async fn reason_for_change(stage: &Stage<'_>, old: &str, new: &str) -> String {
 async fn engine_overrules_the_registry_only_on_a_compared_release(#[case] release: [u32; 3], #[case] expected: &str) {
     let (stage, _fake) = connected("overrules", release).await;
 
-    let reason = reason_for_change(&stage, r#"{"type":"string"}"#, r#"{"type":"string","maxLength":5}"#).await;
+    // Only a record with an undeclared property fails, so this is no loss.
+    let with_property = r#"{"type":"object","properties":{"a":{"type":"string"}}}"#;
+    let reason = reason_for_change(&stage, r#"{"type":"object"}"#, with_property).await;
 
     assert_eq!(reason, expected);
     stage.end().await;

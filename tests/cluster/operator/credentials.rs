@@ -236,11 +236,12 @@ async fn an_account_that_may_not_read_config_or_mode_can_manage_schemas() {
         assert_eq!(first.text("/status/compatibility/level"), "");
         assert_eq!(first.text("/status/compatibility/levelSource"), "Unknown");
         stage.apply(&stage.schema("orders", WITH_CURRENCY)).await;
-        assert!(stage.until_schema_is("orders", "False", "Incompatible").await.message().contains("currency"));
+        assert!(stage.until_schema_is("orders", "False", "RefusedByEngine").await.message().contains("currency"));
 
-        // The operator does not enforce a guessed level.
+        // A NONE that cannot be read counts only once it is declared.
         stage.registry.set_level(&stage.subject("orders"), "NONE").await;
-        stage.kubectl("annotate rschema orders schemaregistrar.dev/reconcile-requested-at=1").await;
+        assert_eq!(stage.recheck("orders").await.latest(), Some(1));
+        stage.apply_schema("orders", WITH_CURRENCY, json!({"compatibility": "NONE"})).await;
         stage.until_version("orders", 2).await;
         stage.end().await;
     }

@@ -44,7 +44,7 @@ async fn a_registrys_rejection_is_explained_and_not_posted_again() {
     until("two more reconciles", TIMEOUT, async || (reads().await > before + 2).then_some(()).ok_or("fewer")).await;
     // The change would lose data, so it is only checked.
     assert_eq!(stage.world.calls("their-rules", "POST", "/subjects/{subject}/versions").await, 1);
-    stage.registry.set_level("their-rules.orders", "NONE").await;
+    stage.apply(&stage.config("orders", "NONE")).await;
     stage.until_version("orders", 2).await;
     stage.end().await;
 }

@@ -93,8 +93,10 @@ async fn only_loosen_loosens_and_a_subject_config_takes_precedence() {
     assert_eq!(fake.count(SET_LEVEL), 4);
     let event = stage.until_event("SchemaRegistry", "default", "Warning LevelsLoosened").await;
     assert!(event.contains(r#"3 subjects: "forward" from FORWARD to NONE"#), "{event}");
-    stage.connect_and_wait(json!({})).await;
-    assert_eq!(stage.registry.level("strict").await.as_deref(), Some("NONE"));
+
+    // Without the entry, its subjects inherit again.
+    stage.connect(json!({})).await;
+    until("the reset", TIMEOUT, async || stage.registry.level("strict").await.map_or(Ok(()), Err)).await;
     stage.end().await;
 }
 

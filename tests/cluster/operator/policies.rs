@@ -212,7 +212,7 @@ async fn violation_that_the_operator_rejects_is_not_old_for_a_pull_request() {
         workspace.expect(line, 1, "Order.userId").await;
     }
 
-    workspace.write("orders.yaml", stage.schema("orders", &order("buyer:int=0")).to_string());
+    workspace.write("orders.yaml", stage.schema("orders", &order(r#"buyer:string="""#)).to_string());
     workspace.expect("check --cluster --against-git HEAD", 0, "check with --registry").await;
     stage.end_without_vetting().await;
 }

@@ -284,7 +284,7 @@ async fn accepted_version_becomes_the_latest_only_through_an_edit() {
         stage.until_decided("Schema", "status").await;
     }
 
-    stage.registry.set_level(&stage.subject("status"), "NONE").await;
+    stage.apply(&stage.config("status", "NONE")).await;
 
     let read =
         stage.until("Schema", "status", "at NONE", TIMEOUT, |it| it.text("/status/compatibility/level") == "NONE");

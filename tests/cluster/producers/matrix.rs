@@ -101,7 +101,7 @@ async fn first_version_edit_and_revert(row: &Row, project: &mut Project) {
 
     row.write(project, &[]);
     // A closed JSON Schema cannot lose a property under BACKWARD.
-    project.registry.put("/config/parcels-value", json!({"compatibility": "NONE"})).await;
+    project.workspace.write("registrar.yaml", project.workspace.read("registrar.yaml") + "\ncompatibility: NONE\n");
     project.apply("registered: version 3").await;
     project.expect_right_values(&row.build(project, &printed).await).await;
     project.expect_right_values(&second).await;
@@ -167,10 +167,10 @@ async fn adoption(row: &Row, project: &mut Project) {
     let settings = project.workspace.read("registrar.yaml");
     assert!(!settings.contains("changelog"), "{settings}");
     project.workspace.commit();
-    if let Some((_, rest)) = printed.split_once("Run schema-registrar ") {
+    if let Some((_, rest)) = printed.split_once("run schema-registrar ") {
         project.run(rest.split(" --registry").next().expect("a command"), "registered: version 2").await;
     } else {
-        assert!(!project.run("apply", "unchanged").await.contains("registered:"));
+        assert!(!project.run("apply --catch-up", "unchanged").await.contains("registered:"));
     }
     if printed.contains("normalize: [PROTOBUF]") {
         project.workspace.write("registrar.yaml", settings + "normalize: [PROTOBUF]\n");

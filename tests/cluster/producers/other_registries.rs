@@ -139,16 +139,16 @@ async fn need_for_the_id_is_printed_once_and_then_stops_nothing(#[case] flavour:
     commit("tolls", &[]);
     run("apply --new-registry", 0, "2 new; 1 warning").await;
 
-    for command in ["check", "plan", "apply"] {
+    for command in ["check", "plan", "apply --catch-up"] {
         let output = run(&format!("{command} --fail-on advice"), 0, NO_WARNINGS).await;
         assert!(!output.contains("NotFindable"), "{output}");
     }
     run("plan --verbose", 0, NEEDS_ID).await;
     commit("fees", &["note"]);
-    run("apply --fail-on NotFindable", 0, "before this change: 1 NotFindable").await;
+    run("apply --catch-up --fail-on NotFindable", 0, "before this change: 1 NotFindable").await;
 
     commit("fares", &[]);
-    run("apply --fail-on NotFindable", 1, NEEDS_ID).await;
+    run("apply --catch-up --fail-on NotFindable", 1, NEEDS_ID).await;
     let entry = r#"{subject: "*", code: NotFindable, path: lookup, reason: producers have their ids}"#;
     workspace.write("registrar.yaml", format!("include: [schemas]\nacknowledge: [{entry}]"));
     workspace.commit();

@@ -270,7 +270,7 @@ async fn adopting_a_text_without_java_strings_names_the_setting() {
 
         project.write_schema("parcels-value.avsc", &texts::avro_with_id(&["note"]));
         project.workspace.commit();
-        project.run("apply --adopt", "avro.remove.java.properties=true").await;
+        project.run("apply --catch-up --adopt", "avro.remove.java.properties=true").await;
 
         let build = project.build(AvroClassWithStrings, &[LOOK_UP]).await;
         project.expect_not_found(&build).await;
@@ -306,7 +306,7 @@ async fn idl_record_that_is_only_inlined_needs_no_subject() {
         project.write_schema("post.avdl", &texts::idl(&[]));
         project.apply(NO_WARNINGS).await;
         project.workspace.commit();
-        project.run("apply", NO_WARNINGS).await;
+        project.run("apply --catch-up", NO_WARNINGS).await;
         project.run("plan", NO_WARNINGS).await;
 
         assert_eq!(project.registry.get("/subjects").await, json!(["parcels-value"]));

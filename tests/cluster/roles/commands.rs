@@ -55,9 +55,9 @@ pub async fn play(registry: &SecuredRegistry) {
     team.commit(ORDERS, record("Order", "id:string note:string total:int=0"));
     team.run(Reader, "check --against-git HEAD~1", 0, "1 changed").await;
     team.run(Reader, "lookup schemas", 1, "team-orders-value").await;
-    team.run(Reader, "apply", 2, r#"needs the right to write subject "team-orders-value""#).await;
-    team.run(Writer, "apply", 0, "registered: version 2").await;
-    team.run(Owner, "apply", 0, "0 warnings").await;
+    team.run(Reader, "apply --catch-up", 2, r#"needs the right to write subject "team-orders-value""#).await;
+    team.run(Writer, "apply --catch-up", 0, "registered: version 2").await;
+    team.run(Owner, "apply --catch-up", 0, "0 warnings").await;
     assert_eq!(registry.administrator.level("team-orders-value").await.as_deref(), Some("FULL"));
 
     team.run(Reader, "lookup schemas", 0, "team-orders-value  2").await;
@@ -76,13 +76,13 @@ pub async fn play(registry: &SecuredRegistry) {
     // BACKWARD would accept this.
     team.commit(ORDERS, record("Order", "id:string total:int=0"));
     team.run(Reader, "check --against-git HEAD~1", 1, r#"field "note""#).await;
-    team.run(Writer, "apply", 1, r#"field "note""#).await;
+    team.run(Writer, "apply --catch-up", 1, r#"field "note""#).await;
 
     if registry.limits_accounts_to_subjects() {
         let right = format!("needs the right to read subject {FOREIGN:?}");
         team.workspace.remove(ORDERS);
         team.commit(&format!("schemas/{FOREIGN}.avsc"), record("Salary", "cents:string"));
-        for command in ["check", "plan", "apply"] {
+        for command in ["check", "plan", "apply --catch-up"] {
             team.run(Owner, command, 2, &right).await;
         }
         team.run(Owner, "lookup schemas", 2, "give the account the right to read it").await;

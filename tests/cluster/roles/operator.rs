@@ -37,7 +37,8 @@ pub async fn play(registry: &SecuredRegistry) {
     apply("id:string").await;
     stage.until_version("orders", 1).await;
     apply("id:string total:int").await;
-    stage.until_schema_is("orders", "False", "Incompatible").await;
+    // The reason depends on whether this role may read the level.
+    stage.until_message("Schema", "orders", r#"field "total" was added without a default"#).await;
     apply("id:string total:int=0").await;
     stage.until_schema_is("orders", "False", "Planned").await;
 

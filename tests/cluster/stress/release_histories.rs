@@ -80,7 +80,7 @@ impl History<'_> {
             repository.expect(&format!("check --against-git HEAD~1 {registry}"), code, "").await;
             let plan = repository.report(&format!("plan --against-git HEAD~1 {registry}")).await;
             let before = stage.registry.versions(&subject).await;
-            let applied = repository.report(&format!("apply {registry}")).await;
+            let applied = repository.report(&format!("apply --catch-up {registry}")).await;
             let is_written = stage.registry.versions(&subject).await != before;
             assert_eq!(plan["resources"][0]["action"] == "update", is_written, "{label}: {plan}\n{applied}");
             assert_eq!(applied["resources"][0]["action"] != "rejected", is_accepted, "{label}: {applied}");

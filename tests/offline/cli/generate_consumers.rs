@@ -88,7 +88,7 @@ async fn check_holds_a_change_for_the_listed_consumers_of_every_project() {
         ("billing/order.avsc", &avro(r#"user_id:string="""#)),
     ]);
 
-    workspace.write("shop/orders.yaml", resource("orders-value", r#"id:string buyerId:string="""#));
+    workspace.write("shop/orders.yaml", resource("orders-value", "id:string buyerId:long=0"));
 
     workspace.expect(CHECK, 1, r#"consumer "billing/orders-value" reads field "user_id""#).await;
     workspace.write("billing/order.avsc", avro("id:string"));

@@ -240,3 +240,24 @@ async fn failed_write_leaves_no_file() {
 
     assert!(ran.code == 2 && !it.0.join("registrar.yaml").exists(), "{}", ran.stderr);
 }
+
+#[tokio::test]
+async fn vendored_file_is_left_out_and_an_edit_of_an_excluded_file_is_named() {
+    let order = |fields: &str| {
+        format!(
+            "syntax = \"proto3\"; message Order {{ {fields} }}\nservice Orders {{ rpc Get(Order) returns (Order); }}"
+        )
+    };
+    let it = committed(&[
+        ("vendor/x/lib.proto", MONEY),
+        ("schemas/users-value.avsc", &avro(GOOD)),
+        ("proto/order.proto", &order("string id = 1; int64 total = 2;")),
+    ]);
+    it.expect("init", 0, "").await;
+    it.commit();
+    assert_eq!(subjects(&it, ".").await, json!(["users-value"]));
+
+    it.write("proto/order.proto", order("string id = 2; int64 total = 1;"));
+
+    it.expect("check", 0, "proto/order.proto changed, but registrar.yaml excludes that").await;
+}

@@ -90,7 +90,7 @@ async fn apply_with_the_flag_writes_nothing() {
     let fake = Fake::start(Flavour::Confluent).await;
     fake.behind("POST", "/subjects/orders-value/versions", json!({"schema": record("Order", "total:int")}));
 
-    let line = format!("apply . --registry {} --timeout 120 --fail-on BreaksTable", fake.url());
+    let line = format!("apply . --registry {} --timeout 120 --catch-up --fail-on BreaksTable", fake.url());
     workspace.expect(&line, 1, "warning[BreaksTable]").await;
 
     assert!(!fake.log().iter().any(|logged| logged.request.is_write()));

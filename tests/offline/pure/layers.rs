@@ -7,7 +7,7 @@ use std::sync::LazyLock;
 use syn::visit::{self, Visit};
 
 /// A module may import only those before it.
-const LAYERS: &str = "sync signals backoff codes api schema matching compat::model compat::check compat::source compat::explain compat::formats \
+const LAYERS: &str = "sync signals backoff codes api schema findings matching compat::model compat::check compat::source compat::explain compat::formats \
     compat::verdicts compat::hint compat::diff compat::decoding compat::consumer compat::advice compat::assess \
     compat::facade compat policy registry ids reconcile backup telemetry controller repository gate cli fuzzing";
 
@@ -30,8 +30,13 @@ struct Cycle {
 /// Break a new cycle if you can. Otherwise add it here, and say why it is needed.
 const ACCEPTED_CYCLES: &[Cycle] = &[
     Cycle {
+        folder: "findings",
+        members: "remedy sentence",
+        reason: "a sentence has remedies, and an edit has a sentence",
+    },
+    Cycle {
         folder: "compat::advice::protobuf",
-        members: "mod lint moved_types numbers",
+        members: "mod enum_fields enums fields history lint moved_types numbers",
         reason: "the rules extend the root's `Adviser` or use its `Slot`, and the root runs them",
     },
     Cycle {
@@ -316,7 +321,7 @@ fn deciding_needs_no_git_file_or_client() {
 fn nothing_changes_a_verdict() {
     for text in ["&mut Verdict", "&mut Assessment", "&mut Diagnostic", ".action = ", ".severity = ", "findings.retain"]
     {
-        let allowed: &[&str] = if text == "findings.retain" { &["gate::decide::files"] } else { &[] };
+        let allowed: &[&str] = if text == "findings.retain" { &["gate::report::combine"] } else { &[] };
         assert_eq!(modules_with("gate", text), allowed, "{text}");
     }
 }
@@ -330,7 +335,7 @@ fn one_function_walks_the_commits_of_a_subject() {
 
 #[test]
 fn one_file_warns_of_what_apply_would_refuse() {
-    assert_eq!(modules_with("", "APPLY_WOULD_REFUSE"), ["codes::table", "gate::decide::refusal_warnings"]);
+    assert_eq!(modules_with("", "Code::ApplyWouldRefuse"), ["gate::decide::refusal_warnings"]);
 }
 
 /// `plan` takes a verdict from the operator's view or from the pipeline's, and never compares their findings.
@@ -456,4 +461,22 @@ fn the_architecture_page_lists_the_files_whose_code_names_redpanda() {
     let section = page.split_once("### A registry").expect("the section").1;
     let listed = section.split('`').filter(|text| text.starts_with("src/") && text.ends_with(".rs"));
     assert_eq!(files.collect::<BTreeSet<_>>(), listed.collect());
+}
+
+/// The modules that print, write a status or an event, or give an error its `Display`.
+const RENDERERS: &str = "findings cli gate::report gate::release_table repository::error compat::facade fuzzing \
+    controller::report controller::webhook controller::schema::report controller::schema::consumers \
+    controller::schema_registry::report controller::schema_registry::ids controller::subject_config::report \
+    reconcile::common::conditions reconcile::schema::report reconcile::schema::dependents reconcile::consumer::status \
+    reconcile::subject_config::status reconcile::subject_config::audit_history \
+    reconcile::failure reconcile::common::input_error reconcile::consumer::fault";
+
+/// A sentence has no method that gives its words, so no other module can read one.
+#[test]
+fn only_renderers_read_a_sentence() {
+    let is_renderer = |name: &str| RENDERERS.split(' ').any(|it| format!("{name}::").starts_with(&format!("{it}::")));
+    let readers =
+        imports(modules()).into_iter().filter(|(_, all)| all.iter().any(|it| it.starts_with("findings::render")));
+    let (renderers, others): (Vec<_>, Vec<_>) = readers.map(|(name, _)| name).partition(|name| is_renderer(name));
+    assert!(renderers.len() > 20 && others.is_empty(), "{others:?}");
 }

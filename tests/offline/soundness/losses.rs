@@ -9,6 +9,7 @@ use schema_registrar::api::{Level, SchemaType};
 use schema_registrar::compat::{
     APICURIO_3, CONFLUENT_8_3, CONFLUENT_8_4, Engine, KARAPACE_6, Policy, Profile, Report, SchemaText, Verdict,
 };
+use schema_registrar::findings::render::for_resource;
 use schema_registrar::schema::{Reference, Version};
 
 use super::avro::{Side, any_value, decoded, has_alias_of_another, has_endless_default, written};
@@ -24,13 +25,18 @@ fn check(engine: Engine, schema_type: SchemaType, texts: &[String], level: Level
     engine.check(SchemaText::new(schema_type, candidate), &versions, level).ok()
 }
 
-/// The code and the path of each loss, for a change that Confluent accepts.
+fn without_hash(path: &str) -> &str {
+    path.split_once('@').map_or(path, |(name, _)| name)
+}
+
+/// The code and the field of each loss, for a change that Confluent accepts.
 fn losses(schema_type: SchemaType, texts: &[String], level: Level) -> String {
     let with = |profile: &Profile| {
         let engine = Engine::new(profile).with_policy(Policy::Lenient);
         let report = check(engine, schema_type, texts, level).expect("it is valid");
         assert!(!matches!(report.verdict, Verdict::Incompatible(_)), "{:?}", report.verdict);
-        Vec::from_iter(report.losses.iter().map(|loss| format!("{} {}", loss.code, loss.path))).join(", ")
+        Vec::from_iter(report.losses.iter().map(|loss| format!("{} {}", loss.code, without_hash(&loss.path))))
+            .join(", ")
     };
     let found = with(&CONFLUENT_8_3);
     // Confluent 8.4 rejects more changes of oneofs, and must not pass a loss in their place.
@@ -95,12 +101,6 @@ fn ada() -> Value {
     "RenameWithoutAlias R.base_ccy"
 )]
 #[case::typo(text_field("adress", ""), text_field("address", ""), ada(), "RenameWithoutAlias R.adress")]
-#[case::same_doc(
-    text_field("note", r#", "doc": "Why.""#),
-    text_field("remark", r#", "doc": "Why.""#),
-    ada(),
-    "RenameWithoutAlias R.note"
-)]
 #[case::unit(
     logical("long", "timestamp-millis"),
     logical("long", "timestamp-micros"),
@@ -127,7 +127,11 @@ fn avro_change_that_misreads_a_record_is_a_loss(
 fn decimal_with_the_same_digits_and_another_meaning_is_a_loss(#[case] new: String, #[case] message: &str) {
     let texts = [avro(&decimal(12, 2)), avro(&new)];
     let report = check(Engine::new(&CONFLUENT_8_4), SchemaType::Avro, &texts, Level::Backward).unwrap();
-    assert!(matches!(&report.losses[..], [loss] if loss.message.ends_with(message)), "{:?}", report.losses);
+    assert!(
+        matches!(&report.losses[..], [loss] if for_resource(&loss.message).ends_with(message)),
+        "{:?}",
+        report.losses
+    );
 }
 
 #[rstest]
@@ -135,7 +139,7 @@ fn decimal_with_the_same_digits_and_another_meaning_is_a_loss(#[case] new: Strin
 #[case::names_with_a_word_of_their_own(text_field("first_name", ""), text_field("last_name", ""))]
 #[case::word_within_another(text_field("cost", ""), text_field("comment_list", ""))]
 #[case::letters_in_another_order(text_field("atm", ""), text_field("amount", ""))]
-#[case::empty_docs(text_field("note", r#", "doc": """#), text_field("coupon", r#", "doc": """#))]
+#[case::same_doc(text_field("note", r#", "doc": "Why.""#), text_field("coupon", r#", "doc": "Why.""#))]
 #[case::alias(text_field("user_id", ""), text_field("userId", r#", "aliases": ["user_id"]"#))]
 #[case::gains_a_logical_type(typed(r#""long""#), logical("long", "timestamp-millis"))]
 #[case::loses_a_logical_type(logical("string", "uuid"), typed(r#""string""#))]
@@ -176,7 +180,7 @@ fn rename_is_found_among_other_edits(#[case] versions: &[&str], #[case] expected
 
 #[rstest]
 #[case::other_style(r#""user_id": {}"#, r#""userId": {}"#, "RenameWithoutAlias $.user_id")]
-#[case::same_description(r#""a": {"description": "x"}"#, r#""b": {"description": "x"}"#, "RenameWithoutAlias $.a")]
+#[case::same_description(r#""a": {"description": "x"}"#, r#""b": {"description": "x"}"#, "")]
 #[case::in_an_object_whose_title_others_may_have(
     r#""to": {"title": "Address", "properties": {"zip": {}}}"#,
     r#""to": {"title": "Address", "properties": {"zipCode": {}}}"#,
@@ -235,7 +239,7 @@ fn misreads_proto(old: &str, new: &str) -> bool {
     &["enum E { A = 0; B = 1; } E e = 1;", "enum E { A = 0; } E e = 1;", "enum E { A = 0; C = 1; } E e = 1;"],
     "NumberReused M.E.C"
 )]
-#[case::name_and_type(&["int32 age = 1;", "int64 total = 1;"], "NumberReused M.total")]
+#[case::name_and_type(&["bool adult = 1;", "int64 total = 1;"], "NumberReused M.total")]
 #[case::truncated(&["int64 sum = 1;", "int32 sum = 1;"], "ValuesMayNotFit M.sum")]
 #[case::bytes_as_text(&["bytes b = 1;", "string b = 1;"], "ValuesMayNotFit M.b")]
 #[case::packed_as_singular(&["repeated int32 n = 1;", "int32 n = 1;"], "CardinalityChanged M.n")]
@@ -283,7 +287,7 @@ fn field_that_changes_its_number_while_it_moves_into_a_reexported_file_is_a_loss
     let report = Engine::new(&CONFLUENT_8_4).check(candidate, &versions, Level::Backward).unwrap();
 
     assert_eq!(report.verdict, Verdict::Compatible);
-    assert_eq!(Vec::from_iter(report.losses.iter().map(|loss| &*loss.path)), ["M.a"]);
+    assert_eq!(Vec::from_iter(report.losses.iter().map(|loss| without_hash(&loss.path))), ["M.a"]);
 }
 
 /// Confluent does not see `unevaluatedProperties` beside `$defs`.

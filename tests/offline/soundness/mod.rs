@@ -16,4 +16,5 @@ mod json_known_gaps;
 mod losses;
 mod protobuf;
 mod tally;
+mod values;
 mod verdict;

@@ -405,6 +405,9 @@ impl Inner {
 
 /// Whether the fake can parse a schema. Protobuf support is limited to scalar fields.
 pub fn reads(flavour: Flavour, schema_type: &str, schema: &str) -> bool {
+    if schema_type == "PROTOBUF" && text::has_nested_types(schema) {
+        return false;
+    }
     match flavour {
         Flavour::Karapace => text::karapace(schema_type, schema, &[]).is_ok(),
         _ => text::confluent(schema_type, schema, false, &[]).is_ok(),

@@ -233,6 +233,9 @@ fn protobuf(text: &str) -> Option<String> {
     if text.contains('\\') {
         return None;
     }
+    if has_nested_types(text) {
+        return Some(text.to_owned());
+    }
     let mut rest = without_comments(text).replace('=', " = ");
     loop {
         rest = rest.trim_start().to_owned();
@@ -261,6 +264,15 @@ fn protobuf(text: &str) -> Option<String> {
     }
     let sections = [head, imports, options].into_iter().filter(|lines| !lines.is_empty());
     Some(sections.map(|lines| lines.concat() + "\n").chain([messages]).collect())
+}
+
+/// Whether a message declares a type. The fake stores such a text as it is, and a real server does not.
+pub fn has_nested_types(text: &str) -> bool {
+    let is_nested = |start: &str| {
+        let body = start.split_once('{').map_or("", |(_, body)| body);
+        body.contains('{') && (body.contains("enum ") || body.contains("message "))
+    };
+    without_comments(text).split('}').any(|part| part.split_once("message ").is_some_and(|(_, start)| is_nested(start)))
 }
 
 /// Writes the message types of the file and of its references with their full names.

@@ -115,3 +115,13 @@ fn without_users_settings(mut command: Command) -> Command {
     }
     command
 }
+
+/// Hides the CI job that runs these tests, which the product would take for a job of the test's repository.
+pub fn outside_ci(program: impl AsRef<std::ffi::OsStr>) -> Command {
+    let mut command = Command::new(program);
+    let is_of_ci = |name: &str| name == "CI" || name.starts_with("CI_") || name.starts_with("GITHUB_");
+    for (name, _) in std::env::vars_os().filter(|(name, _)| is_of_ci(&name.to_string_lossy())) {
+        command.env_remove(name);
+    }
+    command
+}

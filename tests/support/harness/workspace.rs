@@ -87,7 +87,7 @@ impl Workspace {
 
     /// The command line with these arguments. It has only the keys of the test store, so it never asks a cloud for any.
     pub fn command(&self, line: &str) -> Command {
-        let mut command = Command::new(super::operator::binary());
+        let mut command = tools::outside_ci(super::operator::binary());
         command.current_dir(self.0.path()).args(line.split(' '));
         command.env("KUBECONFIG", self.0.join(KUBECONFIG)).env_remove("KUBERNETES_SERVICE_HOST");
         for (name, _) in std::env::vars_os().filter(|(name, _)| name.to_string_lossy().starts_with("AWS_")) {

@@ -87,7 +87,7 @@ spec:
                       pattern: ^[A-Z][A-Za-z]*$
                       type: string
                     path:
-                      description: "The path of the advice, such as shop.Order.user_id. An asterisk: any path. Unset: any path, but no loss."
+                      description: "The path of the advice, as its message prints it. An asterisk: any path. Unset: any path, but no loss."
                       maxLength: 512
                       type: string
                     reason:
@@ -745,7 +745,7 @@ spec:
                     - FULL_TRANSITIVE
                     type: string
                   levelSource:
-                    description: "The source of the level: Subject, Global or RegistryDefault. Assumed: the registry has none, or it is the level before a removed one. Planned: it would be set, but management is Observe. SubjectConfig: declared there, but not enforced by the registry. Schema: spec.compatibility is stricter than the registry. RegistryLevels: spec.levels of a registry resource. Unknown: the account may not read the level."
+                    description: "The source of the level: Subject, Global or RegistryDefault. Assumed: only the operator enforces it, because the subject has no level to rely on. Planned: it would be set, but management is Observe. SubjectConfig: declared there, but not enforced by the registry. Schema: spec.compatibility is stricter than the registry. RegistryLevels: spec.levels of a registry resource. Unknown: the account may not read the level."
                     maxLength: 64
                     type: string
                   levels:

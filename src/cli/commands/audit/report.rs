@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::Serialize;
 
 use crate::api::{Enforcement, Requirement};
+use crate::findings::render;
 use crate::policy::{PolicyScope, Violation, rules_of};
 use crate::repository::formats::pinpoint::Location;
 
@@ -106,7 +107,7 @@ impl Audit {
         self.covered += usize::from(scope.policies().next().is_some());
         let (unchecked, violations): (Vec<_>, Vec<_>) =
             violations.into_iter().partition(|violation| violation.problem.is_unchecked);
-        unchecked.iter().for_each(|violation| self.add_gap(subject, &violation.message()));
+        unchecked.iter().for_each(|violation| self.add_gap(subject, &render::for_resource(&violation.message())));
         let declared = scope.policies().flat_map(|policy| rules_of(policy).map(move |rule| (policy, rule.name())));
         let declared: BTreeMap<_, _> =
             declared.map(|(policy, rule)| ((policy.name.clone(), rule), policy.enforcement)).collect();
@@ -129,8 +130,15 @@ impl Audit {
         let finding = |Violation { policy, rule, problem, .. }| {
             let import =
                 problem.import.map(|subject| format!(" (imported from subject {subject:?})")).unwrap_or_default();
-            let (message, location) = (problem.message + &import, locate(problem.offset));
-            Finding { policy, rule: rule.name(), path: problem.path, message, fix: problem.fix, location }
+            let (message, location) = (render::for_resource(&problem.message) + &import, locate(problem.offset));
+            Finding {
+                policy,
+                rule: rule.name(),
+                path: problem.path,
+                message,
+                fix: render::for_resource(&problem.fix),
+                location,
+            }
         };
         if !violations.is_empty() {
             let violations = violations.into_iter().map(finding).collect();

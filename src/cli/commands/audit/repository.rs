@@ -79,7 +79,7 @@ fn histories(
         Some(ancestry) => {
             let versions =
                 ancestry.versions(&ancestry.head, &input.revision, schemas, HistoryDepth::Subject, never_enough)?;
-            needed::require_read(&input.revision.inventory.projects, &input.scope.paths, None)?;
+            needed::require_read(&loader.unread, &input.revision.inventory.projects, &input.scope.paths, None)?;
             Ok(versions)
         }
     })

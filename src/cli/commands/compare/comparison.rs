@@ -12,6 +12,7 @@ use crate::compat::model::finding::Finding;
 use crate::compat::model::levels::{Verdict, Violation};
 use crate::compat::model::profile::{Policy, Profile};
 use crate::compat::verdicts::{Answer, Past};
+use crate::findings::render;
 use crate::repository::formats::pinpoint::{self, Location};
 use crate::repository::formats::source::LoadedSchema;
 use crate::schema::{CanonicalForm, Reading, Reference, TextError, Version, is_plainly_another_type};
@@ -130,7 +131,7 @@ pub fn compare_schemas(
     let pair = SchemaPair { old, new, terms: &ComparisonOptions { is_key, ..*terms } };
     let assessment = pair.assess(terms.profile, MAX_HINTS)?;
     let (backward, forward) = (assessment.at(Level::Backward), assessment.at(Level::Forward));
-    let Assessment { verdict, levels, failure, findings, order, mut advice, mut losses } = assessment;
+    let Assessment { verdict, levels, failure, findings, order, mut advice, mut losses, .. } = assessment;
     losses.retain(|loss| !matches!(verdict, Verdict::Incompatible(_)) && !new.declared.accepts(loss));
     advice.retain(|advice| !losses.iter().any(|loss| loss.is_from(advice)));
     advice.extend(advice::reference_bump(&referred).filter(|_| is_same_text));
@@ -142,8 +143,8 @@ pub fn compare_schemas(
             fix: fixed_text.as_deref().map(diff).unwrap_or_default(),
             direction,
             difference,
-            message,
-            hint,
+            message: render::for_resource(&message),
+            hint: hint.as_ref().map(render::for_resource),
             place: None,
             in_reference: None,
         };

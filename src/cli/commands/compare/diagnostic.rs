@@ -8,6 +8,7 @@ use crate::cli::output::excerpt::{Excerpt, SourceFile};
 use crate::cli::output::{Terminal, message_line};
 use crate::compat::advice::{Advice, Loss};
 use crate::compat::explain::locate::{Located, Side};
+use crate::findings::render;
 use crate::repository::formats::pinpoint::Location;
 use crate::repository::formats::source::LoadedSchema;
 
@@ -67,15 +68,20 @@ impl ExcerptRenderer {
     }
 
     pub fn render_loss(&self, loss: &Loss, location: Option<&Location>) -> String {
-        let shown = DisplayedDiagnostic::new(Level::ERROR, loss.code.as_str(), &loss.message);
+        let (message, hint) = (render::for_resource(&loss.message), loss.remedy.as_ref().map(render::for_resource));
+        let shown = DisplayedDiagnostic::new(Level::ERROR, loss.code.as_str(), &message);
         let mut notes: Vec<_> = location.iter().map(|location| format!("at {location}")).collect();
-        notes.push(format!("a Schema accepts it with this entry of spec.acknowledge: {{{}}}", loss.acknowledgement()));
-        DisplayedDiagnostic { notes, hint: loss.remedy.as_deref(), ..shown }.render(self.terminal)
+        notes.push(format!(
+            "a Schema accepts it with this entry of spec.acknowledge: {}",
+            render::acknowledgement(&loss.acknowledgement())
+        ));
+        DisplayedDiagnostic { notes, hint: hint.as_deref(), ..shown }.render(self.terminal)
     }
 
     pub fn render_advice(&self, level: Level<'_>, advice: &Advice, location: Option<&Location>) -> String {
-        let shown = DisplayedDiagnostic::new(level, advice.code.as_str(), &advice.message);
+        let (message, hint) = (render::for_resource(&advice.message), advice.remedy.as_ref().map(render::for_resource));
+        let shown = DisplayedDiagnostic::new(level, advice.code.as_str(), &message);
         let notes = location.iter().map(|location| format!("at {location}")).collect();
-        DisplayedDiagnostic { notes, hint: advice.remedy.as_deref(), ..shown }.render(self.terminal)
+        DisplayedDiagnostic { notes, hint: hint.as_deref(), ..shown }.render(self.terminal)
     }
 }

@@ -10,7 +10,7 @@ use super::diagnostic::ExcerptRenderer;
 use crate::api::Level;
 use crate::cli::output::{Terminal, message_line};
 use crate::codes::Audience;
-use crate::compat::advice::Code;
+use crate::codes::Code;
 use crate::compat::explain::locate::Side;
 use crate::compat::model::direction::{Direction, UpgradeOrder};
 use crate::compat::model::levels::directions;
@@ -144,7 +144,7 @@ impl Report<'_> {
         let remaining = self.comparison.advice.iter().filter(|(advice, _)| advice.code != Code::UpgradeOrder);
         let mut remaining: Vec<_> = remaining.collect();
         // Few clients use the latest version automatically.
-        let is_note = |code: Code| code.is_standing() || code.finding().audience == Audience::LatestVersionClients;
+        let is_note = |code: Code| code.is_standing() || code.row().audience == Audience::LatestVersionClients;
         let grade = |code: Code| if is_note(code) { Grade::NOTE } else { Grade::WARNING };
         let mut parts = Vec::new();
         while let Some(code) = remaining.first().map(|(advice, _)| advice.code) {

@@ -8,9 +8,11 @@ use super::comparison::{CompareResult, ComparisonOptions, ExplainedFinding};
 use super::verdict::{self, VerdictName};
 use crate::api::{Level, SchemaType};
 use crate::cli::output::{escape_controls_in_json, message_line};
-use crate::compat::advice::{Advice, Code, Loss};
+use crate::codes::Code;
+use crate::compat::advice::{Advice, Loss};
 use crate::compat::explain::locate::Side;
 use crate::compat::model::direction::UpgradeOrder;
+use crate::findings::render;
 use crate::repository::formats::pinpoint::Location;
 use crate::repository::formats::position::LineIndex;
 use crate::repository::formats::source::LoadedSchema;
@@ -56,9 +58,9 @@ struct Finding<'a> {
 struct AdviceEntry<'a> {
     code: &'static str,
     path: &'a str,
-    message: &'a str,
+    message: String,
     #[serde(skip_serializing_if = "Option::is_none")]
-    remedy: Option<&'a str>,
+    remedy: Option<String>,
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     loss: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -128,8 +130,8 @@ fn advice_entry((advice, location): &(Advice, Option<Location>)) -> AdviceEntry<
     AdviceEntry {
         code: code.as_str(),
         path,
-        message,
-        remedy: remedy.as_deref(),
+        message: render::for_resource(message),
+        remedy: remedy.as_ref().map(render::for_resource),
         loss: false,
         location: location.clone(),
     }
@@ -140,8 +142,8 @@ fn loss_entry((loss, location): &(Loss, Option<Location>)) -> AdviceEntry<'_> {
     AdviceEntry {
         code: code.as_str(),
         path,
-        message,
-        remedy: remedy.as_deref(),
+        message: render::for_resource(message),
+        remedy: remedy.as_ref().map(render::for_resource),
         loss: true,
         location: location.clone(),
     }

@@ -15,6 +15,7 @@ use std::process::ExitCode;
 use crate::cli::output::print_diagnostic;
 use crate::cli::output::{self, Format, Terminal, message_line};
 use crate::cli::values;
+use crate::codes::Code;
 use crate::gate::counterexample::{DecodingSide, SearchBudget};
 use crate::repository::formats::plain::{PlainFile, SchemaBody};
 use crate::repository::formats::source::{self, ComparedFiles, LoadedSchema, NamedFile};
@@ -25,7 +26,6 @@ use crate::repository::scope::InputScope;
 use crate::repository::tree::disk::Disk;
 
 use crate::api::{Level, SchemaType};
-use crate::compat::advice::Code;
 use crate::compat::model::levels::directions;
 use crate::compat::model::profile::{DEFAULT_PROFILE, Policy, Profile};
 use crate::compat::verdicts::Answer;

@@ -9,8 +9,10 @@ use std::rc::Rc;
 use self::output_directory::{OutputDirectory, generated_manifests};
 use crate::cli::output::print_diagnostic;
 use crate::cli::output::{self, files, message_line, print_warning};
+use crate::codes::Code;
 use crate::compat::diff::listed;
 use crate::compat::model::profile::DEFAULT_PROFILE;
+use crate::findings::render;
 use crate::gate::compare::invalid::{self, SchemaErrorCause};
 use crate::gate::compare::locations::location_in_text;
 use crate::gate::decide::diagnostic::Severity;
@@ -19,6 +21,7 @@ use crate::gate::decide::unit::decide;
 use crate::gate::decide::unnamed;
 use crate::gate::decide::verdict::{Action, Verdict};
 use crate::gate::gather::offline::validated;
+use crate::gate::report::words;
 use crate::repository::error::CommandError;
 use crate::repository::inventory::{FileState, Inventory};
 use crate::repository::past::revision::Revision;
@@ -102,7 +105,7 @@ fn generate_manifests(
     let findings =
         checked.iter().flat_map(|(_, entry)| &entry.findings).filter(|finding| finding.severity == Severity::Error);
     errors.extend(
-        findings.map(|finding| CommandError::for_file(finding.location.to_string(), finding.message_with_hint())),
+        findings.map(|finding| CommandError::for_file(finding.location.to_string(), words::message_with_hint(finding))),
     );
     if errors.is_empty() && project.file.as_os_str().is_empty() {
         let has_manifest = |resource: &Resource| {
@@ -115,13 +118,11 @@ fn generate_manifests(
         return Err(CommandError::Several(errors));
     }
     let unused = if is_whole { unused_entries(project, &revision) } else { Vec::new() };
-    let remote = checked
-        .iter()
-        .flat_map(|(_, entry)| &entry.findings)
-        .filter(|finding| finding.code == crate::codes::REMOTE_REFERENCE);
+    let remote =
+        checked.iter().flat_map(|(_, entry)| &entry.findings).filter(|finding| finding.code == Code::RemoteReference);
     remote
         .chain(&unused)
-        .for_each(|finding| print_warning(&format!("{}: {}", finding.location, finding.message_with_hint())));
+        .for_each(|finding| print_warning(&format!("{}: {}", finding.location, words::message_with_hint(finding))));
     notes_on_parts(&revision, project)
         .iter()
         .for_each(|note| print_diagnostic(&format!("note: {}", message_line(note))));
@@ -177,7 +178,7 @@ fn skip_own_file_references(checked: &mut Vec<(Rc<Resource>, Verdict)>, revision
         let invalid = snapshot.and_then(|snapshot| invalid::find_first_error(&snapshot, DEFAULT_PROFILE, true));
         if let Some(invalid) = invalid.filter(|invalid| invalid.cause == SchemaErrorCause::OwnFileReference) {
             let place = location_in_text(catalogs[&resource.id], resource, invalid.offset);
-            causes.insert(resource.id, format!("{place}: {}", invalid.message));
+            causes.insert(resource.id, format!("{place}: {}", render::for_resource(&invalid.message)));
         }
     }
     if causes.is_empty() {

@@ -24,7 +24,7 @@ use crate::repository::paths;
 use crate::repository::scope::InputScope;
 use crate::repository::tree::commit::Commit;
 use crate::repository::tree::disk::Disk;
-use crate::repository::tree::git;
+use crate::repository::tree::{Tree, git};
 use crate::schema::{Reading, Subject};
 
 #[derive(clap::Args, Debug)]
@@ -134,13 +134,13 @@ fn from_git(arguments: &HistoryArguments) -> Result<SubjectHistory, CommandError
     snapshot.parse(Reading::New, TOLERANT_PROFILE).map_err(|error| incomplete(error.to_string()))?;
 
     let top = git::repository_root(placed.path())?;
-    if git::is_shallow(&top) {
+    if git::is_shallow(&top)? {
         return Err(CommandError::Git(SHALLOW_CLONE_ERROR.into()));
     }
     let hash = git::resolve_revision(&top, &arguments.rev)?;
-    let commit = Commit::open(&top, hash.as_deref())?;
+    let commit = Commit::open(&top, hash.as_deref(), disk.unread())?;
     let scope = InputScope { working_tree_projects: Some(now.inventory.projects.clone()), ..scope };
-    let loader = Loader { reader: Rc::new(reader.into()), scope, ..Loader::default() };
+    let loader = Loader { reader: Rc::new(reader.into()), scope, unread: disk.unread().clone(), ..Loader::default() };
     let start = |earlier: &Revision| {
         RevisionPair { earlier, later: &now, later_tree: Some(&disk) }
             .relatives(&[placed], |_| true)
@@ -158,7 +158,7 @@ fn from_git(arguments: &HistoryArguments) -> Result<SubjectHistory, CommandError
         GitHistory { hash, commit: &commit, tip: &tip, loader: &loader }.extend(&mut searches, never_enough)?;
     }
 
-    needed::require_read(&now.inventory.projects, &loader.scope.paths, None)?;
+    needed::require_read(disk.unread(), &now.inventory.projects, &loader.scope.paths, None)?;
 
     let [HistorySearch { versions, .. }] = searches;
     let newest: Vec<_> = versions.iter().take(arguments.last.into()).rev().cloned().collect();

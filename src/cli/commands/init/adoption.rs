@@ -113,10 +113,10 @@ impl Adoption {
         let (flag, reason) = if has_inlined_files && !self.inlines_avro_types() {
             (" --new-registry", " The second flag confirms that the inlined types never had subjects.")
         } else {
-            ("", "")
+            (" --against-git HEAD", "")
         };
         Some(format!(
-            "Run schema-registrar apply --adopt{flag} --registry URL once, to register the files' own texts, also if \
+            "Commit and push, and run schema-registrar apply --adopt{flag} --registry URL once, to register the files' own texts, also if \
              you use the operator.{reason}"
         ))
     }

@@ -27,8 +27,11 @@ use crate::repository::tree::disk::{Disk, is_hidden};
 use crate::repository::tree::{MAX_MIB, Tree, TreeListing};
 
 /// Directories whose schemas are usually not meant for a registry.
-const NON_SOURCE_FOLDERS: [&str; 9] =
-    ["test", "tests", "testdata", "fixtures", "example", "examples", "samples", "vendor", "third_party"];
+const NON_SOURCE_FOLDERS: [&str; 7] = ["test", "tests", "testdata", "fixtures", "example", "examples", "samples"];
+
+/// Directories with copies of other owners' code.
+const VENDORED_FOLDERS: [&str; 7] =
+    ["vendor", "vendored", "third_party", "third-party", "thirdparty", "3rdparty", "site-packages"];
 
 const BUILD_FILES: [&str; 3] = ["pom.xml", "build.gradle", "build.gradle.kts"];
 
@@ -108,6 +111,11 @@ impl SourceCriteria<'_> {
             let is_output = || BUILD_FILES.iter().any(|build_file| part.with_file_name(build_file).exists());
             // `example` may be part of a package name.
             let is_sample = || !is_declared && source_root(part).is_none() && !is_package(file, self.files);
+            let is_vendored = || {
+                let own_root = self.files.iter().find(|own| own.path == file).and_then(package_root);
+                let is_in_package = own_root.is_some_and(|root| part != root && part.starts_with(root));
+                !is_declared && source_root(part).is_none() && !is_in_package
+            };
             let (why, is_guess) = match name {
                 _ if self.projects.contains(&part) => ("it has its own registrar.yaml", false),
                 _ if self.charts.contains(&part) && !is_declared => ("its chart is checked as an environment", false),
@@ -119,9 +127,8 @@ impl SourceCriteria<'_> {
                 _ if self.unrelated.contains_key(part) && !is_declared => (self.unrelated[part], false),
                 _ if is_built_in_copy(part) && !is_declared => ("registries and serializers have it built in", false),
                 _ if outside_module == Some(part) => ("buf excludes it", false),
-                _ if NON_SOURCE_FOLDERS.contains(&name) && is_sample() => {
-                    ("it looks like tests, examples or foreign code", true)
-                }
+                _ if VENDORED_FOLDERS.contains(&name) && is_vendored() => ("it is another owner's code", false),
+                _ if NON_SOURCE_FOLDERS.contains(&name) && is_sample() => ("it looks like tests or examples", true),
                 _ => return None,
             };
             Some(Omission { part: part.to_owned(), why, is_guess })

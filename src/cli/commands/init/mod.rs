@@ -59,7 +59,7 @@ pub fn run(arguments: &InitArguments) -> Result<u8, CommandError> {
     InputScope { paths: vec![directory.clone()], ..InputScope::default() }
         .refuse_misnamed_file(&Disk::default(), &TreeListing::new())?;
     let registry = RegistrySource { flags: &arguments.connection, patterns: &arguments.subject };
-    let families = Tags::local(&directory).families();
+    let families = Tags::local(&directory).unwrap_or_default().families();
     let releases = families.first().filter(|_| families.len() == 1).map(String::as_str);
     let render = |layout: &Layout| template::render_project_file(layout, releases, &directory);
     let layout = Layout::inspect(&directory, arguments.connection.is_given().then_some(&registry), render)?;
@@ -129,8 +129,8 @@ fn next_steps(layout: &Layout, base: &str) -> Vec<(String, &'static str)> {
         ),
         (
             has_files && !is_service,
-            "apply --registry URL",
-            "or register the files without a cluster; at first with --new-registry",
+            "apply --registry URL --applied-ref refs/applied/production",
+            "or commit and push the files, and register them without a cluster; at first with --new-registry",
         ),
         (true, &format!("check{render} --against-git {base}"), "in each pull request"),
     ];

@@ -15,7 +15,7 @@ use crate::reconcile::producer::java_strings::has_java_strings;
 use crate::reconcile::schema::references_of;
 use crate::reconcile::{Connection, Result as RegistryResult, Session};
 use crate::registry::archive::model::matches_any;
-use crate::registry::{Candidate, Lookup, Stored, StoredReference, Submission};
+use crate::registry::{Candidate, LevelSource, Lookup, Stored, StoredReference, Submission};
 use crate::repository::error::CommandError;
 use crate::schema::spelling::depends_on_normalization;
 use crate::schema::{CanonicalForm, Subject, Version};
@@ -55,7 +55,8 @@ pub async fn read(
     let mut all = RegistryContents {
         subjects: Vec::new(),
         matches: Vec::new(),
-        global_level: session.server.global.level.filter(|level| !session.quirks().is_unset_global(*level)),
+        // Declaring NONE would switch off the check that is assumed without a level.
+        global_level: session.server.global.level.filter(|level| *level != Level::None),
         is_confluent: session.quirks().normalizes_like_confluent,
         of_streams,
     };
@@ -172,7 +173,7 @@ async fn read_subject(
     }
     match connection.level(&name, &session.server.global).await? {
         // As a rule, it would switch off the check that is assumed without one.
-        Some(in_force) if session.quirks().is_unset(in_force) => {}
+        Some(in_force) if in_force.level == Level::None && in_force.source != LevelSource::Subject => {}
         Some(in_force) => {
             let global = session.server.global.level;
             let is_global = global.is_some() && (name.context().is_none() || Some(in_force.level) == global);

@@ -69,10 +69,6 @@ pub fn render_project_file(layout: &Layout, releases: Option<&str>, directory: &
         ),
         (about_rules, yaml_list("rules", rules(layout))),
         (
-            "A file without a rule gets its path as its subject, or its stem if that ends in -value or -key.",
-            always(r#"subject: "{default}""#),
-        ),
-        (
             "The level that each Schema sets on its subject.",
             layout.level.map(|level| format!("compatibility: {level}")),
         ),

@@ -5,7 +5,7 @@ use std::collections::{HashMap, HashSet};
 use super::lint::MAX_STEPS;
 use super::misread::{self, name_at, name_of_field};
 use super::positions::{Shift, first_shift};
-use crate::compat::advice::code::Code;
+use crate::codes::Code;
 use crate::compat::advice::collector::{Collector, Measured};
 use crate::compat::advice::model::Misread;
 use crate::compat::check::avro::fast_path;
@@ -14,11 +14,13 @@ use crate::compat::check::avro::rules::{self, Source};
 use crate::compat::decoding::avro::logical::{LogicalTypeChange, describe_logical_type, logical_type_change};
 use crate::compat::decoding::avro::promotion::{PromotionLoss, promotion_loss};
 use crate::compat::decoding::breaks::Breaks;
-use crate::compat::explain::avro::renames::{MAX_LEFT, Renamed, evident, renamed};
+use crate::compat::explain::avro::renames::{MAX_LEFT, Renamed, renamed};
 use crate::compat::explain::avro::{describe, element};
 use crate::compat::model::budget::Budget;
 use crate::compat::model::direction::Direction;
+use crate::compat::model::names::are_opposite;
 use crate::compat::model::operands::{Operand, Operands};
+use crate::compat::model::units::changed_unit;
 use crate::compat::model::work;
 use crate::schema::avro::{DefaultFit, Enum, Field, Kind, Name, Primitive, Record, Schema, TypeId};
 use crate::schema::json_text::equal_value;
@@ -62,6 +64,8 @@ pub(super) enum RiskDetail {
         by_name: bool,
         /// Whether an alias alone would make the old field readable.
         is_readable: bool,
+        /// Whether the new name has another unit, or is the opposite.
+        changes_meaning: bool,
         /// Directions in which the registry rejects the change because the field is missing.
         rejected: Breaks,
         /// The number of further suspected renames that this risk stands for.
@@ -74,6 +78,17 @@ impl Measured for Risk {
         let fields: usize = self.misread.iter().flat_map(|misread| &misread.fields).map(String::len).sum();
         self.path.len() + self.operands.bytes() + fields
     }
+
+    fn may_be_loss(&self) -> bool {
+        self.misread.as_ref().is_some_and(|misread| misread.readers != Breaks::NOBODY)
+    }
+}
+
+pub(super) struct Risks {
+    /// In the order of the new schema.
+    pub(super) all: Vec<Risk>,
+    /// Whether a limit has ended the search.
+    pub(super) is_cut: bool,
 }
 
 /// Maximum number of type pairs to visit.
@@ -83,8 +98,7 @@ const MAX_BRANCH_PAIRS: usize = 1_000_000;
 /// Size of the largest union that is searched for a renamed branch.
 const MAX_RENAME_BRANCHES: usize = 8;
 
-/// Returns the risks of a change, in the order of the new schema.
-pub(super) fn risks(new: &Schema, old: &Schema) -> Vec<Risk> {
+pub(super) fn risks(new: &Schema, old: &Schema) -> Risks {
     let (paths, seen, collector) = (Findings::default(), HashSet::new(), Collector::new());
     // `missed_breaks` reports alias conflicts.
     let renamed = old.seen_by(new, true).ok().flatten();
@@ -105,7 +119,7 @@ pub(super) fn risks(new: &Schema, old: &Schema) -> Vec<Risk> {
     };
     let mut next = vec![(new.root(), old.root(), Path::START, Breaks::BOTH)];
     while let Some((new, old, place, readers)) = next.pop() {
-        if detector.seen.len() == MAX_PAIRS || detector.collector.is_full() {
+        if detector.seen.len() == MAX_PAIRS || detector.collector.is_exhausted() {
             break;
         }
         if detector.seen.insert((new, old)) {
@@ -115,7 +129,11 @@ pub(super) fn risks(new: &Schema, old: &Schema) -> Vec<Risk> {
             next[found..].reverse();
         }
     }
-    merge_namespace_moves(detector.collector.into_vec())
+    let is_cut = detector.seen.len() == MAX_PAIRS
+        || detector.branch_pairs > MAX_BRANCH_PAIRS
+        || detector.budget.is_spent()
+        || detector.collector.is_exhausted();
+    Risks { all: merge_namespace_moves(detector.collector.into_vec()), is_cut }
 }
 
 /// Merges the risks of types that moved between the same namespaces into the first one.
@@ -193,7 +211,7 @@ impl<'s> RiskDetector<'s> {
         next: &mut PendingPairs,
     ) {
         for (at, field) in new.fields.iter().enumerate() {
-            if self.collector.is_full() {
+            if self.collector.is_exhausted() {
                 return;
             }
             match rules::source(field, old, at) {
@@ -247,7 +265,6 @@ impl<'s> RiskDetector<'s> {
         if all.is_empty() {
             return;
         }
-        let evident = evident(all, new, old);
         let needed = self.required_record_alias(id, old_id);
         let by_field = || all.chunk_by(|one, next| one.at == next.at);
         // Many guesses are one decision, such as a new suffix, so the first stands for them all.
@@ -260,7 +277,9 @@ impl<'s> RiskDetector<'s> {
             let (field, before) = (&new.fields[at], &old.fields[was]);
             let rejected = Breaks { backward: field.default.is_none(), forward: before.default.is_none() };
             let others = if first_of_many.is_some() && !by_name { guesses.len() - 1 } else { 0 };
-            let detail = RiskDetail::Rename { by_name, is_readable, rejected, others };
+            let changes_meaning =
+                changed_unit(&before.name, &field.name).is_some() || are_opposite(&before.name, &field.name);
+            let detail = RiskDetail::Rename { by_name, is_readable, changes_meaning, rejected, others };
             let path = self.path_of_field(here, at);
             let former: Vec<&str> = found.iter().map(|renamed| &*old.fields[renamed.was].name).collect();
             let operands = Operands::new(
@@ -268,11 +287,11 @@ impl<'s> RiskDetector<'s> {
                 Operand::prose(&needed),
                 Operand::of_names(&former, usize::MAX),
             );
-            let is_meant = |other: &Renamed| if others > 0 { !other.by_name } else { other.at == at };
-            let lost: Vec<_> = evident.iter().copied().filter(is_meant).collect();
-            let misread = misread::of_renames(&lost, new, old);
+            let meant =
+                if others > 0 { all.iter().filter(|other| !other.by_name).copied().collect() } else { found.to_vec() };
+            let misread = Some(misread::of_renames(&meant, new, old));
             self.collector.push(Risk { code: Code::RenameWithoutAlias, path, operands, detail, misread });
-            if self.collector.is_full() {
+            if self.collector.is_exhausted() {
                 return;
             }
         }
@@ -324,7 +343,7 @@ impl<'s> RiskDetector<'s> {
                 path,
                 operands,
                 detail: RiskDetail::NameUnknown,
-                misread: Some(Misread::of(name_of_field(old, old_field), Direction::Forward)),
+                misread: Some(Misread::of(name_of_field(old, old_field), &*field.name, Direction::Forward)),
             });
         }
     }
@@ -396,7 +415,7 @@ impl<'s> RiskDetector<'s> {
         if let Some(default) = new.default.as_deref().filter(|_| !missing.is_none()) {
             let operands = Operands::new(element::of_type(self.new, kind), default.to_owned(), missing);
             let lost = rules::missing_symbols(new, old).map(|symbol| format!("{}.{symbol}", kind.branch_name()));
-            let misread = Some(Misread { fields: lost.collect(), readers: Direction::Backward.into(), effect: None });
+            let misread = Some(Misread::of_several(lost.collect(), default, Direction::Backward));
             let (path, detail) = (describe::path(&self.paths.steps(here), None), RiskDetail::Plain);
             self.collector.push(Risk { code: Code::EnumDefaultHides, path, operands, detail, misread });
         }
@@ -430,13 +449,21 @@ impl<'s> RiskDetector<'s> {
         let operands = Operands::new(subject, new.to_string(), old.to_string());
         let path = describe::path(&self.paths.steps(here), None);
         let field = || name_at(self.new, &self.paths.steps(here));
-        let misread = (code == Code::ValuesMayNotFit).then(|| Misread::of(field(), direction));
+        let misread = (code == Code::ValuesMayNotFit).then(|| Misread::of(field(), new.word(), direction));
         self.collector.push(Risk { code, path, operands, detail: RiskDetail::Loss(direction), misread });
     }
 
     /// Queues corresponding branches for comparison and detects `Code::AmbiguousUnion`.
     fn union(&mut self, new: TypeId, old: TypeId, here: PathId, next: &mut PendingPairs) {
         let (new_branches, old_branches) = (branches(self.new, &new), branches(self.old, &old));
+        let pairs = || new_branches.iter().copied().zip(old_branches.iter().copied());
+        self.budget.spend(new_branches.len());
+        if new_branches.len() == old_branches.len()
+            && pairs().all(|(new, old)| self.new.kind(new).is_same_branch(self.old.kind(old)))
+        {
+            let place = |index| here.then(Step::Branch(index));
+            return next.extend((0..).zip(pairs()).map(|(index, (new, old))| (new, old, place(index), Breaks::NOBODY)));
+        }
         self.branch_pairs += new_branches.len() * old_branches.len();
         if self.branch_pairs > MAX_BRANCH_PAIRS {
             return;
@@ -452,7 +479,7 @@ impl<'s> RiskDetector<'s> {
         // For each new branch, the number of old branches that match it with and without aliases.
         let mut matching_branches: HashMap<TypeId, (usize, usize)> = HashMap::new();
         for (index, &old) in (0..).zip(old_branches) {
-            if self.collector.is_full() {
+            if self.collector.is_exhausted() {
                 return;
             }
             let kind = self.old.kind(old);
@@ -480,7 +507,7 @@ impl<'s> RiskDetector<'s> {
             }
         }
         for &new in new_branches {
-            if self.collector.is_full() {
+            if self.collector.is_exhausted() {
                 return;
             }
             let (kind, (all, by_name)) = (self.new.kind(new), matching_branches.get(&new).copied().unwrap_or_default());

@@ -3,7 +3,7 @@
 use rstest::rstest;
 
 use super::detect::{Risk, risks};
-use crate::compat::advice::code::Code;
+use crate::codes::Code;
 use crate::compat::explain::avro::notation::*;
 use crate::compat::explain::avro::renames::renamed;
 use crate::compat::model::budget::Budget;
@@ -17,7 +17,7 @@ fn risk_lines(old: &str, new: &str) -> Vec<String> {
         format!("{} {} {}: {} ← {}", advice.code, advice.path, operands.subject, operands.reader, operands.writer)
     };
     // `positions` has the cases of `FieldsShift`.
-    risks(&schema(new), &schema(old)).into_iter().filter(|risk| risk.code != Code::FieldsShift).map(line).collect()
+    risks(&schema(new), &schema(old)).all.into_iter().filter(|risk| risk.code != Code::FieldsShift).map(line).collect()
 }
 
 fn order(fields: &[&str]) -> String {
@@ -114,7 +114,7 @@ fn detects_the_risks_of_each_avro_change(#[case] old: String, #[case] new: Strin
 
 /// Lists the suspected field renames: `orderId ← order_id, …`.
 fn renames(old: &[&str], new: &[&str]) -> String {
-    let all = risks(&schema(&order(new)), &schema(&order(old))).into_iter();
+    let all = risks(&schema(&order(new)), &schema(&order(old))).all.into_iter();
     let renames = all.filter(|advice| advice.code == Code::RenameWithoutAlias);
     let render = |Operands { subject, writer, .. }: Operands| {
         format!("{} ← {writer}", subject.to_string().replace("field ", ""))

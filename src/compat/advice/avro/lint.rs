@@ -1,8 +1,9 @@
-//! Finds constructs that the registry's Avro library accepts but other clients reject (`Code::InvalidElsewhere`).
+//! Finds constructs that the registry's Avro library accepts, but clients reject (`Code::InvalidElsewhere`) or ignore.
 
 use std::collections::HashSet;
 
-use crate::compat::advice::code::Code;
+use super::ignored_types::{self, IgnoredType};
+use crate::codes::Code;
 use crate::compat::advice::collector::Collector;
 use crate::compat::advice::messages::advice;
 use crate::compat::advice::model::Advice;
@@ -69,6 +70,9 @@ impl<'s> Linter<'s> {
                 self.report(here, None, element::of_type(self.schema, kind), name.full(), LintProblem::Repeated);
             }
         }
+        if let Some(ignored) = ignored_types::of_type(self.schema, id) {
+            self.report_ignored(here, None, &element::at(self.schema, &self.paths.steps(here)), ignored);
+        }
         match kind {
             Kind::Array(part) => next.push((*part, here.then(Step::Items))),
             Kind::Map(part) => next.push((*part, here.then(Step::Values))),
@@ -110,6 +114,9 @@ impl<'s> Linter<'s> {
                     self.report(here, Some(at), subject(), default, problem);
                 }
             }
+            if let Some(ignored) = ignored_types::of_field(schema, field) {
+                self.report_ignored(here, Some(at), &subject(), ignored);
+            }
             if !is_plain(&field.name) {
                 self.report(here, Some(at), subject(), &field.name, LintProblem::Name);
             }
@@ -117,8 +124,19 @@ impl<'s> Linter<'s> {
         }
     }
 
+    fn path(&self, here: PathId, field: Option<u32>) -> String {
+        describe::path(&self.paths.steps(here), field.map(|at| format!("fields/{at}")))
+    }
+
+    fn report_ignored(&mut self, here: PathId, field: Option<u32>, subject: &Element, ignored: IgnoredType) {
+        let IgnoredType { problem, remedy } = ignored;
+        let id = FindingId::of(&[subject, &problem]);
+        let message = format!("{subject} {problem}, which Avro readers ignore");
+        self.collector.push(advice(Code::IgnoredKeyword, self.path(here, field), message, remedy).about(id));
+    }
+
     fn report(&mut self, here: PathId, field: Option<u32>, subject: Element, what: &str, problem: LintProblem) {
-        let path = describe::path(&self.paths.steps(here), field.map(|at| format!("fields/{at}")));
+        let path = self.path(here, field);
         if let Some((message, remedy)) = message_and_remedy(problem, &subject, what) {
             let id = FindingId::of(&[&format_args!("{problem:?}"), &subject, &what]);
             self.collector.push(advice(Code::InvalidElsewhere, path, message, remedy).about(id));

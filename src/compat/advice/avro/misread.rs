@@ -2,7 +2,7 @@
 
 use crate::compat::advice::model::Misread;
 use crate::compat::check::avro::findings::Step;
-use crate::compat::decoding::avro::logical::LogicalEffect;
+use crate::compat::decoding::avro::logical::{LogicalEffect, applied_type, describe_logical_type, known_type, unit_of};
 use crate::compat::decoding::breaks::Breaks;
 use crate::compat::explain::avro::renames::Renamed;
 use crate::compat::model::direction::Direction;
@@ -25,36 +25,25 @@ pub(super) fn name_at(schema: &Schema, steps: &[Step]) -> String {
     steps.iter().rev().find_map(of_field).unwrap_or_else(|| schema.kind(schema.root()).branch_name().to_owned())
 }
 
-/// Names the old fields, because their values are the ones that are lost. None without a rename.
-pub(super) fn of_renames(renames: &[Renamed], new: &Record, old: &Record) -> Option<Misread> {
-    let first = renames.first()?;
+/// Names the old fields, because their values are the ones that are lost. Nobody is known to lose them if no rename is
+/// evident.
+pub(super) fn of_renames(renames: &[Renamed], new: &Record, old: &Record) -> Misread {
+    let (evident, guesses): (Vec<&Renamed>, _) = renames.iter().partition(|renamed| renamed.is_evident(new, old));
+    let misread = |renames: &[&Renamed], readers: Breaks| {
+        let fields = renames.iter().map(|renamed| name_of_field(old, &old.fields[renamed.was])).collect();
+        let new_names = Vec::from_iter(renames.iter().map(|renamed| &*new.fields[renamed.at].name));
+        Misread::of_several(fields, new_names.join(","), readers)
+    };
+    let Some(first) = evident.first() else { return misread(&guesses, Breaks::NOBODY) };
     let default = new.fields[first.at].default.as_ref().or(old.fields[first.was].default.as_ref());
-    Some(Misread {
-        fields: renames.iter().map(|renamed| name_of_field(old, &old.fields[renamed.was])).collect(),
-        readers: Breaks::BOTH,
+    Misread {
         effect: default.map(|default| format!("each is read as the default {default}")),
-    })
+        is_only_for_new_changes: evident.iter().all(|renamed| !renamed.by_name && !renamed.is_readable),
+        ..misread(&evident, Breaks::BOTH)
+    }
 }
 
-/// The logical types that decoders know. Any other is an annotation.
-const KNOWN: [&str; 14] = [
-    "decimal",
-    "big-decimal",
-    "uuid",
-    "date",
-    "duration",
-    "time-millis",
-    "time-micros",
-    "time-nanos",
-    "timestamp-millis",
-    "timestamp-micros",
-    "timestamp-nanos",
-    "local-timestamp-millis",
-    "local-timestamp-micros",
-    "local-timestamp-nanos",
-];
-
-/// None if a plain number only gains or loses a logical type, or gets more digits.
+/// None if a plain number only gains or loses a logical type, gets more digits, or had one that readers ignored.
 pub(super) fn of_logical_type(
     field: String,
     effect: LogicalEffect,
@@ -64,23 +53,20 @@ pub(super) fn of_logical_type(
     let (is, was) = (known_type(new), known_type(old));
     let is_text = |(schema, id): (&Schema, TypeId)| schema.kind(id).word() == "string";
     let changes_encoding = is_text(new) != is_text(old) && is.or(was).is_some();
+    let described = describe_logical_type(new.0, new.1);
     match effect {
-        LogicalEffect::FewerDigits => Some(Misread::of(field, Direction::Backward)),
-        LogicalEffect::Reinterpreted if changes_encoding => Some(Misread::of(field, Breaks::BOTH)),
+        LogicalEffect::Reinterpreted if changes_encoding => Some(Misread::of(field, described, Breaks::BOTH)),
+        _ if applied_type(old).is_none() => None,
+        LogicalEffect::FewerDigits => Some(Misread::of(field, described, Direction::Backward)),
         LogicalEffect::Reinterpreted => {
             let effect = match (was?, is?) {
                 ("decimal", "decimal") => rescaled(scale(old), scale(new)),
                 (was, is) => other_unit(was, is),
             };
-            Some(Misread { effect, ..Misread::of(field, Breaks::BOTH) })
+            Some(Misread { effect, ..Misread::of(field, unit_of(new).unwrap_or(described), Breaks::BOTH) })
         }
         LogicalEffect::Added | LogicalEffect::Removed | LogicalEffect::MoreDigits => None,
     }
-}
-
-fn known_type((schema, id): (&Schema, TypeId)) -> Option<&'static str> {
-    let written = schema.property(id, "logicalType")?.trim_matches('"');
-    KNOWN.into_iter().find(|known| *known == written)
 }
 
 fn scale((schema, id): (&Schema, TypeId)) -> Option<u8> {

@@ -5,9 +5,10 @@
 use std::collections::HashSet;
 
 use super::misread::{name_at, name_of_field};
-use crate::compat::advice::code::Code;
+use crate::codes::Code;
+use crate::compat::advice::collector::Collector;
 use crate::compat::advice::messages::advice;
-use crate::compat::advice::model::{Advice, Change, Misread};
+use crate::compat::advice::model::{Advice, Change, Found, Misread};
 use crate::compat::check::avro::findings::{Findings, RawFinding};
 use crate::compat::decoding::avro::resolution::{ReadProblem, ReadProblemKind, Resolution, resolve};
 use crate::compat::explain::avro::{describe, element};
@@ -19,25 +20,24 @@ use crate::compat::model::finding::Finding;
 use crate::compat::model::finding_id::FindingId;
 use crate::schema::avro::{Clash, Kind, Library, Name, Record, Schema, TypeId};
 
-/// Returns advice for the first `most` problems in reading `writer` data with `reader`.
+/// Returns advice for the problems in reading `writer` data with `reader`.
 pub(in crate::compat::advice) fn find_missed_breaks(
     change: &Change<'_>,
     direction: Direction,
     (reader, writer): (&Schema, &Schema),
-    most: usize,
-) -> Vec<Advice> {
+) -> Found {
     let any_branch = change.profile.avro.is_none_or(|rules| rules.parsing.library != Library::Java1_11);
     let resolved = resolve(reader, writer, any_branch);
     let (old, budget) = (change.old_name, Budget::default());
     let mut reporter = BreakReporter { direction, old, reader, writer, budget };
     let Resolution { problems: troubles, paths: places } = match resolved {
         Ok(Some(resolved)) => resolved,
-        Ok(None) => return Vec::new(),
-        Err(clash) => return reporter.clash(clash).into_iter().collect(),
+        Ok(None) => return Found::cut(),
+        Err(clash) => return Collector::of(reporter.clash(clash)).into_found(false),
     };
     let mut reported = HashSet::new();
     let all = troubles.into_iter().filter_map(|found| reporter.report(found, &places));
-    all.filter(|advice| reported.insert(advice.id())).take(most).collect()
+    Collector::of(all.filter(|advice| reported.insert(advice.id()))).into_found(false)
 }
 
 /// Renders the read problems of one direction as advice.
@@ -64,6 +64,8 @@ impl BreakReporter<'_> {
             }
             _ => name_at(self.reader, &steps),
         };
+        let new = if self.direction == Direction::Backward { (self.reader, reader) } else { (self.writer, writer) };
+        let state = new.0.kind(new.1).branch_name().to_owned();
         let advice = match failure {
             ReadProblemKind::Violation(breach) => {
                 let finding = RawFinding { breach, place, reader, writer };
@@ -84,7 +86,7 @@ impl BreakReporter<'_> {
             }
             ReadProblemKind::TypeCaptured { by } => self.alias_advice(path(None), self.type_captured(writer, &by)?),
         };
-        Some(advice.misreading(Misread::of(field, self.direction)))
+        Some(advice.misreading(Misread::of(field, state, self.direction)))
     }
 
     fn difference(&self, found: Finding) -> Advice {
@@ -184,7 +186,7 @@ impl BreakReporter<'_> {
             }
         };
         let advice = self.alias_advice(String::new(), (format!("{what}, {}", self.unreadable_clause()), remedy));
-        Some(advice.misreading(Misread::of(field, self.direction)))
+        Some(advice.misreading(Misread::of(field, "conflict", self.direction)))
     }
 
     fn record(&self, id: TypeId) -> Option<&Record> {

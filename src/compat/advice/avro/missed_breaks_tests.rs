@@ -4,7 +4,7 @@
 use rstest::rstest;
 
 use crate::api::{Level, SchemaType};
-use crate::compat::advice::code::Code;
+use crate::codes::Code;
 use crate::compat::advice::notation::Case;
 use crate::compat::advice::of_change;
 use crate::compat::model::direction::UpgradeOrder;
@@ -17,7 +17,7 @@ fn messages(old: &str, new: &str, level: Level) -> Vec<String> {
     let line = |message: &str, remedy: Option<String>| {
         format!("{}: {}", message.strip_prefix(start).unwrap_or(message), remedy.unwrap_or_default())
     };
-    collected.map(|advice| line(&advice.message, advice.remedy)).collect()
+    collected.map(|advice| line(&advice.message.words(), advice.remedy.map(|remedy| remedy.words()))).collect()
 }
 
 fn user(fields: &str) -> String {
@@ -121,7 +121,7 @@ fn aliased_rename_warns_about_old_readers_under_full_but_not_backward() {
         let advised = of_change(&Case::of(SchemaType::Avro, &old, &new).at(level).change());
         assert_eq!(advised.order, Some(UpgradeOrder::ConsumersFirst));
         let mut all = advised.advice.into_iter().filter(|advice| advice.code == Code::RenameWithoutAlias);
-        all.next().map(|advice| advice.message)
+        all.next().map(|advice| advice.message.words())
     };
     assert_eq!(of_rename(Level::Backward), None, "BACKWARD guarantees nothing to old readers");
     let expected = r#"field "cur" was renamed to field "currency"; readers using version 3 do not know the new name and use the default "EUR""#;
@@ -140,7 +140,7 @@ fn namespace_move_is_reported_once() {
         )
     };
     let collected = Case::of(SchemaType::Avro, &all("shop"), &all("store")).collected();
-    let messages: Vec<&str> = collected.iter().map(|advice| &*advice.message).collect();
+    let messages: Vec<_> = collected.iter().map(|advice| advice.message.words()).collect();
     let expected = r#"record "shop.User" of version 3 was renamed to "store.User", and 2 more types moved with it; generated classes and record-named subjects depend on the full name"#;
     assert_eq!(messages, [expected]);
 }

@@ -1,53 +1,53 @@
 //! Advice for Avro: renames, enums, defaults, logical types, unions, lossy promotions and portability.
 
 mod detect;
+mod ignored_types;
 mod lint;
 mod misread;
 mod missed_breaks;
 mod positions;
 
-use super::code::Code;
-use super::collector::Collector;
+use super::collector::{Collector, Measured};
 use super::messages::advice;
-use super::model::{Advice, Change};
-use crate::compat::advice::messages::ACKNOWLEDGE;
+use super::model::{Advice, Change, Found};
+use crate::codes::Code;
 use crate::compat::decoding::avro::logical::LogicalEffect;
 use crate::compat::decoding::breaks::Breaks;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::finding_id::FindingId;
 use crate::compat::model::levels::directions;
 use crate::compat::model::operands::{Operand, Operands};
+use crate::findings::Alternative;
+use crate::findings::Remedy;
 use crate::schema::avro::Schema;
-use detect::{Risk, RiskDetail, risks};
+use detect::{Risk, RiskDetail, Risks, risks};
 use lint::lint;
 
 pub(super) use missed_breaks::find_missed_breaks;
 
-/// The maximum number of missed breaks that are reported for a direction.
-pub(super) const MAX_MISSED_BREAKS: usize = 5;
-
 const STOP_USING_LATEST: &str = "first replace that setting with use.schema.id and the id of their own version";
 
 /// Returns all advice for a change, including informational advice, and the directions that the change breaks.
-pub(super) fn of_change(change: &Change<'_>, new: &Schema, old: &Schema) -> (Vec<Advice>, Breaks) {
-    let risk = risks(new, old);
+pub(super) fn of_change(change: &Change<'_>, new: &Schema, old: &Schema) -> (Found, Breaks) {
+    let Risks { all, is_cut } = risks(new, old);
     let mut breaks = Breaks::NOBODY;
-    risk.iter().for_each(|risk| breaks.add(broken_directions(risk)));
-    let changed = risk.into_iter().filter(|risk| is_relevant(change, risk));
-    let mut collected = Collector::of(changed.filter_map(|risk| render(change, risk))).into_vec();
-    collected.extend(Advice::without(lint(new), &lint(old)));
-    (collected, breaks)
+    all.iter().for_each(|risk| breaks.add(broken_directions(risk)));
+    let changed = all.into_iter().filter(|risk| is_relevant(change, risk));
+    let mut found = Collector::of(changed.filter_map(|risk| render(change, risk))).into_found(is_cut);
+    found.advice.extend(Advice::without(lint(new), &lint(old)));
+    (found, breaks)
 }
 
 /// The advice that may be a loss, for a change that the registry accepts.
-pub(super) fn misreadings(change: &Change<'_>, new: &Schema, old: &Schema) -> Vec<Advice> {
-    let relevant = risks(new, old).into_iter().filter(|risk| risk.misread.is_some() && is_relevant(change, risk));
-    let mut all: Vec<_> = relevant.filter_map(|risk| render(change, risk)).collect();
+pub(super) fn misreadings(change: &Change<'_>, new: &Schema, old: &Schema) -> Found {
+    let Risks { all, is_cut } = risks(new, old);
+    let relevant = all.into_iter().filter(|risk| risk.may_be_loss() && is_relevant(change, risk));
+    let mut found = Found { advice: relevant.filter_map(|risk| render(change, risk)).collect(), is_cut };
     for direction in directions(change.level) {
         let sides = if *direction == Direction::Backward { (new, old) } else { (old, new) };
-        all.extend(find_missed_breaks(change, *direction, sides, MAX_MISSED_BREAKS));
+        found.add(find_missed_breaks(change, *direction, sides));
     }
-    all
+    found
 }
 
 /// Lints a single schema.
@@ -93,21 +93,21 @@ fn broken_directions(risk: &Risk) -> Breaks {
 
 fn render(change: &Change<'_>, risk: Risk) -> Option<Advice> {
     let Risk { code, path, operands, detail, misread } = risk;
+    let with_edit = |(message, edit): (String, String)| (message, Remedy::edit(edit));
     let (message, remedy) = match detail {
-        RiskDetail::LogicalType(type_change) => logical_type_message(type_change.effect, &operands, change.old_name),
-        RiskDetail::NameUnknown => unknown_name_message(&operands, change.old_name),
-        RiskDetail::Moved(others) => namespace_move_message(&operands, others, change.old_name),
-        RiskDetail::Rename { by_name, is_readable, others, .. } => {
-            let (message, remedy) = rename_message(by_name, is_readable, &operands, change);
+        RiskDetail::LogicalType(type_change) => {
+            with_edit(logical_type_message(type_change.effect, &operands, change.old_name))
+        }
+        RiskDetail::NameUnknown => with_edit(unknown_name_message(&operands, change.old_name)),
+        RiskDetail::Moved(others) => with_edit(namespace_move_message(&operands, others, change.old_name)),
+        RiskDetail::Rename { by_name, is_readable, changes_meaning, others, .. } => {
+            let (message, remedy) = rename_message(by_name, is_readable, changes_meaning, &operands, change);
             match others {
                 0 => (message, remedy),
-                _ => (
-                    format!("{message}, as are those of {others} more fields"),
-                    format!("{remedy}; treat the others alike"),
-                ),
+                _ => (format!("{message}, as are those of {others} more fields"), Remedy::ForEach(Box::new(remedy))),
             }
         }
-        RiskDetail::InvalidDefault(_) => invalid_default_message(&operands, change.old_name),
+        RiskDetail::InvalidDefault(_) => with_edit(invalid_default_message(&operands, change.old_name)),
         RiskDetail::DefaultOfOtherType => {
             let (message, _keep_the_default) = message_and_remedy(code, &operands, change)?;
             (
@@ -115,10 +115,11 @@ fn render(change: &Change<'_>, risk: Risk) -> Option<Advice> {
                 format!(
                     "the new type has no value {}, so make sure that readers expect {}",
                     operands.writer, operands.reader
-                ),
+                )
+                .into(),
             )
         }
-        RiskDetail::Loss(_) | RiskDetail::Plain => message_and_remedy(code, &operands, change)?,
+        RiskDetail::Loss(_) | RiskDetail::Plain => with_edit(message_and_remedy(code, &operands, change)?),
     };
     Some(advice(code, path, message, remedy).about(FindingId::of_operands(&code, &operands)).misreading(misread))
 }
@@ -242,7 +243,13 @@ fn is_or_are(symbols: &Operand) -> &'static str {
 }
 
 /// Returns the message and remedy for `Code::RenameWithoutAlias`.
-fn rename_message(by_name: bool, is_readable: bool, operands: &Operands, change: &Change<'_>) -> (String, String) {
+fn rename_message(
+    by_name: bool,
+    is_readable: bool,
+    changes_meaning: bool,
+    operands: &Operands,
+    change: &Change<'_>,
+) -> (String, Remedy) {
     let (Operands { subject, reader, writer }, old) = (operands, change.old_name);
     let removed = match writer.names().len() > 1 {
         true => format!("fields {writer} were removed"),
@@ -252,6 +259,12 @@ fn rename_message(by_name: bool, is_readable: bool, operands: &Operands, change:
     let message = format!(
         "{subject} was added and {removed}; if this is a rename, values of \"{writer}\" written with {old} are lost"
     );
+    if changes_meaning {
+        return (
+            message,
+            format!("keep field \"{writer}\" as well, because an alias would change what its values mean").into(),
+        );
+    }
     let remedy = match change.promises(Direction::Forward) {
         // An alias in the new schema does not help old readers.
         true => format!("keep the name \"{writer}\""),
@@ -261,8 +274,8 @@ fn rename_message(by_name: bool, is_readable: bool, operands: &Operands, change:
     // If the type changed too, adding only the alias would make the registry reject the schema.
     let remedy = if is_readable { remedy } else { format!("{remedy} and restore the field's type") };
     let remedy = match by_name {
-        true => format!("{remedy}, or {ACKNOWLEDGE} if the fields are unrelated"),
-        false => format!("if it was renamed, {remedy}; otherwise {ACKNOWLEDGE}"),
+        true => Remedy::edit_or_acknowledge(remedy, Alternative::IfUnrelated("fields")),
+        false => Remedy::edit_or_acknowledge(format!("if it was renamed, {remedy}"), Alternative::Otherwise),
     };
     (message, remedy)
 }
@@ -316,7 +329,7 @@ fn logical_type_message(meaning: LogicalEffect, operands: &Operands, old: &str) 
             format!("{what}; the registry ignores logical types, but values written with {old} change meaning"),
             match subject.is_root() {
                 true => format!("keep {writer}"),
-                _ => format!("keep type {writer} for {subject} and add a new field for {reader}"),
+                _ => format!("keep type {writer} for {subject} and add an optional field for {reader}"),
             },
         ),
         LogicalEffect::Added => {

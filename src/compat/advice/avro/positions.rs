@@ -63,7 +63,8 @@ mod tests {
     #[case::appended_in_union("[RECORD]", "id phone city note", Some(r#"note" was added"#))]
     fn a_moved_field_is_reported(#[case] template: &str, #[case] new: &str, #[case] expected: Option<&str>) {
         let all = Case::of(SchemaType::Avro, &schema(template, "id phone city"), &schema(template, new)).collected();
-        let message = all.into_iter().find(|advice| advice.code == Code::FieldsShift).map(|advice| advice.message);
+        let message =
+            all.into_iter().find(|advice| advice.code == Code::FieldsShift).map(|advice| advice.message.words());
         assert_eq!(message.is_some(), expected.is_some(), "{message:?}");
         assert!(message.unwrap_or_default().contains(expected.unwrap_or_default()));
     }

@@ -2,7 +2,7 @@
 
 use std::collections::HashSet;
 
-use crate::compat::advice::code::Code;
+use crate::codes::Code;
 use crate::compat::advice::collector::Collector;
 use crate::compat::advice::messages::advice;
 use crate::compat::advice::model::{Advice, Change};

@@ -1,7 +1,7 @@
 //! Pairs the branches of allOf, anyOf and oneOf, and detects `Code::BranchesOverlap`.
 
 use super::adviser::{Adviser, Pair, Segment};
-use crate::compat::advice::code::Code;
+use crate::codes::Code;
 use crate::compat::decoding::json::access::{list, members};
 use crate::compat::decoding::json::declared::{Rest, declares};
 use crate::compat::decoding::json::schemas::{MAX_COMBINED, Side};

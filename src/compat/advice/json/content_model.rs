@@ -1,6 +1,6 @@
 //! `Code::OpenModel` and `Code::RequiredWithDefault`, derived from the checker's findings.
 
-use crate::compat::advice::code::Code;
+use crate::codes::Code;
 use crate::compat::advice::collector::Collector;
 use crate::compat::advice::comparison::{BOTH, Compared};
 use crate::compat::advice::messages::{advice, listed};
@@ -9,6 +9,8 @@ use crate::compat::model::direction::Direction;
 use crate::compat::model::finding::Finding;
 use crate::compat::model::levels::directions;
 use crate::compat::model::rule::json::Rule;
+use crate::findings::LenientFor;
+use crate::findings::Remedy;
 
 pub(super) fn of_differences(change: &Change<'_>, compared: &mut Compared) -> Vec<Advice> {
     let mut collected = Collector::of(open_model(change, compared));
@@ -46,11 +48,7 @@ fn open_model(change: &Change<'_>, compared: &Compared) -> Option<Advice> {
         change.old_name
     );
     let has_lenient = change.profile.json.is_some_and(|rules| rules.has_lenient);
-    let lenient = if has_lenient { "set compatibilityPolicy: LENIENT in a SubjectConfig, or " } else { "" };
-    let remedy = format!(
-        "{lenient}declare such properties under patternProperties with an unused prefix; in a new subject, set \
-         additionalProperties: false from the start"
-    );
+    let remedy = if has_lenient { Remedy::SetLenient(LenientFor::OpenModel) } else { Remedy::UseClosedModel };
     Some(advice(Code::OpenModel, first.path.clone(), message, remedy))
 }
 

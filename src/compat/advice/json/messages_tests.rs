@@ -3,14 +3,16 @@
 use rstest::rstest;
 
 use crate::api::{Level, SchemaType};
-use crate::compat::advice::code::Code;
+use crate::codes::Code;
 use crate::compat::advice::notation::Case;
 use crate::compat::model::profile::Policy;
 
 /// The messages and remedies, except `LatestClients`.
 fn said(case: &Case) -> Vec<(String, String)> {
     let collected = case.collected().into_iter().filter(|advice| advice.code != Code::LatestClients);
-    collected.map(|advice| (advice.message, advice.remedy.unwrap_or_default())).collect()
+    collected
+        .map(|advice| (advice.message.words(), advice.remedy.map(|remedy| remedy.words()).unwrap_or_default()))
+        .collect()
 }
 
 fn json(old: &str, new: &str) -> Case {

@@ -10,21 +10,21 @@ mod limits;
 #[cfg(test)]
 mod messages_tests;
 mod properties;
-mod renames;
 #[cfg(test)]
 pub(super) mod tests;
 mod unproven;
 
 use std::collections::HashSet;
 
-use super::code::Code;
 use super::comparison::{BOTH, Compared};
-use super::model::{Advice, Change};
+use super::model::{Advice, Change, Found};
+use crate::codes::Code;
 use crate::compat::decoding::json::access::{in_both, list, members};
 use crate::compat::decoding::json::schemas::Side;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::finding::Finding;
 use crate::compat::model::impact::Impact;
+use crate::compat::model::levels::directions;
 use crate::compat::model::rule::json::Rule;
 use crate::schema::json::{Object, RawSchema, Schema, Value};
 use adviser::{Adviser, MAX_STEPS, Pair, Segment, covered, place_in_data};
@@ -35,12 +35,12 @@ pub(super) fn of_change(
     new: &Schema,
     old: &Schema,
     reported: &[Advice],
-) -> Vec<Advice> {
-    let mut collected = content_model::of_differences(change, compared);
-    let (Some(new), Some(old)) = (new.texts(), old.texts()) else { return collected };
-    let (Some(new), Some(old)) = (RawSchema::open(&new), RawSchema::open(&old)) else { return collected };
+) -> Found {
+    let mut found = Found { advice: content_model::of_differences(change, compared), is_cut: false };
+    let (Some(new), Some(old)) = (new.texts(), old.texts()) else { return found };
+    let (Some(new), Some(old)) = (RawSchema::open(&new), RawSchema::open(&old)) else { return found };
     let mut adviser = Adviser {
-        covered: reported.iter().chain(&collected).map(covered).collect(),
+        covered: reported.iter().chain(&found.advice).map(covered).collect(),
         rejected: rejected(compared),
         ..Adviser::new(change, new, old)
     };
@@ -53,13 +53,11 @@ pub(super) fn of_change(
     }
     adviser.schemas.steps_left = MAX_STEPS;
     adviser.walk();
-    // A rename warning says nothing about the property's values, so it must not suppress advice on them.
-    let of_data = adviser.collected.iter().filter(|advice| advice.code != Code::RenameWithoutAlias);
-    adviser.covered.extend(of_data.map(covered));
+    adviser.covered.extend(adviser.collected.iter().map(covered));
     for direction in BOTH {
         let is_accepted = change.promises(direction) && compared.holds(direction) == Some(true);
         if is_accepted && !adviser.proven.has(direction) {
-            adviser.report_unproven(direction);
+            found.is_cut |= adviser.report_unproven(direction);
         }
     }
     // An advice rule may have found invalid data even where the prover ran out of budget.
@@ -68,17 +66,21 @@ pub(super) fn of_change(
             compared.record_proof(direction, Some(false));
         }
     }
-    collected.extend(adviser.collected.into_vec());
-    collected
+    found.add(adviser.collected.into_found(false));
+    // The loss of a required property stands for the warning that the registry ignores it.
+    let losses = found.advice.iter().filter(|advice| advice.misreads());
+    let required: HashSet<_> = losses.map(|advice| (Code::IgnoredKeyword, place_in_data(&advice.path))).collect();
+    found.advice.retain(|advice| !advice.path.contains("/required/") || !required.contains(&covered(advice)));
+    found
 }
 
-/// The advice that may be a loss, without the cost of a proof.
-pub(super) fn misreadings(change: &Change<'_>, new: &Schema, old: &Schema) -> Vec<Advice> {
-    let (Some(new), Some(old)) = (new.texts(), old.texts()) else { return Vec::new() };
-    let (Some(new), Some(old)) = (RawSchema::open(&new), RawSchema::open(&old)) else { return Vec::new() };
+/// The advice that may be a loss, for a change that the registry accepts.
+pub(super) fn misreadings(change: &Change<'_>, new: &Schema, old: &Schema) -> Found {
+    let (Some(new), Some(old)) = (new.texts(), old.texts()) else { return Found::default() };
+    let (Some(new), Some(old)) = (RawSchema::open(&new), RawSchema::open(&old)) else { return Found::default() };
     let mut adviser = Adviser::new(change, new, old);
-    adviser.walk();
-    adviser.collected.into_vec()
+    let is_cut = directions(change.level).iter().any(|direction| adviser.report_unproven(*direction));
+    adviser.collected.into_found(is_cut)
 }
 
 /// Returns the locations in the data where the registry already reports a type change.
@@ -118,14 +120,12 @@ impl<'v> Adviser<'_, 'v> {
         // Check the keywords beside a `$ref` first. The second call checks its target.
         self.drafts(&pair);
         let (new, old) = (self.schemas.followed(Side::New, pair.new), self.schemas.followed(Side::Old, pair.old));
-        let is_type = pair.place == 0 || !std::ptr::eq(old.value, pair.old.value);
         let pair = Pair { new, old, ..pair };
         let (Some(new), Some(old)) = (new.value.as_object(), old.value.as_object()) else { return };
         self.drafts(&pair);
         self.keywords(&pair, new, old);
         self.limits(&pair, new, old);
         self.properties(&pair, new, old);
-        self.renames(&pair, new, old, is_type);
         self.children(&pair, new, old, next);
         self.combinations(&pair, new, old, next);
     }

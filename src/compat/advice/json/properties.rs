@@ -153,8 +153,8 @@ impl<'v> Adviser<'_, 'v> {
         }
     }
 
-    /// Charges the work budget for building a path. Returns true if the budget is spent or no more advice fits.
+    /// Charges the work budget for building a path. Returns true if the budget is spent or no more losses fit.
     pub(super) fn spent_at(&mut self, place: usize) -> bool {
-        self.schemas.spent(self.places[place].length / BYTES_OF_STEP) || self.collected.is_full()
+        self.schemas.spent(self.places[place].length / BYTES_OF_STEP) || self.collected.is_exhausted()
     }
 }

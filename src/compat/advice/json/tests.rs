@@ -3,7 +3,7 @@
 use rstest::rstest;
 
 use crate::api::{Level, SchemaType};
-use crate::compat::advice::code::Code;
+use crate::codes::Code;
 use crate::compat::advice::notation::{Case, places};
 use crate::compat::advice::of_change;
 use crate::compat::model::direction::UpgradeOrder::{self, AnyOrder, ConsumersFirst, ProducersFirst};
@@ -120,13 +120,13 @@ const OF_FORMAT: &str = r#"{"properties":{"a":{"type":"string","format":"email"}
     r#"{"properties":{"a":{}}}"#,
     r#"{"properties":{"a":{}},"required":["b"]}"#,
     Level::Backward,
-    "IgnoredKeyword #/required/b"
+    "AcceptedThoughUnreadable #/required/b"
 )]
 #[case::required_in_another_branch(
     r#"{"properties":{"a":{}},"allOf":[{"minProperties":0}]}"#,
     r#"{"properties":{"a":{}},"allOf":[{"minProperties":0,"required":["a"]}]}"#,
     Level::Backward,
-    "IgnoredKeyword #/allOf/0/required/a"
+    "AcceptedThoughUnreadable #/allOf/0/required/a"
 )]
 #[case::required_with_a_default(
     r#"{"properties":{"a":{"type":"integer","default":0}}}"#,
@@ -430,7 +430,7 @@ const OF_FORMAT: &str = r#"{"properties":{"a":{"type":"string","format":"email"}
     r#"{"additionalProperties":{"type":"string"},"oneOf":[{"type":"object","required":["c"]},{"type":"object"}]}"#,
     r#"{"oneOf":[{"type":"object","required":["c"]}]}"#,
     Level::Backward,
-    "IgnoredKeyword #/oneOf/1/required/c"
+    "AcceptedThoughUnreadable #/oneOf/0/required/c"
 )]
 #[case::type_already_required_by_a_branch(
     r#"{"properties":{"a":{"type":"string"}},"allOf":[{"type":"object"},{"minProperties":1}]}"#,
@@ -513,7 +513,7 @@ fn remedy_suggests_the_lenient_policy_only_if_the_registry_supports_it() {
         let case = case("7", r#"{"type":"object"}"#, r#"{"type":"object","properties":{"b":{"type":"string"}}}"#);
         let collected = Case { profile, ..case }.collected();
         let open = collected.into_iter().find(|advice| advice.code == Code::OpenModel).expect("the model is open");
-        open.remedy.expect("there is something to do")
+        open.remedy.expect("there is something to do").words()
     };
     assert!(remedy(&CONFLUENT_8_3).contains("LENIENT"));
     assert!(!remedy(&CONFLUENT_7_9).contains("LENIENT"));

@@ -6,11 +6,15 @@
 use std::collections::HashSet;
 
 use super::adviser::{Adviser, MAX_STEPS, Segment, place_in_data};
-use crate::compat::advice::code::Code;
+use crate::codes::Code;
+use crate::compat::advice::messages::advice;
+use crate::compat::advice::model::Misread;
+use crate::compat::decoding::json::access::members;
 use crate::compat::decoding::json::prover::assumptions::Assumptions;
 use crate::compat::decoding::json::prover::unevaluated::Left;
 use crate::compat::decoding::json::prover::{Constraint, Goal, Proof, Prover, SideSchema, demands_of, question};
 use crate::compat::decoding::json::schemas::Side;
+use crate::compat::explain::json::types::OBJECT;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::profile::Policy;
 use crate::schema::json::Value;
@@ -26,8 +30,8 @@ impl<'v> Adviser<'_, 'v> {
         (!is_proven || !prover.is_over() && !proof.is_cut).then_some(is_proven)
     }
 
-    /// Reports the unproven constraints of a direction.
-    pub(super) fn report_unproven(&mut self, direction: Direction) {
+    /// Reports the unproven constraints of a direction. Returns whether a limit has ended the search.
+    pub(super) fn report_unproven(&mut self, direction: Direction) -> bool {
         self.schemas.steps_left = MAX_STEPS;
         let (reader, writer) = self.reader_and_writer(direction);
         // LENIENT is set in order to add properties to an open model, so that needs no warning.
@@ -42,6 +46,7 @@ impl<'v> Adviser<'_, 'v> {
         if let Some(known) = reporter.prover().known(vec![writer]) {
             reporter.report(&known, reader, 0);
         }
+        reporter.prover().is_over() || reporter.proof.is_cut
     }
 
     /// True unless the counterpart provably accepts all of this subschema's data.
@@ -127,7 +132,10 @@ impl<'v> Reporter<'_, '_, 'v> {
             ("required", Value::Array(names)) => {
                 let there = known.required();
                 for name in names.iter().filter_map(Value::as_str).filter(|name| !there.contains(name)) {
-                    self.report_required(name, place);
+                    // Only data that the writer declares counts, and some validators fill a default in.
+                    let is_loss =
+                        !known.is_anything() && !self.has_default(constraint, name) && self.may_lack(known, name);
+                    self.report_required(name, place, is_loss);
                 }
             }
             ("unevaluatedProperties", _) => self.report_unevaluated(known, constraint, place),
@@ -167,12 +175,31 @@ impl<'v> Reporter<'_, '_, 'v> {
         self.adviser.add_advice(Code::IgnoredKeyword, path, message, remedy);
     }
 
+    fn has_default(&mut self, Constraint { side, part, object, .. }: Constraint<'v>, name: &str) -> bool {
+        let Some(value) = members(object, "properties").and_then(|listed| listed.get(name)) else { return false };
+        let property = self.adviser.schemas.written(side).child(part, value);
+        let target = self.adviser.schemas.followed(side, property);
+        [value, target.value].iter().any(|schema| schema.as_object().is_some_and(|object| object.has("default")))
+    }
+
+    /// Whether some branch of the writer does not require the property.
+    fn may_lack(&mut self, known: &Assumptions<'v>, name: &str) -> bool {
+        if known.types & OBJECT == 0 || known.required().contains(name) || self.adviser.schemas.spent(1) {
+            return false;
+        }
+        self.prover().cases(known).is_none_or(|cases| cases.iter().any(|case| self.may_lack(case, name)))
+    }
+
     /// Reports a required property that the data may lack.
-    fn report_required(&mut self, name: &'v str, place: usize) {
+    fn report_required(&mut self, name: &'v str, place: usize, is_loss: bool) {
         let listed = self.adviser.step(place, Segment::Key("properties"));
         let listed = self.adviser.step(listed, Segment::Key(name));
         let data = place_in_data(&self.adviser.path(listed, ""));
-        if self.adviser.covered.iter().any(|(_, reported)| *reported == data) || self.adviser.spent_at(listed) {
+        let covers = |(code, reported): &(Code, String)| {
+            *reported == data
+                && (!is_loss || matches!(code, Code::RequiredWithDefault | Code::AcceptedThoughUnreadable))
+        };
+        if self.adviser.covered.iter().any(covers) || self.adviser.spent_at(listed) {
             return;
         }
         let subject = self.adviser.subject(listed);
@@ -194,7 +221,9 @@ impl<'v> Reporter<'_, '_, 'v> {
             ),
         };
         let path = self.adviser.path(place, &format!("required/{name}"));
-        self.adviser.add_advice(Code::AcceptedThoughUnreadable, path, message, remedy);
+        let property = format!("${}", data.replace('/', "."));
+        let misread = is_loss.then(|| Misread::of(property, "required", self.direction).only_for_new_changes());
+        self.adviser.collected.push(advice(Code::AcceptedThoughUnreadable, path, message, remedy).misreading(misread));
     }
 
     /// Adds advice unless other advice covers the path. Overlap advice does not cover data that matches no branch.

@@ -2,7 +2,9 @@
 
 use super::Adviser;
 use super::fields::FieldPair;
-use crate::compat::advice::code::Code;
+use crate::codes::Code;
+use crate::compat::advice::model::Misread;
+use crate::compat::decoding::breaks::Breaks;
 use crate::compat::decoding::protobuf::types::ResolvedType;
 use crate::schema::protobuf::{Field, Label, Scalar, Schema};
 
@@ -43,7 +45,9 @@ impl Adviser<'_> {
             None => "remove the default".to_owned(),
         };
         let remedy = format!("{keep}, unless data without the field should change");
-        self.report(Code::DefaultChanged, path.clone(), message, remedy);
+        let state = format!("default {}", is.value.unwrap_or_default());
+        let misread = Misread { state, ..pair.misread(Breaks::BOTH) }.only_for_new_changes();
+        self.report_misread(Code::DefaultChanged, path.clone(), message, remedy, Some(misread));
     }
 }
 

@@ -3,14 +3,16 @@
 use std::collections::{HashMap, HashSet};
 
 use super::{Adviser, Slot, Slots};
-use crate::compat::advice::code::Code;
+use crate::codes::Audience;
+use crate::codes::Code;
 use crate::compat::advice::messages::listed;
+use crate::compat::advice::model::Advice;
 use crate::compat::advice::model::Misread;
 use crate::compat::decoding::breaks::Breaks;
 use crate::compat::decoding::protobuf::names::{is_similar_name, json_name};
 use crate::compat::decoding::protobuf::types::{ResolvedType, data_loss};
 use crate::compat::model::direction::Direction;
-use crate::schema::protobuf::{Field, FieldType, Label, Message, Oneof};
+use crate::schema::protobuf::{Field, FieldType, Label, Message, Oneof, Scalar};
 
 /// The new and old field with one number.
 pub(super) struct FieldPair<'a> {
@@ -32,7 +34,21 @@ pub(super) struct FieldPair<'a> {
 impl FieldPair<'_> {
     pub(super) fn misread(&self, readers: impl Into<Breaks>) -> Misread {
         let readers = if self.is_renumbered { Breaks::NOBODY } else { readers.into() };
-        Misread::of(format!("{}.{}", self.parent, self.new.name), readers)
+        Misread::of(format!("{}.{}", self.parent, self.new.name), state_of(self.new), readers)
+    }
+}
+
+/// What decides how a field's values are read: its number, label and type.
+pub(super) fn state_of(field: &Field) -> String {
+    let label = field.label.filter(|label| *label != Label::Optional).map_or("", Label::spelling);
+    format!("{} {label} {}", field.number, spelled(&field.field_type))
+}
+
+fn spelled(field_type: &FieldType) -> String {
+    match field_type {
+        FieldType::Scalar(scalar) => scalar.keyword().to_owned(),
+        FieldType::Named(named) => named.written.rsplit('.').next().unwrap_or_default().to_owned(),
+        FieldType::Map(entry) => format!("map<{}, {}>", spelled(&entry.0), spelled(&entry.1)),
     }
 }
 
@@ -87,6 +103,7 @@ impl<'a> Adviser<'a> {
             self.compare_defaults(pair);
         }
         self.required(pair);
+        self.required_enum(pair);
         self.compare_types(pair, &pair.element, &pair.new.field_type, &pair.old.field_type);
         self.check_same_named_type(&pair.path, &pair.element, [pair.new, pair.old], || pair.misread(Breaks::BOTH));
     }
@@ -105,9 +122,9 @@ impl<'a> Adviser<'a> {
                 false => format!("{} \"{name}\"", field_type.describe()),
             };
             let (now, before) = (describe(&is, &new.name), describe(&was, &old.name));
-            // With the same type, it is most often only a rename.
+            // With the same type or a wider one, it is most often only a rename.
             let has_scalar = [is, was].iter().any(|resolved| matches!(resolved, ResolvedType::Scalar(_)));
-            let misread = (has_scalar && !has_same_type).then(|| pair.misread(Breaks::BOTH));
+            let misread = (has_scalar && !has_same_type && !is_widened(&was, &is)).then(|| pair.misread(Breaks::BOTH));
             if is.is_wire_compatible(&was) {
                 self.report_number_reused(
                     path.clone(),
@@ -182,7 +199,9 @@ impl<'a> Adviser<'a> {
             Some(written) => format!("keep json_name = \"{written}\""),
             None => "remove json_name".to_owned(),
         };
-        self.report(Code::Renamed, path.clone(), message, remedy);
+        // An author who sets json_name wants that name.
+        let renamed = Advice::new(Code::Renamed, path.clone(), message, Some(remedy.into()));
+        self.collector.push(Advice { audience: Audience::JsonReaders, ..renamed });
     }
 
     /// Whether the registry compares the labels. It does only for numeric fields with explicit labels on both sides.
@@ -305,11 +324,9 @@ impl<'a> Adviser<'a> {
         }
     }
 
-    /// Describes the data loss when `from` is read as `to`. Cached for enums, which many fields may share.
+    /// Describes the data loss when `from` is read as `to`.
     fn cached_data_loss(&mut self, from: &ResolvedType<'_>, to: &ResolvedType<'_>) -> Option<String> {
-        let (ResolvedType::Enum(_, one), ResolvedType::Enum(_, other)) = (from, to) else { return data_loss(from, to) };
-        let pair = [*one, *other].map(|it| std::ptr::from_ref(it) as usize);
-        self.enum_loss_cache.entry(pair).or_insert_with(|| data_loss(from, to)).clone()
+        self.enum_reading(to, from).map_or_else(|| data_loss(from, to), |reading| reading.loss.clone())
     }
 
     /// Reports `Code::ValuesMayNotFit` and `Code::WireTypeChanged`. Compares map keys and values separately.
@@ -338,11 +355,8 @@ impl<'a> Adviser<'a> {
         if let Some(text) = text {
             let message = format!("{element} changed from {old_type} to {new_type}; {text}");
             let remedy = format!("keep type {old_type} and add a new field for {new_type}");
-            // An enum keeps the numbers that it has no name for.
-            let is_enum =
-                |resolved: &ResolvedType<'_>| matches!(resolved, ResolvedType::Enum(..)) && !renumbers(&is, &was);
-            let readers = readers.without(Breaks { backward: is_enum(&is), forward: is_enum(&was) });
-            self.report_misread(Code::ValuesMayNotFit, path.clone(), message, remedy, Some(pair.misread(readers)));
+            let misread = self.misread_of_retyped(pair, (new, old), readers);
+            self.report_misread(Code::ValuesMayNotFit, path.clone(), message, remedy, Some(misread));
         }
         if pair.is_reused {
             return;
@@ -377,11 +391,11 @@ impl<'a> Adviser<'a> {
     }
 }
 
-/// Whether two enums have one name under different numbers.
-fn renumbers(one: &ResolvedType<'_>, other: &ResolvedType<'_>) -> bool {
-    let (ResolvedType::Enum(_, one), ResolvedType::Enum(_, other)) = (one, other) else { return false };
-    let numbers: HashMap<_, _> = one.constants.iter().map(|constant| (&constant.name, constant.number)).collect();
-    other.constants.iter().any(|constant| numbers.get(&constant.name).is_some_and(|number| *number != constant.number))
+/// Whether an integer has become one that holds all of its values.
+fn is_widened(was: &ResolvedType<'_>, is: &ResolvedType<'_>) -> bool {
+    use Scalar::{Int32, Int64, Sint32, Sint64, Uint32, Uint64};
+    let (ResolvedType::Scalar(was), ResolvedType::Scalar(is)) = (was, is) else { return false };
+    matches!((was, is), (Int32 | Uint32, Int64) | (Uint32, Uint64) | (Sint32, Sint64))
 }
 
 /// The readers that have the singular form of a field whose cardinality changed.

@@ -2,7 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use crate::compat::advice::code::Code;
+use super::fields::state_of;
+use crate::codes::Code;
+use crate::compat::advice::collector::Collector;
 use crate::compat::advice::messages::advice;
 use crate::compat::advice::model::{Advice, Misread};
 use crate::compat::decoding::breaks::Breaks;
@@ -10,9 +12,7 @@ use crate::compat::decoding::protobuf::names::is_similar_name;
 use crate::compat::decoding::protobuf::types::{ResolvedType, data_loss};
 use crate::compat::formats::Parsed;
 use crate::schema::Version;
-use crate::schema::protobuf::{Body, FieldType, Reserved, Schema, outline};
-
-const MAX_REPORTED: usize = 100;
+use crate::schema::protobuf::{Body, Field, Reserved, Schema, outline};
 
 /// The name of a message or an enum, and a number.
 type Number<'a> = (&'a str, i32);
@@ -21,10 +21,10 @@ type Number<'a> = (&'a str, i32);
 #[derive(Clone, Copy)]
 struct Member<'a> {
     name: &'a str,
-    field_type: Option<&'a FieldType>,
+    field: Option<&'a Field>,
 }
 
-/// The numbers that a text has and the previous one lacks. Only they make its history matter.
+/// The numbers that a text has and the previous one lacks.
 pub(crate) struct AddedNumbers(Vec<(String, i32)>);
 
 impl AddedNumbers {
@@ -51,19 +51,19 @@ fn may_have_any<'a>(text: &str, mut numbers: impl Iterator<Item = Number<'a>>) -
 /// loses nothing, so its advice is removed from `all`.
 ///
 /// `earlier` has the versions before `previous` with their texts, newest first. `read` gives the name of one, and parses
-/// it with its imports.
+/// it with its imports. Returns whether a limit has ended the search.
 pub(crate) fn review_added_numbers<'a>(
     (new, previous): (&Parsed, &Parsed),
     mut earlier: impl Iterator<Item = (Version, &'a str)>,
     read: impl Fn(Version) -> Option<(String, Parsed)>,
     all: &mut Vec<Advice>,
-) {
-    let (Parsed::Protobuf(new), Parsed::Protobuf(previous)) = (new, previous) else { return };
+) -> bool {
+    let (Parsed::Protobuf(new), Parsed::Protobuf(previous)) = (new, previous) else { return false };
     let mut added = added(new, previous);
     let reserved_now = reservations(previous);
     // The newest reservation of each number whose use has not been found.
     let mut reserved_in = BTreeMap::new();
-    let mut found = Vec::new();
+    let mut found = Collector::new();
     while !added.is_empty()
         && let Some((version, text)) = earlier.next()
     {
@@ -89,9 +89,13 @@ pub(crate) fn review_added_numbers<'a>(
         });
     }
     for (number, now) in added {
-        found.extend(reserved_in.get(&number).map(|version| use_of_reserved(number, now, version)));
+        if let Some(version) = reserved_in.get(&number) {
+            found.push(use_of_reserved(number, now, version));
+        }
     }
-    all.extend(found.into_iter().take(MAX_REPORTED));
+    let is_cut = found.is_exhausted();
+    all.extend(found.into_vec());
+    is_cut
 }
 
 /// None if the number means what it meant before.
@@ -101,8 +105,8 @@ fn reuse(
     (before, old): (Member<'_>, &Schema),
     version: &str,
 ) -> Option<Advice> {
-    let is = now.field_type.map(|field_type| ResolvedType::of(field_type, new));
-    let was = before.field_type.map(|field_type| ResolvedType::of(field_type, old));
+    let is = now.field.map(|field| ResolvedType::of(&field.field_type, new));
+    let was = before.field.map(|field| ResolvedType::of(&field.field_type, old));
     let keeps_values = is
         .zip(was)
         .is_none_or(|(is, was)| is.is_same(&was) || (is.is_readable_as(&was) && data_loss(&was, &is).is_none()));
@@ -125,7 +129,7 @@ fn reuse(
     // Under its old name, another number would be a loss too.
     if now.name == before.name {
         advice.remedy =
-            Some(format!("give \"{}\" another name and an unused number, and reserve {}", now.name, number.1));
+            Some(format!("give \"{}\" another name and an unused number, and reserve {}", now.name, number.1).into());
     }
     Some(advice)
 }
@@ -139,7 +143,9 @@ fn use_of_reserved(number: Number<'_>, now: Member<'_>, version: &str) -> Advice
 
 fn on_number(code: Code, number: Number<'_>, now: Member<'_>, message: String) -> Advice {
     let remedy = format!("give \"{}\" an unused number, and reserve {}", now.name, number.1);
-    let misread = Misread::of(format!("{}.{}", number.0, now.name), Breaks::BOTH);
+    // The same state as for a change from that version itself, so that one line passes both.
+    let state = now.field.filter(|_| code == Code::NumberReused).map_or_else(|| number.1.to_string(), state_of);
+    let misread = Misread::of(format!("{}.{}", number.0, now.name), state, Breaks::BOTH);
     advice(code, path_of(number), message, remedy).misreading(misread)
 }
 
@@ -157,12 +163,12 @@ fn added<'a>(new: &'a Schema, previous: &Schema) -> BTreeMap<Number<'a>, Member<
 fn members(schema: &Schema) -> BTreeMap<Number<'_>, Member<'_>> {
     let mut all = BTreeMap::new();
     for definition in schema.definitions().filter(|definition| schema.declares(definition)) {
-        let mut add = |number, name, field_type| {
-            all.entry((&*definition.local_name, number)).or_insert(Member { name, field_type });
+        let mut add = |number, name, field| {
+            all.entry((&*definition.local_name, number)).or_insert(Member { name, field });
         };
         match &definition.body {
             Body::Message(message) => {
-                message.all_fields().for_each(|field| add(field.number, &*field.name, Some(&field.field_type)));
+                message.all_fields().for_each(|field| add(field.number, &*field.name, Some(field)));
             }
             Body::Enum(of) => of.constants.iter().for_each(|constant| add(constant.number, &*constant.name, None)),
         }

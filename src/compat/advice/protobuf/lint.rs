@@ -4,7 +4,7 @@ use std::collections::{HashMap, HashSet};
 
 use super::scope::Scope;
 use super::{Slot, slots};
-use crate::compat::advice::code::Code;
+use crate::codes::Code;
 use crate::compat::advice::collector::Collector;
 use crate::compat::advice::messages::advice;
 use crate::compat::advice::model::Advice;

@@ -38,7 +38,7 @@ fn messages(text: &str) -> String {
     let references = [("other.proto", OTHER), ("public.proto", PUBLIC)].map(|(name, text)| Reference { name, text });
     let schema = parse(text, &references, Reading::New).expect("the registry accepts it");
     let messages = of_schema(&Parsed::Protobuf(schema));
-    messages.iter().map(|one| one.message.replace(" is rejected by protoc", "")).collect::<Vec<_>>().join("; ")
+    messages.iter().map(|one| one.message.words().replace(" is rejected by protoc", "")).collect::<Vec<_>>().join("; ")
 }
 
 /// Columns: proto3 source, expected message.

@@ -5,6 +5,7 @@
 
 mod defaults;
 mod duplicates;
+mod enum_fields;
 mod enums;
 mod fields;
 mod history;
@@ -20,17 +21,20 @@ mod tests;
 mod uncompared;
 
 use std::collections::{HashMap, HashSet};
+use std::rc::Rc;
 
-use super::code::Code;
 use super::collector::Collector;
 use super::comparison::Compared;
 use super::messages::{advice, listed};
-use super::model::{Advice, Change, Misread};
+use super::model::{Advice, Change, Found, Misread};
+use crate::codes::Code;
 use crate::compat::decoding::breaks::Breaks;
 use crate::compat::decoding::protobuf::types::ResolvedType;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::rule::protobuf::Rule;
+use crate::findings::Remedy;
 use crate::schema::protobuf::{Body, Definition, Field, FieldType, Group, Message, Oneof, Schema, Target, TypeId};
+use enum_fields::EnumReading;
 use moved_types::{DeclaredType, TargetPair};
 
 pub(crate) use duplicates::duplicate_member;
@@ -41,21 +45,21 @@ pub(super) use lint::of_schema;
 const MAX_NAME_BYTES: usize = 16 << 20;
 
 /// Returns the advice that a change causes.
-pub(super) fn of_change(change: &Change<'_>, compared: &mut Compared, new: &Schema, old: &Schema) -> Vec<Advice> {
+pub(super) fn of_change(change: &Change<'_>, compared: &mut Compared, new: &Schema, old: &Schema) -> Found {
     let adviser = Adviser::run(change, new, old);
     compared.deny(adviser.breaks);
-    let mut collector = adviser.collector.into_vec();
-    collector.extend(level_rejects_additions(change, compared));
-    collector.extend(positions::first_moved_message(new, old, change.old_name));
-    collector.extend(Advice::without(of_schema(new), &of_schema(old)));
-    collector
+    let mut found = adviser.into_found();
+    found.advice.extend(level_rejects_additions(change, compared));
+    found.advice.extend(positions::first_moved_message(new, old, change.old_name));
+    found.advice.extend(Advice::without(of_schema(new), &of_schema(old)));
+    found
 }
 
 /// The advice that may be a loss. [`review_added_numbers`] finds the reused numbers of all versions at once.
-pub(super) fn misreadings(change: &Change<'_>, new: &Schema, old: &Schema) -> Vec<Advice> {
-    let mut all = Adviser::run(change, new, old).collector.into_vec();
-    all.retain(|advice| !matches!(advice.code, Code::NumberReused | Code::ReservedReused));
-    all
+pub(super) fn misreadings(change: &Change<'_>, new: &Schema, old: &Schema) -> Found {
+    let mut found = Adviser::run(change, new, old).into_found();
+    found.advice.retain(|advice| !matches!(advice.code, Code::NumberReused | Code::ReservedReused));
+    found
 }
 
 /// Returns the standing (informational) advice for two schemas.
@@ -99,8 +103,8 @@ struct Adviser<'a> {
     presence: Vec<(String, String)>,
     /// Cached evidence, if any, that two types of the same name are unrelated.
     mismatch_cache: HashMap<TargetPair, Option<String>>,
-    /// Cached data loss between two enums, keyed by their addresses.
-    enum_loss_cache: HashMap<[usize; 2], Option<String>>,
+    /// How a reader's enum treats a writer's, keyed by their addresses.
+    enum_cache: HashMap<[usize; 2], Rc<EnumReading>>,
     /// Queue of `(new, old)` types that moved between the schema and its imports.
     moved: Vec<(DeclaredType<'a>, DeclaredType<'a>)>,
     /// Bytes counted towards [`MAX_NAME_BYTES`].
@@ -121,7 +125,7 @@ impl<'a> Adviser<'a> {
             breaks,
             presence: Vec::new(),
             mismatch_cache: HashMap::new(),
-            enum_loss_cache: HashMap::new(),
+            enum_cache: HashMap::new(),
             moved: Vec::new(),
             name_bytes: 0,
         };
@@ -198,13 +202,20 @@ impl<'a> Adviser<'a> {
         self.compare_numbers(&of, &names(new, &after), &names(old, &before), &is_read);
     }
 
-    fn report(&mut self, code: Code, path: String, message: String, remedy: String) {
+    fn report(&mut self, code: Code, path: String, message: String, remedy: impl Into<Remedy>) {
         let collector = if code.is_standing() { &mut self.standing } else { &mut self.collector };
         collector.push(advice(code, path, message, remedy));
     }
 
     /// Reports advice about values that some readers do not get, if there are any.
-    fn report_misread(&mut self, code: Code, path: String, message: String, remedy: String, misread: Option<Misread>) {
+    fn report_misread(
+        &mut self,
+        code: Code,
+        path: String,
+        message: String,
+        remedy: impl Into<Remedy>,
+        misread: Option<Misread>,
+    ) {
         self.collector.push(advice(code, path, message, remedy).misreading(misread));
     }
 
@@ -215,7 +226,12 @@ impl<'a> Adviser<'a> {
     }
 
     fn is_done(&self) -> bool {
-        self.collector.is_full() || self.name_bytes > MAX_NAME_BYTES
+        self.collector.is_exhausted() || self.name_bytes > MAX_NAME_BYTES
+    }
+
+    fn into_found(self) -> Found {
+        let is_cut = self.is_done();
+        self.collector.into_found(is_cut)
     }
 }
 

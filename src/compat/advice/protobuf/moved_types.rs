@@ -6,7 +6,7 @@
 use std::collections::{HashMap, HashSet};
 
 use super::Adviser;
-use crate::compat::advice::code::Code;
+use crate::codes::Code;
 use crate::compat::advice::model::Misread;
 use crate::compat::decoding::breaks::Breaks;
 use crate::compat::decoding::protobuf::names::normalize_name;

@@ -3,11 +3,13 @@
 use std::collections::{HashMap, HashSet};
 
 use super::Adviser;
-use crate::compat::advice::code::Code;
-use crate::compat::advice::messages::{ACKNOWLEDGE, listed};
+use crate::codes::Code;
+use crate::compat::advice::messages::listed;
 use crate::compat::advice::model::Misread;
 use crate::compat::decoding::breaks::Breaks;
 use crate::compat::decoding::protobuf::names::normalize_name;
+use crate::findings::Alternative;
+use crate::findings::Remedy;
 use crate::schema::protobuf::Reserved;
 
 /// The used and reserved numbers and names of a message or enum.
@@ -69,9 +71,9 @@ impl ParentType<'_> {
     }
 
     /// The values of these members are lost for these readers.
-    pub(super) fn misread(&self, members: &[&str], readers: Breaks) -> Option<Misread> {
+    pub(super) fn misread(&self, members: &[&str], state: impl Into<String>, readers: Breaks) -> Option<Misread> {
         let fields = members.iter().map(|member| format!("{}.{member}", self.name)).collect();
-        Some(Misread { fields, readers, effect: None })
+        Some(Misread::of_several(fields, state, readers))
     }
 
     fn member_path(&self, number: i32) -> String {
@@ -115,7 +117,7 @@ impl Adviser<'_> {
         match moved[..] {
             [] => {}
             [(name, numbers)] => self.number_changed(of, name, numbers, (new, old), is_read),
-            _ => self.numbers_changed(of, &moved.into_iter().map(|(name, _)| name).collect::<Vec<_>>()),
+            _ => self.numbers_changed(of, &moved),
         }
         let added = new.all.iter().filter(|(number, name)| old.by_number.get(number) != Some(name));
         for &(number, name) in added {
@@ -148,12 +150,13 @@ impl Adviser<'_> {
         let message =
             format!("{subject} changed from number {was} to {is}; its values written with {version} {found}{taken}");
         let remedy = match successor.filter(|other| old.number(other).is_none()) {
-            _ if !is_read(is, was) => format!("rename the new field \"{name}\", or {ACKNOWLEDGE}"),
-            Some(other) => format!(
-                "if \"{name}\" means the same as in {version}, keep number {was} for it and give \"{other}\" an \
-                 unused number; otherwise rename it"
-            ),
-            None => format!("keep number {was} for \"{name}\""),
+            _ if !is_read(is, was) => {
+                Remedy::edit_or_acknowledge(format!("rename the new field \"{name}\""), Alternative::Or)
+            }
+            Some(other) => {
+                Remedy::edit(format!("keep number {was} for \"{name}\", and give \"{other}\" an unused number"))
+            }
+            None => Remedy::edit(format!("keep number {was} for \"{name}\"")),
         };
         // Otherwise the change amounts to removing one field and adding another.
         if misread.is_some() || removed.is_some() || is_read(is, was) {
@@ -164,14 +167,15 @@ impl Adviser<'_> {
             of.member_path(is),
             message,
             remedy,
-            of.misread(&[name], Breaks::BOTH),
+            of.misread(&[name], is.to_string(), Breaks::BOTH),
         );
     }
 
     /// Reports several renumbered members at once, typically all those after an inserted one.
-    fn numbers_changed(&mut self, of: &ParentType<'_>, names: &[&str]) {
-        let misread = of.misread(names, Breaks::BOTH);
-        let (names, owner, old) = (crate::compat::advice::protobuf::quoted_list(names), of.describe(), &self.version);
+    fn numbers_changed(&mut self, of: &ParentType<'_>, moved: &[(&str, (i32, i32))]) {
+        let (names, numbers): (Vec<_>, Vec<_>) = moved.iter().map(|(name, (_, is))| (*name, is.to_string())).unzip();
+        let misread = of.misread(&names, numbers.join(","), Breaks::BOTH);
+        let (names, owner, old) = (super::quoted_list(&names), of.describe(), &self.version);
         let message =
             format!("{names} of {owner} were renumbered; their values written with {old} are misread or lost");
         let remedy = format!("keep the numbers from {old} and give additions unused numbers");
@@ -213,7 +217,7 @@ impl Adviser<'_> {
         } else {
             return;
         };
-        let misread = of.misread(&[name], Breaks::BOTH).filter(|_| old.reserved.has(number));
+        let misread = of.misread(&[name], number.to_string(), Breaks::BOTH).filter(|_| old.reserved.has(number));
         self.report_misread(Code::ReservedReused, of.member_path(number), message, remedy, misread);
     }
 

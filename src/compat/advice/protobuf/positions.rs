@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use crate::compat::advice::code::Code;
+use crate::codes::Code;
 use crate::compat::advice::messages::advice;
 use crate::compat::advice::model::Advice;
 use crate::schema::protobuf::{Body, Schema};
@@ -18,7 +18,7 @@ pub(super) fn first_moved_message(new: &Schema, old: &Schema, old_name: &str) ->
         "message \"{moved}\" has another position in the file than in {old_name}; its records from older Python, Go and \
          Node producers with use.latest.version {effect}"
     );
-    Some(advice(Code::MessagesShift, format!("#/{moved}"), message, Code::MessagesShift.finding().remedy))
+    Some(advice(Code::MessagesShift, format!("#/{moved}"), message, Code::MessagesShift.row().remedy))
 }
 
 fn message_names(schema: &Schema) -> Vec<&str> {
@@ -28,10 +28,10 @@ fn message_names(schema: &Schema) -> Vec<&str> {
 
 #[cfg(test)]
 mod tests {
+    use crate::codes::Code;
     use rstest::rstest;
 
     use crate::api::SchemaType;
-    use crate::compat::advice::code::Code;
     use crate::compat::advice::notation::Case;
 
     #[rstest]
@@ -43,7 +43,8 @@ mod tests {
     fn message_that_moves_gets_advice(#[case] old: &str, #[case] new: &str, #[case] effect: Option<&str>) {
         let text = |body: &str| format!("syntax = \"proto3\"; {body}");
         let all = Case::of(SchemaType::Protobuf, &text(old), &text(new)).collected();
-        let message = all.into_iter().find(|advice| advice.code == Code::MessagesShift).map(|advice| advice.message);
+        let message =
+            all.into_iter().find(|advice| advice.code == Code::MessagesShift).map(|advice| advice.message.words());
         assert_eq!(message.as_deref().and_then(|text| text.split("use.latest.version ").nth(1)), effect);
     }
 }

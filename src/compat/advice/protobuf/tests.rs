@@ -3,7 +3,7 @@
 use rstest::rstest;
 
 use crate::api::{Level, SchemaType};
-use crate::compat::advice::code::Code;
+use crate::codes::Code;
 use crate::compat::advice::notation::{Case, places};
 use crate::compat::advice::of_schema;
 use crate::compat::formats;
@@ -128,8 +128,7 @@ fn proto3_change_gets_the_expected_advice(#[case] old: &str, #[case] new: &str, 
 )]
 fn warns_about_a_changed_json_name(#[case] old: &str, #[case] new: &str, #[case] expected: &str) {
     let collected = case("proto3", &message(old), &message(new)).collected();
-    let messages: Vec<String> =
-        collected.iter().map(|one| format!("{}; {}", one.message, one.remedy.as_deref().unwrap_or_default())).collect();
+    let messages: Vec<String> = collected.iter().map(|one| one.warning().message().words()).collect();
     assert_eq!(messages, [expected]);
 }
 
@@ -395,7 +394,7 @@ fn warns_if_a_field_switches_to_a_different_message_with_the_same_name(
 ) {
     let collected = case("proto3", &message(old), &message(new)).collected();
     let reused = collected.iter().find(|advice| advice.code == Code::NumberReused);
-    assert_eq!(reused.map_or("", |advice| &advice.message), expected);
+    assert_eq!(reused.map(|advice| advice.message.words()).unwrap_or_default(), expected);
 }
 
 #[rstest]
@@ -404,6 +403,6 @@ fn warns_if_a_field_switches_to_a_different_message_with_the_same_name(
 #[case::one_of_two("string remark = 2; string title = 3;", "")]
 fn remedy_mentions_possible_rename(#[case] new: &str, #[case] expected: &str) {
     let collected = case("proto3", &message("string note = 1;"), &message(new)).collected();
-    let remedy = collected[0].remedy.as_deref().unwrap();
+    let remedy = collected[0].remedy.as_ref().unwrap().words();
     assert_eq!(remedy, format!("add reserved 1; and reserved \"note\"; to message \"M\"{expected}"));
 }

@@ -2,9 +2,9 @@
 
 use std::collections::HashMap;
 
-use super::fields::singular_readers;
+use super::fields::{singular_readers, state_of};
 use super::{Adviser, Slot};
-use crate::compat::advice::code::Code;
+use crate::codes::Code;
 use crate::compat::advice::model::Misread;
 use crate::compat::decoding::breaks::Breaks;
 use crate::compat::decoding::protobuf::types::ResolvedType;
@@ -28,7 +28,8 @@ impl Adviser<'_> {
                 }
             }
             _ => {
-                let misread = Some(Misread::of(format!("{message}.{}", new.name()), Breaks::BOTH));
+                let state = if let Slot::Field { field, .. } = new { state_of(field) } else { "group".to_owned() };
+                let misread = Some(Misread::of(format!("{message}.{}", new.name()), state, Breaks::BOTH));
                 let describe = |slot: &Slot<'_>| match slot {
                     Slot::Group(group) => format!("group \"{}\"", group.name),
                     Slot::Field { field, .. } => format!("field \"{}\"", field.name),
@@ -55,7 +56,7 @@ impl Adviser<'_> {
         }
         let word = |group: &Group| if is_repeated(group) { "repeated" } else { "singular" };
         let direction = singular_readers(is_repeated(new));
-        let misread = Some(Misread::of(format!("{message}.{}", new.name), direction));
+        let misread = Some(Misread::of(format!("{message}.{}", new.name), word(new), direction));
         self.breaks.add(direction.into());
         let message = format!(
             "group \"{message}.{}\" changed from {} to {} since {}, which the registry does not check",
@@ -93,7 +94,7 @@ impl Adviser<'_> {
 
     /// Reports a change of type or cardinality in a field that the registry skips.
     fn compare_unchecked_field(&mut self, path: String, subject: &str, parent: &str, new: &Field, old: &Field) {
-        let misread = |readers: Breaks| Misread::of(format!("{parent}.{}", new.name), readers);
+        let misread = |readers: Breaks| Misread::of(format!("{parent}.{}", new.name), state_of(new), readers);
         let (is, was) = (ResolvedType::of(&new.field_type, self.new), ResolvedType::of(&old.field_type, self.old));
         let is_repeated = |field: &Field| field.label == Some(Label::Repeated);
         // Messages are compared by name, and unresolved types by spelling.

@@ -3,6 +3,7 @@
 use crate::compat::check::avro::rules;
 use crate::compat::decoding::breaks::Breaks;
 use crate::compat::model::direction::Direction;
+use crate::compat::model::units;
 use crate::schema::avro::{Kind, Primitive, Schema, TypeId};
 use crate::schema::json_text::{Json, same_value};
 
@@ -39,6 +40,51 @@ impl LogicalEffect {
             LogicalEffect::FewerDigits => Direction::Backward.into(),
             LogicalEffect::Added | LogicalEffect::Removed => Breaks::NOBODY,
         }
+    }
+}
+
+/// The logical types that decoders know, and the types that they apply to. Any other is an annotation.
+pub(crate) const KNOWN: [(&str, &[&str]); 14] = [
+    ("decimal", &["bytes", "fixed"]),
+    ("big-decimal", &["bytes"]),
+    ("uuid", &["string", "fixed"]),
+    ("date", &["int"]),
+    ("duration", &["fixed"]),
+    ("time-millis", &["int"]),
+    ("time-micros", &["long"]),
+    ("time-nanos", &["long"]),
+    ("timestamp-millis", &["long"]),
+    ("timestamp-micros", &["long"]),
+    ("timestamp-nanos", &["long"]),
+    ("local-timestamp-millis", &["long"]),
+    ("local-timestamp-micros", &["long"]),
+    ("local-timestamp-nanos", &["long"]),
+];
+
+fn row_of((schema, id): (&Schema, TypeId)) -> Option<(&'static str, &'static [&'static str])> {
+    let written = schema.property(id, "logicalType")?.trim_matches('"');
+    KNOWN.into_iter().find(|(known, _)| *known == written)
+}
+
+/// The logical type, if decoders know its name.
+pub(crate) fn known_type(of: (&Schema, TypeId)) -> Option<&'static str> {
+    Some(row_of(of)?.0)
+}
+
+/// The logical type, if decoders apply it. They ignore one that stands on the wrong type.
+pub(crate) fn applied_type(of: (&Schema, TypeId)) -> Option<&'static str> {
+    let (logical, types) = row_of(of)?;
+    types.contains(&of.0.kind(of.1).word()).then_some(logical)
+}
+
+/// The unit or scale of a number, from its logical type or from the type that Kafka Connect names.
+pub(crate) fn unit_of((schema, id): (&Schema, TypeId)) -> Option<String> {
+    let text = |key| schema.property(id, key).map(|value| value.trim_matches('"'));
+    match applied_type((schema, id)) {
+        Some("decimal") => Some(units::of_decimal(text("scale").unwrap_or("0"))),
+        Some("big-decimal" | "uuid" | "duration") => None,
+        Some(logical) => Some(logical.trim_start_matches("local-").to_owned()),
+        None => units::of_connect_type(text("connect.name")?, text("scale")),
     }
 }
 

@@ -1,5 +1,6 @@
 //! Derives the JSON names of fields, and decides whether two names mean the same field.
 
+use crate::compat::model::units::changed_unit;
 use crate::schema::protobuf::Field;
 
 /// Normalizes a name so that `order_id`, `orderId` and `ORDER_ID` are equal.
@@ -29,8 +30,12 @@ fn default_json_name(name: &str) -> String {
     json
 }
 
-/// Whether two names differ only in style or by one typo. In a short name, a suffix or a digit, one character changes the meaning.
+/// Whether two names differ only in style or by one typo. In a short name, a suffix, a unit or a digit, one character
+/// changes the meaning.
 pub(crate) fn is_similar_name(new: &str, old: &str) -> bool {
+    if changed_unit(old, new).is_some() {
+        return false;
+    }
     let (new, old) = (normalize_name(new), normalize_name(old));
     let can_be_typo = |name: &str| (6..=64).contains(&name.len()) && !name.contains(|one: char| one.is_ascii_digit());
     let same_ending = new.chars().last() == old.chars().last();

@@ -1,13 +1,15 @@
 //! Detects fields that were renamed without an alias.
 //!
-//! Names that differ only in style are a certain rename. An equal doc, shared words or an equal position make it a guess.
+//! Names that differ only in style are a certain rename. Alike names, an equal doc, shared words or an equal
+//! position make it a guess.
 
 use std::collections::{HashMap, HashSet};
 
 use crate::compat::check::avro::fast_path;
 use crate::compat::check::avro::rules::{self, Source};
 use crate::compat::model::budget::Budget;
-use crate::compat::model::names::{MAX_PAIRS, are_alike, describe, likeness};
+use crate::compat::model::name_index::pair_alike;
+use crate::compat::model::names::{are_alike, describe, likeness};
 use crate::schema::avro::{Record, Schema, TypeId};
 
 /// An unmatched reader field, and one candidate for its old name.
@@ -26,7 +28,7 @@ pub(crate) struct Renamed {
 /// With more unmatched fields than this, their positions are not compared, and only similar names are found.
 pub(crate) const MAX_LEFT: usize = 8;
 
-/// Returns the renames in field order. A guess also requires compatible types, ignoring type names.
+/// Returns the renames in field order. A guess by words or position also requires compatible types, ignoring type names.
 pub(crate) fn renamed(reader: (&Schema, &Record), writer: (&Schema, &Record), budget: &mut Budget) -> Vec<Renamed> {
     let (fields, written) = (&reader.1.fields, &writer.1.fields);
     budget.spend(fields.len() + written.len());
@@ -34,24 +36,13 @@ pub(crate) fn renamed(reader: (&Schema, &Record), writer: (&Schema, &Record), bu
     if new.is_empty() || removed.is_empty() {
         return Vec::new();
     }
+    let mut found = with_alike_names(reader, writer, (&new, &removed), budget);
+    let paired: HashSet<usize> = found.iter().map(|renamed| renamed.at).collect();
+    let mut new_left: Vec<Loose> = new.into_iter().filter(|new| !paired.contains(&new.at)).collect();
     let mut reads = |new: &Loose, removed: &Loose, how: Reads| {
         let (one, other) = ((reader.0, fields[new.at].kind), (writer.0, written[removed.at].kind));
         !budget.is_spent() && how(one, other, budget)
     };
-    let mut spelled = HashMap::new();
-    for removed in &removed {
-        spelled.entry(describe(&written[removed.at].name).concat()).or_insert(*removed);
-    }
-    let (mut found, mut new_left) = (Vec::new(), Vec::new());
-    for new in new {
-        match spelled.remove(&describe(&fields[new.at].name).concat()) {
-            Some(removed) => {
-                let is_readable = reads(&new, &removed, fast_path::reads_type);
-                found.push(Renamed { at: new.at, was: removed.at, by_name: true, is_readable });
-            }
-            None => new_left.push(new),
-        }
-    }
     let by_doc = same_docs((reader.1, &new_left), (writer.1, &removed));
     for (new, removed) in by_doc {
         if found.iter().all(|renamed| renamed.was != removed.at) {
@@ -91,26 +82,32 @@ pub(crate) fn renamed(reader: (&Schema, &Record), writer: (&Schema, &Record), bu
             found.extend(pairs.iter().map(renamed));
         }
     }
-    if new_left.len() * gone_left.len() <= MAX_PAIRS {
-        new_left.retain(|new| found.iter().all(|renamed| renamed.at != new.at));
-        for removed in &gone_left {
-            let was = &*written[removed.at].name;
-            if found.iter().any(|renamed| renamed.was == removed.at) {
-                continue;
-            }
-            let alike = new_left.iter().filter(|new| are_alike(&fields[new.at].name, was));
-            // `temp` has become `temperature` rather than `temp_unit`, but `name` is neither `first_name` nor `last_name`.
-            let distance = |new: &&Loose| describe(&fields[new.at].name).len().abs_diff(describe(was).len());
-            let is_alone = |best: &&Loose| alike.clone().filter(|new| distance(new) == distance(best)).count() == 1;
-            let closest = alike.clone().min_by_key(distance).filter(is_alone);
-            if let Some(new) = closest.copied().filter(|new| reads(new, removed, fast_path::reads_type)) {
-                found.push(Renamed { at: new.at, was: removed.at, by_name: false, is_readable: true });
-                new_left.retain(|left| left.at != new.at);
-            }
-        }
-    }
     found.sort_unstable_by_key(|renamed| (renamed.at, renamed.was));
     found
+}
+
+/// Pairs the fields whose names are alike, whatever their types. `name` is neither `first_name` nor `last_name`.
+fn with_alike_names(
+    reader: (&Schema, &Record),
+    writer: (&Schema, &Record),
+    (new, removed): (&[Loose], &[Loose]),
+    budget: &mut Budget,
+) -> Vec<Renamed> {
+    let reads = |is: usize, was: usize, budget: &mut Budget| {
+        let (field, before) = (&reader.1.fields[new[is].at], &writer.1.fields[removed[was].at]);
+        !budget.is_spent() && fast_path::reads_type((reader.0, field.kind), (writer.0, before.kind), budget)
+    };
+    let names = Vec::from_iter(new.iter().map(|field| &*reader.1.fields[field.at].name));
+    let old_names = Vec::from_iter(removed.iter().map(|field| &*writer.1.fields[field.at].name));
+    let pairs = pair_alike(&names, &old_names, budget, reads).into_iter().filter(|pair| !pair.is_ambiguous);
+    pairs
+        .map(|pair| Renamed {
+            at: new[pair.added].at,
+            was: removed[pair.removed].at,
+            by_name: pair.is_respelled,
+            is_readable: reads(pair.added, pair.removed, budget),
+        })
+        .collect()
 }
 
 /// Pairs the fields that have the same doc.
@@ -135,15 +132,11 @@ fn unique_docs(record: &Record) -> HashMap<u64, usize> {
     all.into_iter().filter_map(|(doc, only)| Some((doc, only?))).collect()
 }
 
-/// The renames that are more than a guess: their names are alike, or their docs are equal.
-pub(crate) fn evident(all: &[Renamed], reader: &Record, writer: &Record) -> Vec<Renamed> {
-    let (new_docs, old_docs) = (unique_docs(reader), unique_docs(writer));
-    let is_evident = |renamed: &&Renamed| {
-        let (field, before) = (&reader.fields[renamed.at], &writer.fields[renamed.was]);
-        let has_same_doc = |doc| new_docs.contains_key(&doc) && old_docs.get(&doc) == Some(&renamed.was);
-        are_alike(&field.name, &before.name) || field.doc.is_some_and(has_same_doc)
-    };
-    all.iter().filter(is_evident).copied().collect()
+impl Renamed {
+    /// Whether it is more than a guess, because the names are alike.
+    pub(crate) fn is_evident(&self, reader: &Record, writer: &Record) -> bool {
+        are_alike(&reader.fields[self.at].name, &writer.fields[self.was].name)
+    }
 }
 
 /// Pairs the fields whose names differ only in their first or last word.

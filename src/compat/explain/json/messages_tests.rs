@@ -6,7 +6,8 @@ use rstest::rstest;
 
 use crate::api::Level;
 use crate::api::SchemaType::Json;
-use crate::compat::advice::{Change, Code, of_change};
+use crate::codes::Code;
+use crate::compat::advice::{Change, of_change};
 use crate::compat::formats::{self, differences};
 use crate::compat::hint;
 use crate::compat::hint::model::{Candidate, Older, Terms};
@@ -54,7 +55,7 @@ fn rendered_by(profile: &Profile, rule: &str, old: &str, new: &str) -> Option<(S
         let terms = Terms { level: Level::Backward, profile, policy: Policy::Strict };
         hint::suggest(&candidate, &[older], &violations, 1, &terms, &mut Budget::default())
             .remove(0)
-            .map(|fix| fix.hint)
+            .map(|fix| fix.hint.words())
     });
     Some((render, hint.flatten().unwrap_or_default()))
 }
@@ -725,7 +726,7 @@ fn applying_a_hint_causes_no_new_advice() {
         };
         let mut collected = of_change(&change).advice;
         collected.retain(|advice| advice.code != Code::LatestClients);
-        assert_eq!(collected, [], "{hint}: {}", fixed.text);
+        assert!(collected.is_empty(), "{hint}: {}: {collected:?}", fixed.text);
     }
 }
 

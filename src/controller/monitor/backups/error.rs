@@ -33,6 +33,6 @@ pub enum BackupError {
     Store(#[from] StoreError),
     #[error("cannot read the registry: {0}")]
     Read(#[from] ReadError),
-    #[error("{}", .0.message)]
+    #[error("{0}")]
     Registry(RegistryFailure),
 }

@@ -4,8 +4,10 @@ use std::collections::HashSet;
 use std::rc::Rc;
 
 use super::details::Details;
-use crate::api::{AdviceStatus, Reason};
-use crate::codes::SUBJECT_NOT_MANAGED;
+use crate::api::Reason;
+use crate::codes::Code;
+use crate::findings::Phrase;
+use crate::findings::Warning;
 use crate::gate::compare::locations::location_in_text;
 use crate::gate::decide::assessment::Assessment;
 use crate::gate::decide::diagnostic::Diagnostic;
@@ -39,7 +41,7 @@ pub(super) fn live(unit: &Facts<'_>, facts: &ResourceFacts<'_>, prediction: &Pre
     };
     let error = is_unready.then(|| not_ready(facts, prediction.verdict.reason, &prediction.verdict.message));
     // The subject's Schema may be in another repository.
-    let advice = prediction.advice.iter().flatten().filter(|advice| advice.code != SUBJECT_NOT_MANAGED);
+    let advice = prediction.advice.iter().flatten().filter(|advice| advice.code != Code::SubjectNotManaged);
     let findings = error.into_iter().chain(warnings(unit, facts, advice)).collect();
     Assessment { action, findings, is_unready, ..Assessment::default() }
 }
@@ -66,7 +68,7 @@ pub(super) fn offline(unit: &Facts<'_>, facts: &ResourceFacts<'_>, rejected: &Ha
     let mut findings = warnings(unit, facts, advice::of_spec(&consumer.spec).iter());
     match &result {
         None => {}
-        Some(Err(fault)) => findings.push(not_ready(facts, fault.reason(), &fault.to_string())),
+        Some(Err(fault)) => findings.push(not_ready(facts, fault.reason(), fault.message())),
         Some(Ok(found)) => {
             let messages = found.problems.iter().map(|problem| format!("{}; {}", problem.message, problem.fix));
             findings.extend(messages.map(|message| not_ready(facts, Reason::Unreadable, &message)));
@@ -117,7 +119,7 @@ fn earlier_catalog<'a>(unit: &Facts<'a>) -> Option<&'a Catalog> {
     Some(&unit.base?.tip.sets.first()?.catalog)
 }
 
-fn not_ready(facts: &ResourceFacts<'_>, reason: Reason, message: &str) -> Diagnostic {
+fn not_ready(facts: &ResourceFacts<'_>, reason: Reason, message: impl Phrase) -> Diagnostic {
     match reason {
         Reason::SubjectMissing => {
             Diagnostic::error(reason, message, facts.resource.document.locate_field("/spec/subject"))
@@ -131,13 +133,11 @@ fn not_ready(facts: &ResourceFacts<'_>, reason: Reason, message: &str) -> Diagno
 fn warnings<'a>(
     unit: &Facts<'_>,
     facts: &ResourceFacts<'_>,
-    all: impl Iterator<Item = &'a AdviceStatus>,
+    all: impl Iterator<Item = &'a Warning>,
 ) -> Vec<Diagnostic> {
-    let is_known = |code: &str| advice::OF_SPEC.contains(&code) && is_unchanged(unit, &facts.resource);
+    let is_known = |code: Code| advice::OF_SPEC.contains(&code) && is_unchanged(unit, &facts.resource);
     let location = || location_in_text(&facts.catalog, &facts.resource, None);
-    all.filter(|entry| !is_known(&entry.code))
-        .map(|entry| Diagnostic::warning(&entry.code, &entry.message, location()))
-        .collect()
+    all.filter(|entry| !is_known(entry.code)).map(|entry| Diagnostic::from_warning(entry, location())).collect()
 }
 
 /// Whether a consumer reads the same versions with the same schema as in the base.

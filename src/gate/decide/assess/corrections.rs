@@ -1,7 +1,9 @@
 //! Tells the author of a change what it means if the registry has rejected a suspect commit of the base.
 
 use super::details::Details;
-use crate::codes;
+use crate::codes::Code;
+use crate::findings::Line;
+use crate::findings::Remedy;
 use crate::gate::compare::suspects::without_suspects;
 use crate::gate::compare::text::TextComparison;
 use crate::gate::decide::assessment::Correction;
@@ -11,7 +13,6 @@ use crate::gate::facts::unit::Facts;
 use crate::repository::past::revision::{PlacedSchema, Revision};
 use crate::repository::past::schema_past::SuspectCommit;
 use crate::repository::paths;
-use crate::repository::project::FILE_NAME;
 
 /// `action` and `is_incompatible` are the result of the comparison with the base as it is.
 pub fn find(unit: &Facts<'_>, facts: &ResourceFacts<'_>, action: Action, is_incompatible: bool) -> Option<Correction> {
@@ -20,7 +21,7 @@ pub fn find(unit: &Facts<'_>, facts: &ResourceFacts<'_>, action: Action, is_inco
     let without = TextComparison::of(placed, Some(&without_suspects(past)), unit.assumptions)?;
     if is_incompatible && without.fits() {
         let offers = past.suspects.iter().map(|suspect| offer_of_acknowledgement(suspect, placed, unit.head));
-        return Some(Correction::Passes(Vec::from_iter(offers).join("; ")));
+        return Some(Correction::Passes(offers.collect()));
     }
     let is_clear = !suspect.predates_project && (suspect.is_undone || suspect.texts.len() == 1);
     let changed = without.changed().filter(|_| without.is_incompatible() && is_clear)?;
@@ -28,18 +29,13 @@ pub fn find(unit: &Facts<'_>, facts: &ResourceFacts<'_>, action: Action, is_inco
     Some(Correction::Breaks(violations))
 }
 
-fn offer_of_acknowledgement(suspect: &SuspectCommit, placed: &PlacedSchema, head: &Revision) -> String {
+fn offer_of_acknowledgement(suspect: &SuspectCommit, placed: &PlacedSchema, head: &Revision) -> Remedy {
     let SuspectCommit { hash, is_shared, is_undone, .. } = suspect;
-    let subject = serde_json::Value::from(if *is_shared { "*" } else { &placed.subject });
+    let subject = if *is_shared { Line::ANY_SUBJECT } else { &placed.subject };
     let project = &head.inventory.project_of(&placed.resource).file;
-    let file = match project.as_os_str().is_empty() {
-        true => format!("a new {FILE_NAME} in the repository's root"),
-        false => paths::display(project),
-    };
-    let evidence = if *is_undone { "was undone later" } else { "this change fits the text before it" };
-    format!(
-        "commit {hash:.8} was incompatible itself, and {evidence}; if the registry rejected that commit, add {{subject: \
-         {subject}, code: {}, path: {hash:?}, reason: never registered}} to the list \"acknowledge\" in {file}",
-        codes::DRAFT_IN_HISTORY
-    )
+    Remedy::AcknowledgeCommit {
+        line: Line { subject: Some(subject.to_owned()), code: Code::DraftInHistory, path: Some(hash.to_string()) },
+        is_undone: *is_undone,
+        file: (!project.as_os_str().is_empty()).then(|| paths::display(project)),
+    }
 }

@@ -3,27 +3,34 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use crate::api::{AdviceStatus, Level, Reason, SchemaType};
-use crate::compat::advice::{Code, Loss};
+use crate::api::{Level, Reason, SchemaType};
+use crate::codes::Code;
+use crate::compat::advice::Loss;
 use crate::compat::assess::Assessed;
 use crate::compat::assess::Versions;
 use crate::compat::explain::locate::{Side, locate_all};
 use crate::compat::formats;
 use crate::compat::hint::diff::of_fix;
 use crate::compat::model::direction::Direction;
+use crate::compat::model::finding_id::FindingId;
 use crate::compat::model::levels::directions;
 use crate::compat::model::profile::CONFLUENT_7_9;
 use crate::compat::source::path::offset_of_path;
+use crate::findings::Line;
+use crate::findings::Phrase;
+use crate::findings::Remedy;
+use crate::findings::Sentence;
+use crate::findings::Warning;
+use crate::findings::sentence;
 use crate::gate::compare::locations::{location_in_text, location_of_reason};
 use crate::gate::decide::diagnostic::Diagnostic;
+use crate::gate::decide::diagnostic::FindingCode;
 use crate::gate::decide::verdict::WantedExample;
 use crate::gate::facts::resource::ResourceFacts;
-use crate::reconcile::interface::{
-    ComparisonInput, Explained, MAX_ACKNOWLEDGED, acknowledges, borrowed, impact_messages, is_about_lookups,
-    is_own_code,
-};
+use crate::reconcile::interface::{ComparisonInput, Explained, MAX_ACKNOWLEDGED, borrowed};
 use crate::repository::formats::pinpoint::Location;
 use crate::repository::formats::plain::offset_of_enclosing_type;
+use crate::repository::resources::resource::Resource;
 use crate::schema::Version;
 
 /// The limit on the findings of one kind for one resource.
@@ -41,8 +48,8 @@ pub fn cut_off(count: usize, noun: &str) -> String {
     if count > MAX_LISTED { format!(" (the first {MAX_LISTED} of {count} {noun})") } else { String::new() }
 }
 
-pub fn summary_of_losses(losses: &[Loss]) -> String {
-    format!("loses data ({}){}", Reason::LosesData, cut_off(losses.len(), "losses"))
+pub fn summary_of_losses(losses: &[Loss]) -> Sentence {
+    sentence!("loses data ({}){}", Reason::LosesData, cut_off(losses.len(), "losses"))
 }
 
 /// Whether an override is the way past these losses. Their acknowledgements are, unless they are too many.
@@ -52,8 +59,18 @@ pub fn need_an_override(losses: &[Loss]) -> bool {
 
 /// Whether an advice code is about consumers, policies or producers. Status lists only the first few of those, so the
 /// command line reports them from the complete findings.
-pub fn has_own_report(code: &str) -> bool {
-    impact_messages::CODES.contains(&code) || is_own_code(code) || is_about_lookups(code)
+pub fn has_own_report(code: Code) -> bool {
+    code.is_about_consumers() || code.is_from_policies() || code.is_about_lookups()
+}
+
+/// The events of a union keep their references, so the usual advice to inline does not apply to them.
+pub fn with_own_remedy(warning: &Warning, resource: &Resource) -> Warning {
+    match warning.remedy {
+        Some(Remedy::InlineSharedTypes) if resource.keeps_references_despite_inlining() => {
+            warning.clone().with_remedy(Remedy::DeserializerPerId)
+        }
+        _ => warning.clone(),
+    }
 }
 
 impl Details<'_> {
@@ -62,23 +79,18 @@ impl Details<'_> {
     }
 
     /// An error at the part of the resource that its reason is about.
-    pub fn error(&self, reason: Reason, message: impl ToString) -> Diagnostic {
-        Diagnostic::error(
-            reason,
-            message,
-            location_of_reason(&self.facts.catalog, &self.facts.resource, reason.as_str()),
-        )
+    pub fn error(&self, reason: Reason, message: impl Phrase) -> Diagnostic {
+        Diagnostic::error(reason, message, location_of_reason(&self.facts.catalog, &self.facts.resource, reason))
     }
 
-    pub fn is_acknowledged(&self, advice: &AdviceStatus) -> bool {
-        let mut known = self.facts.resource.schema().into_iter().flat_map(|schema| &schema.spec.acknowledge);
-        known.any(|known| acknowledges(known, advice))
+    pub fn is_acknowledged(&self, advice: &Warning) -> bool {
+        self.facts.resource.schema().is_some_and(|schema| advice.is_acknowledged_by(&schema.spec.acknowledge))
     }
 
     /// An error for each violation, and at most one example for each direction.
     pub fn violations(&self, all: &[Explained]) -> (Vec<Diagnostic>, Vec<WantedExample>) {
         let (mut errors, mut examples) = (Vec::new(), Vec::<WantedExample>::new());
-        let mut fixes = if all.is_empty() { HashMap::new() } else { self.fixes_by_hint() };
+        let mut fixes = if all.is_empty() { HashMap::new() } else { self.diffs_of_fixes() };
         for violation in all.iter().take(MAX_LISTED) {
             let located = self.work.and_then(|work| locate_violation(work, violation));
             if let Some(LocatedViolation { direction, .. }) = located
@@ -86,59 +98,65 @@ impl Details<'_> {
             {
                 examples.extend(self.example(violation.version, Some(direction)));
             }
-            let Explained { id, rule, message, hint, path, .. } = violation.clone();
-            let fix = fixes.remove(&(hint.clone(), path.unwrap_or_default())).unwrap_or_default();
-            let code = rule.unwrap_or_else(|| Reason::Incompatible.to_string());
-            let error = Diagnostic::error(code, message, self.at(located.and_then(|located| located.offset)));
-            errors.push(Diagnostic { id, hint, fix, is_violation: true, ..error });
+            let Explained { id, rule, message, hint, path, fixed_text, .. } = violation.clone();
+            let fix = fixed_text.and_then(|text| fixes.remove(&(text, path.unwrap_or_default()))).unwrap_or_default();
+            let place = self.at(located.and_then(|located| located.offset));
+            let error = Diagnostic::error(FindingCode::Violation(rule), message, place).with_remedies(hint);
+            errors.push(Diagnostic { id, fix, fixed_text, ..error });
         }
         (errors, examples)
     }
 
-    /// The diff of each fix, by its hint and the violation's path. A status has only the hints.
-    fn fixes_by_hint(&self) -> HashMap<(Option<String>, String), Vec<String>> {
+    /// The diff of each fix, by a digest of its text and the violation's path. An evaluation keeps no such texts.
+    fn diffs_of_fixes(&self) -> HashMap<(FindingId, String), Vec<String>> {
         // The text of an IDL file is not the one that was compared.
         let Some(work) = self.work.filter(|_| !self.facts.resource.document.is_from_idl()) else {
             return HashMap::new();
         };
-        let fix = |Assessed { violation, hint, fixed_text, .. }| {
-            let lines = of_fix(work.schema_type, work.history.text(violation.version)?, &work.text, &fixed_text?);
-            Some(((hint, violation.difference.path), lines))
+        let fix = |Assessed { violation, fixed_text, .. }| {
+            let text = fixed_text?;
+            let lines = of_fix(work.schema_type, work.history.text(violation.version)?, &work.text, &text);
+            Some(((FindingId::of(&[&text]), violation.difference.path), lines))
         };
         work.assess_with(work.profile).findings.into_iter().filter_map(fix).collect()
     }
 
-    /// An error for each loss. Its hint has the edit, and then the line that accepts the loss.
+    /// An error for each loss. Its remedies are the edit, and then the line that accepts the loss.
     pub fn losses(&self, all: &[Loss]) -> Vec<Diagnostic> {
         let has_new_shared_type =
             || self.work.is_some_and(|work| !work.history.changed_references(&work.references).is_empty());
         let error = |loss: &Loss| {
-            let is_shared = is_about_a_type(loss.code.as_str(), &loss.path) && has_new_shared_type();
-            let subject = if is_shared { Some("*") } else { self.facts.subject.as_deref() };
-            let line = self.acknowledgement(subject, &loss.acknowledgement());
-            let hint = Vec::from_iter(loss.remedy.clone().into_iter().chain(line)).join("; ");
+            let is_shared = is_about_a_type(loss.code, &loss.path) && has_new_shared_type();
+            let subject = if is_shared { Some(Line::ANY_SUBJECT) } else { self.facts.subject.as_deref() };
+            let line = self.acknowledgement(subject, loss.acknowledgement());
             let error = Diagnostic::error(loss.code, &loss.message, self.at(self.offset_in_text(&loss.position)));
-            Diagnostic { id: Some(loss.id()), loss: Some(loss.path.clone()), ..error.with_hint(hint) }
+            Diagnostic {
+                id: Some(loss.id()),
+                loss: Some(loss.path.clone()),
+                ..error.with_remedies(loss.remedy.clone().into_iter().chain(line))
+            }
         };
         all.iter().take(MAX_LISTED).map(error).collect()
     }
 
     /// A warning for each advice.
-    pub fn advice(&self, all: &[AdviceStatus]) -> Vec<Diagnostic> {
-        let warning = |AdviceStatus { code, message, path }: &AdviceStatus| {
-            let location = self.at(path.as_ref().and_then(|path| self.offset_in_text(path)));
-            let path = path.as_ref().map(|path| format!(", path: {path:?}")).unwrap_or_default();
-            let fields = format!("code: {code}{path}, reason: intended");
-            let acknowledgement = self.acknowledgement(self.facts.subject.as_deref(), &fields);
-            Diagnostic { acknowledgement, ..Diagnostic::warning(code, message, location) }
+    pub fn advice(&self, all: &[Warning]) -> Vec<Diagnostic> {
+        let warning = |advice: &Warning| {
+            let location = self.at(advice.path.as_ref().and_then(|path| self.offset_in_text(path)));
+            let line = Line { subject: None, code: advice.code, path: advice.path.clone() };
+            let acknowledgement = self.acknowledgement(self.facts.subject.as_deref(), line);
+            Diagnostic {
+                acknowledgement,
+                ..Diagnostic::from_warning(&with_own_remedy(advice, &self.facts.resource), location)
+            }
         };
         all.iter().take(MAX_LISTED).map(warning).collect()
     }
 
     /// The example for a field that is renamed without an alias. The advice counts only if there is no loss.
-    pub fn lost_value(&self, losses: &[Loss], advice: &[AdviceStatus]) -> Option<WantedExample> {
-        let is_renamed = losses.iter().any(|loss| loss.code == Code::RenameWithoutAlias)
-            || (losses.is_empty() && advice.iter().any(|advice| advice.code == Code::RenameWithoutAlias.as_str()));
+    pub fn lost_value(&self, losses: &[Loss], advice: &[Warning]) -> Option<WantedExample> {
+        let is_renamed = losses.iter().any(|loss| matches!(loss.code, Code::RenameWithoutAlias | Code::FieldReplaced))
+            || (losses.is_empty() && advice.iter().any(|advice| advice.code == Code::RenameWithoutAlias));
         if is_renamed { self.example(None, None) } else { None }
     }
 
@@ -147,14 +165,10 @@ impl Details<'_> {
         self.work.is_some_and(|work| work.text.trim_start().starts_with('['))
     }
 
-    fn acknowledgement(&self, subject: Option<&str>, fields: &str) -> Option<String> {
-        Some(match self.facts.resource.source.plain.is_some() {
-            true => format!(
-                "if this is intended, add {{subject: {:?}, {fields}}} to the list \"acknowledge\" in registrar.yaml",
-                subject?
-            ),
-            false => format!("if this is intended, add {{{fields}}} to the list spec.acknowledge"),
-        })
+    /// None for a plain file without a subject, which no line can name.
+    fn acknowledgement(&self, subject: Option<&str>, line: Line) -> Option<Remedy> {
+        let can_be_named = subject.is_some() || self.facts.resource.source.plain.is_none();
+        can_be_named.then(|| Remedy::Acknowledge(Line { subject: subject.map(str::to_owned), ..line }))
     }
 
     /// Finds an element of the schema by its path. None if the text cannot be resolved, or lacks the element.
@@ -174,8 +188,8 @@ impl Details<'_> {
 }
 
 /// Whether the path of a loss names a field of a named type, so that it means the same in each subject.
-pub fn is_about_a_type(code: &str, path: &str) -> bool {
-    code != Code::KeySchemaChanged.as_str() && !path.starts_with('$')
+pub fn is_about_a_type(code: Code, path: &str) -> bool {
+    !matches!(code, Code::KeySchemaChanged | Code::LossesUnknown) && !path.starts_with('$')
 }
 
 /// The direction in which a violation occurs, and its place.

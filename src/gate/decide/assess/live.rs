@@ -3,8 +3,12 @@
 use super::details::{Details, cut_off, has_own_report, need_an_override, summary_of_losses};
 use super::policies::PolicyResult;
 use super::{affected, consumers};
-use crate::api::{AdviceStatus, Level, Reason, ViolationStatus};
-use crate::codes;
+use crate::api::{Level, Reason};
+use crate::codes::Code;
+use crate::findings::Remedy;
+use crate::findings::Sentence;
+use crate::findings::Warning;
+use crate::findings::sentence;
 use crate::gate::compare::diff;
 use crate::gate::compare::fingerprints::fingerprints_with_references;
 use crate::gate::decide::assessment::Assessment;
@@ -12,7 +16,7 @@ use crate::gate::decide::diagnostic::Diagnostic;
 use crate::gate::decide::verdict::Action;
 use crate::gate::facts::resource::{ResourceFacts, estimated_violations};
 use crate::gate::facts::unit::Facts;
-use crate::reconcile::interface::{AffectedConsumer, Explained, JobOutcome, Prediction, is_about_a_gap};
+use crate::reconcile::interface::{AffectedConsumer, Explained, JobOutcome, Prediction};
 
 /// The prediction of the plan, unless the write has failed with another one.
 pub fn prediction_of<'a>(unit: &'a Facts<'_>, facts: &'a ResourceFacts<'_>) -> Option<&'a Prediction> {
@@ -27,10 +31,11 @@ pub fn assess(unit: &Facts<'_>, facts: &ResourceFacts<'_>, prediction: &Predicti
         return consumers::live(unit, facts, prediction);
     }
     let details = Details { facts, work: prediction.compared.as_ref() };
-    let (expected, reason) = (Action::of(prediction.expected), prediction.verdict.reason);
+    let expected = if facts.questions.is_empty() { Action::of(prediction.expected) } else { Action::Rejected };
+    let reason = prediction.verdict.reason;
     let is_rejected = expected == Action::Rejected;
-    let losses = &prediction.losses;
-    let violations = if losses.is_empty() { explained(&prediction.violations) } else { Vec::new() };
+    let losses = &[&prediction.losses[..], &facts.questions].concat();
+    let violations = if losses.is_empty() { &prediction.violations[..] } else { &[] };
     let is_comparison_failed = !violations.is_empty()
         || !losses.is_empty()
         || (is_rejected && matches!(reason, Reason::BreaksConsumers | Reason::WaitingForConsumers));
@@ -41,7 +46,7 @@ pub fn assess(unit: &Facts<'_>, facts: &ResourceFacts<'_>, prediction: &Predicti
     let of_text = match is_comparison_failed {
         true if losses.is_empty() => prediction.compatibility.clone() + &cut_off(violations.len(), "violations"),
         true => summary_of_losses(losses),
-        false if has_other_cause || expected == Action::Unchanged => String::new(),
+        false if has_other_cause || expected == Action::Unchanged => Sentence::default(),
         false => prediction.plan.clone().unwrap_or_else(|| prediction.verdict.message.clone()),
     };
     // A change that breaks a blocking consumer passes only with an override.
@@ -58,15 +63,15 @@ pub fn assess(unit: &Facts<'_>, facts: &ResourceFacts<'_>, prediction: &Predicti
     };
 
     let advice = current_advice(unit, facts, prediction);
-    let (mut findings, mut examples) = details.violations(&violations);
+    let (mut findings, mut examples) = details.violations(violations);
     let (estimated, estimated_examples) = details.violations(&estimate);
     findings.extend(details.losses(losses));
-    findings.extend(has_other_cause.then(|| details.error(reason, &prediction.verdict.message)));
+    findings.extend(has_other_cause.then(|| details.error(reason, cause_of(facts, prediction))));
     findings.extend(
         prediction
             .earlier_version
             .iter()
-            .map(|message| Diagnostic::warning(codes::EARLIER_VERSION, message, details.at(None))),
+            .map(|message| Diagnostic::warning(Code::EarlierVersion, message, details.at(None))),
     );
     findings.extend(affected::findings(details, consumers, is_rejected));
     findings.extend(policies.into_iter().flat_map(|policies| policies.findings(details)));
@@ -97,36 +102,40 @@ pub fn assess(unit: &Facts<'_>, facts: &ResourceFacts<'_>, prediction: &Predicti
     }
 }
 
-fn explained(all: &[ViolationStatus]) -> Vec<Explained> {
-    let explained = |ViolationStatus { rule, path, version, message, hint, .. }| Explained {
-        id: None,
-        rule,
-        path,
-        version: version.and_then(crate::schema::Version::new),
-        message,
-        hint,
+/// The operator's remedies for a subject that is not adopted name `spec.adoption`. A pipeline looks in git instead.
+fn cause_of(facts: &ResourceFacts<'_>, prediction: &Prediction) -> Sentence {
+    let Some((problem, gap)) = prediction.adoption_problem.as_ref().zip(facts.history.gap.clone()) else {
+        return prediction.verdict.message.clone();
     };
-    all.iter().cloned().map(explained).collect()
+    let remedy = match prediction.verdict.reason {
+        Reason::NotAdopted if problem.is_java_variant => Remedy::AddAfterJavaVariant,
+        Reason::NotAdopted => Remedy::Adopt(gap),
+        _ => Remedy::ReachLatest(gap),
+    };
+    sentence!("{}; {remedy}{}", problem.cause, problem.command, remedy)
 }
 
-fn summary_of_estimate(level: Level, violations: &[Explained]) -> String {
+fn summary_of_estimate(level: Level, violations: &[Explained]) -> Sentence {
     let cut_off = cut_off(violations.len(), "violations");
-    format!(
+    sentence!(
         "not {level} compatible by the closest known rules; this registry cannot check the change in advance{cut_off}"
     )
 }
 
 /// The advice that is reported nowhere else. After a write, that write shows how the registry differs from the files.
-fn current_advice(unit: &Facts<'_>, facts: &ResourceFacts<'_>, prediction: &Prediction) -> Vec<AdviceStatus> {
-    let is_loss = |advice: &AdviceStatus| prediction.losses.iter().any(|loss| advice.path.as_ref() == Some(&loss.path));
+fn current_advice(unit: &Facts<'_>, facts: &ResourceFacts<'_>, prediction: &Prediction) -> Vec<Warning> {
+    let is_loss = |advice: &Warning| {
+        let is_guess = advice.code == Code::RenameWithoutAlias && !facts.questions.is_empty();
+        is_guess || prediction.losses.iter().any(|loss| advice.path.as_ref() == Some(&loss.path))
+    };
     let on_version =
-        prediction.advice.iter().flatten().filter(|advice| !has_own_report(&advice.code) && !is_loss(advice));
+        prediction.advice.iter().flatten().filter(|advice| !has_own_report(advice.code) && !is_loss(advice));
     let is_written = unit.registration_of(facts).is_some();
     prediction
         .gaps
         .iter()
         .chain(on_version)
-        .filter(|advice| !(is_written && is_about_a_gap(&advice.code)))
+        .filter(|advice| !(is_written && advice.code.is_about_a_gap()))
         .cloned()
         .collect()
 }

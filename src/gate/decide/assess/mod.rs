@@ -18,7 +18,7 @@ use super::assessment::Assessment;
 use super::diagnostic::Diagnostic;
 use super::verdict::Action;
 use crate::api::{Level, Reason};
-use crate::codes;
+use crate::codes::Code;
 use crate::gate::facts::removals::keeps_subject;
 use crate::gate::facts::resource::{ResourceFacts, Unregistered};
 use crate::gate::facts::unit::{Command, Facts};
@@ -117,7 +117,7 @@ fn subject_not_registered(facts: &ResourceFacts<'_>, unregistered: &Unregistered
     let access = if *may_be_hidden { format!("; {CHECK_ACCESS}") } else { String::new() };
     let message = format!("the registry has no subject {:?}, {doubt}{access}", facts.subject.as_ref()?);
     Some(Diagnostic::warning(
-        codes::SUBJECT_NOT_REGISTERED,
+        Code::SubjectNotRegistered,
         message,
         facts.resource.document.locate_field("/spec/subject"),
     ))

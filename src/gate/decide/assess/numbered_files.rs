@@ -10,7 +10,8 @@ use regex::Regex;
 
 use super::details::Details;
 use crate::api::SchemaType;
-use crate::codes;
+use crate::codes::Code;
+use crate::findings::Remedy;
 use crate::gate::compare::text::{ChangedText, TextComparison};
 use crate::gate::decide::diagnostic::Diagnostic;
 use crate::gate::decide::verdict::Action;
@@ -102,10 +103,9 @@ fn breaks_lower_version(facts: &ResourceFacts<'_>, changed: &ChangedText) -> Opt
     let (violations, _) = Details { facts, work: Some(&changed.work) }.violations(&changed.violations);
     let (first, others) = violations.split_first()?;
     let more = if others.is_empty() { String::new() } else { format!(" (and {} more)", others.len()) };
-    let remedy = first.hint.as_deref().unwrap_or("keep them compatible");
-    let warning =
-        Diagnostic::warning(codes::BREAKS_LOWER_VERSION, first.message.clone() + &more, first.location.clone());
-    Some(warning.with_hint(format!("if both files are for one topic, {remedy}; a new topic needs no change")))
+    let fix = first.remedies.first().cloned().unwrap_or_else(|| "keep them compatible".into());
+    let warning = Diagnostic::warning(Code::BreaksLowerVersion, first.message.clone() + &more, first.location.clone());
+    Some(warning.with_remedies([Remedy::FixIfOneTopic(Box::new(fix))]))
 }
 
 /// The series of an Avro or JSON Schema file, and the numbers in its path.

@@ -4,7 +4,11 @@ use super::details::{Details, cut_off, need_an_override, summary_of_losses};
 use super::policies::PolicyResult;
 use super::{affected, corrections};
 use crate::api::{Level, Reason};
-use crate::codes;
+use crate::codes::Code;
+use crate::findings::Field;
+use crate::findings::Remedy;
+use crate::findings::Sentence;
+use crate::findings::sentence;
 use crate::gate::compare::diff;
 use crate::gate::compare::invalid::SchemaError;
 use crate::gate::compare::rules::{NoVerdictReason, Outcome};
@@ -14,7 +18,7 @@ use crate::gate::decide::diagnostic::Diagnostic;
 use crate::gate::decide::verdict::{Action, WantedExample};
 use crate::gate::facts::resource::ResourceFacts;
 use crate::gate::facts::unit::Facts;
-use crate::reconcile::interface::{FOREIGN_LEVEL, under_logical_policy};
+use crate::reconcile::interface::{foreign_level, under_logical_policy};
 use crate::repository::formats::pinpoint::Location;
 use crate::repository::past::levels;
 use crate::repository::past::schema_past::SchemaPast;
@@ -34,7 +38,7 @@ pub fn assess(unit: &Facts<'_>, facts: &ResourceFacts<'_>, comparison: &TextComp
     let (action, summary) = block.unwrap_or((comparison.expected.map_or(Action::Valid, Action::of), summary));
 
     let (of_text, examples) = match &comparison.text {
-        Text::Unresolved(error) => (vec![details.error(error.reason(), error)], Vec::new()),
+        Text::Unresolved(error) => (vec![details.error(error.reason(), error.message())], Vec::new()),
         Text::Invalid(error) => {
             (vec![Diagnostic::error(Reason::InvalidSchema, &error.message, details.at(error.offset))], Vec::new())
         }
@@ -65,35 +69,35 @@ pub fn assess(unit: &Facts<'_>, facts: &ResourceFacts<'_>, comparison: &TextComp
     }
 }
 
-fn summary(comparison: &TextComparison, past: Option<&SchemaPast>) -> String {
+fn summary(comparison: &TextComparison, past: Option<&SchemaPast>) -> Sentence {
     // Says what a new subject was compared with.
-    let passing = |result: &str| match past.filter(|_| !comparison.is_registered) {
-        None => result.to_owned(),
+    let passing = |result: Sentence| match past.filter(|_| !comparison.is_registered) {
+        None => result,
         Some(past) => match (past.predecessors.first(), past.latest()) {
-            (Some(old), _) => format!("new; compared with {}: {result}", old.resource.document.file_name()),
+            (Some(old), _) => sentence!("new; compared with {}: {result}", old.resource.document.file_name(), result),
             (None, latest) => {
-                format!("added again; compared with {}: {result}", latest.map_or("", |latest| &latest.label))
+                sentence!("added again; compared with {}: {result}", latest.map_or("", |latest| &latest.label), result)
             }
         },
     };
     let ChangedText { outcome, work, violations, losses, consumers, policy_without_override, .. } =
         match &comparison.text {
             Text::Changed(changed) => &**changed,
-            Text::Same if !comparison.is_registered => return passing("the same text"),
-            Text::Same | Text::Unresolved(_) | Text::Invalid(_) => return String::new(),
+            Text::Same if !comparison.is_registered => return passing("the same text".into()),
+            Text::Same | Text::Unresolved(_) | Text::Invalid(_) => return Sentence::default(),
         };
     let level = work.level;
     let of_text = match outcome {
-        Outcome::OnlyValidated | Outcome::OverrideDenied => String::new(),
-        Outcome::New => "new".to_owned(),
-        Outcome::Repaired => "new; its text in the base is not valid".to_owned(),
-        Outcome::AcceptedAtNone => passing("changed; the level is NONE"),
-        Outcome::Compatible => passing(&format!("{level} compatible")),
-        Outcome::EarlierVersion => passing("returns to an earlier version"),
-        Outcome::Overridden => passing(&format!("not {level} compatible, but permitted by spec.override")),
-        Outcome::Incompatible => format!("not {level} compatible{}", cut_off(violations.len(), "violations")),
+        Outcome::OnlyValidated | Outcome::OverrideDenied => Sentence::default(),
+        Outcome::New => "new".into(),
+        Outcome::Repaired => "new; its text in the base is not valid".into(),
+        Outcome::AcceptedAtNone => passing("changed; the level is NONE".into()),
+        Outcome::Compatible => passing(sentence!("{level} compatible")),
+        Outcome::EarlierVersion => passing("returns to an earlier version".into()),
+        Outcome::Overridden => passing(sentence!("not {level} compatible, but permitted by {}", Field::Override)),
+        Outcome::Incompatible => sentence!("not {level} compatible{}", cut_off(violations.len(), "violations")),
         Outcome::LosesData => summary_of_losses(losses),
-        Outcome::NotChecked(_) => format!("not checked at {level}"),
+        Outcome::NotChecked(_) => sentence!("not checked at {level}"),
     };
     let is_a_rejection = matches!(outcome, Outcome::Incompatible | Outcome::LosesData);
     let of_policy =
@@ -111,17 +115,19 @@ fn findings_and_examples(
 
     let mut findings = Vec::new();
     if let Some(SchemaError { message, offset, .. }) = &changed.remote_reference {
-        findings.push(Diagnostic::warning(codes::REMOTE_REFERENCE, message, details.at(*offset)));
+        findings.push(Diagnostic::warning(Code::RemoteReference, message, details.at(*offset)));
     }
     findings.extend(changed.drafts.iter().map(|draft| draft_in_history(draft, details.at(None))));
     findings.extend(error_without_violations(details, changed, past));
     findings.extend(violations);
     findings.extend(details.losses(&changed.losses));
-    if let Some(conflict) = &changed.conflict_with_reverted {
-        let message = format!(
-            "{conflict}; that version was reverted in git, but its data may exist, so make this change compatible with it too"
+    if let Some((conflict, id)) = &changed.conflict_with_reverted {
+        let message = sentence!(
+            "{conflict}; that version was reverted in git, but its data may exist, so make this change compatible with it too",
+            conflict
         );
-        findings.push(Diagnostic::warning(codes::BREAKS_REVERTED_VERSION, message, details.at(None)));
+        let warning = Diagnostic::warning(Code::BreaksRevertedVersion, message, details.at(None));
+        findings.push(Diagnostic { id: Some(*id), ..warning });
     }
     findings.extend(earlier_version(details, changed));
     findings.extend(affected::findings(details, &changed.consumers.affected, changed.consumers.blocks()));
@@ -137,8 +143,9 @@ fn draft_in_history(Draft { violation, is_overridden }: &Draft, location: Locati
     } else {
         "the base has this violation too, so one of those two texts was never registered; to be sure, check with --registry"
     };
-    let warning = Diagnostic::warning(codes::DRAFT_IN_HISTORY, format!("{violation}; {explanation}"), location);
-    Diagnostic { is_tentative: *is_overridden, ..warning }
+    let warning =
+        Diagnostic::warning(Code::DraftInHistory, sentence!("{violation}; {explanation}", violation), location);
+    warning.tentative_if(*is_overridden)
 }
 
 fn error_without_violations(
@@ -146,26 +153,26 @@ fn error_without_violations(
     changed: &ChangedText,
     past: Option<&SchemaPast>,
 ) -> Option<Diagnostic> {
-    let ask_registry = |cause: &str| format!("{cause}; check it with --registry");
+    let ask_registry = |cause: Sentence| cause + "; " + Remedy::CheckWithRegistry;
     let message = match changed.outcome {
         Outcome::OverrideDenied => {
             let location = details.facts.resource.document.locate_field("/spec/override");
-            return Some(Diagnostic::error(Reason::AccessDenied, FOREIGN_LEVEL, location));
+            return Some(Diagnostic::error(Reason::AccessDenied, foreign_level(), location));
         }
-        Outcome::NotChecked(NoVerdictReason::IncompleteBase) => past?.past.why_unknown()?.to_owned(),
-        Outcome::NotChecked(NoVerdictReason::ExternalReference) => ask_registry(&format!(
-            "only the registry has the text of reference {:?}",
-            changed.external_reference.as_ref()?
-        )),
+        Outcome::NotChecked(NoVerdictReason::IncompleteBase) => past?.past.why_unknown()?.into(),
+        Outcome::NotChecked(NoVerdictReason::ExternalReference) => {
+            let name = changed.external_reference.as_ref()?;
+            ask_registry(sentence!("only the registry has the text of reference {name:?}"))
+        }
         Outcome::NotChecked(NoVerdictReason::OverrideFingerprints) => {
-            ask_registry("the fingerprints in spec.override depend on referenced version numbers")
+            ask_registry(sentence!("the fingerprints in {} depend on referenced version numbers", Field::Override))
         }
         Outcome::NotChecked(NoVerdictReason::UnknownRules) => {
-            ask_registry(&format!("the rules of {} give no verdict for this change", changed.work.profile.name))
+            ask_registry(sentence!("the rules of {} give no verdict for this change", changed.work.profile.name))
         }
         _ => return None,
     };
-    Some(Diagnostic::error(codes::NOT_CHECKED, message, details.at(None)))
+    Some(Diagnostic::error(Code::NotChecked, message, details.at(None)))
 }
 
 /// Warns of a revert that leaves a newer version as the latest, or whose text may never have been registered.
@@ -182,13 +189,10 @@ fn earlier_version(details: Details<'_>, changed: &ChangedText) -> Option<Diagno
             changed.work.level,
             doubt.unwrap_or_default()
         );
-        return Some(Diagnostic::warning(codes::EARLIER_VERSION, message, details.at(None)));
+        return Some(Diagnostic::warning(Code::EarlierVersion, message, details.at(None)));
     }
-    Some(Diagnostic::tentative(
-        codes::EARLIER_VERSION,
-        format!("this returns to the text in {label}{}", doubt?),
-        details.at(None),
-    ))
+    let message = format!("this returns to the text in {label}{}", doubt?);
+    Some(Diagnostic::warning(Code::EarlierVersion, message, details.at(None)).tentative_if(true))
 }
 
 fn is_level_assumed(unit: &Facts<'_>, facts: &ResourceFacts<'_>, changed: &ChangedText) -> bool {

@@ -1,7 +1,11 @@
 //! Turns the problems of validation into an action and findings.
 
 use crate::api::Reason;
-use crate::codes;
+use crate::codes::Code;
+use crate::findings::Field;
+use crate::findings::Phrase;
+use crate::findings::Sentence;
+use crate::findings::sentence;
 use crate::gate::decide::diagnostic::Diagnostic;
 use crate::gate::decide::verdict::Action;
 use crate::gate::facts::resource::ResourceFacts;
@@ -18,20 +22,18 @@ pub fn action(problems: &[Problem]) -> Option<Action> {
 
 pub fn findings(facts: &ResourceFacts<'_>) -> Vec<Diagnostic> {
     let at = |pointer: &str| facts.resource.document.locate_field(pointer);
-    // "/spec/subject" becomes "spec.subject".
-    let name = |pointer: &str| pointer[1..].replace('/', ".");
     let finding = |problem: &Problem| match problem {
         Problem::NewerField(pointer) => {
             let why = "unknown field, which this check ignores; if a newer release has it, upgrade schema-registrar";
-            Diagnostic::warning(codes::ALREADY_INVALID, format!("{}: {why}", name(pointer)), at(pointer))
+            Diagnostic::warning(Code::AlreadyInvalid, sentence!("{}: {why}", name_of(pointer)), at(pointer))
         }
         Problem::Field { pointer, why } => {
-            Diagnostic::error(Reason::InvalidResource, format!("{}: {why}", name(pointer)), at(pointer))
+            Diagnostic::error(Reason::InvalidResource, sentence!("{}: {why}", name_of(pointer)), at(pointer))
         }
-        Problem::Invalid { reason, message, field } => Diagnostic::error(reason, message, at(field)),
+        Problem::Invalid { reason, message, field } => Diagnostic::error(*reason, message, at(field)),
         Problem::MissingRegistry(why) => Diagnostic::warning(Reason::RegistryNotFound, why, at("/spec/registryRef")),
-        Problem::Unverifiable(why) => Diagnostic::error(codes::NOT_CHECKED, why, at("/spec/schema")),
-        Problem::UncertainEdit(why) => Diagnostic::tentative(codes::REGISTRY_REF_CHANGED, why, at("/spec/registryRef")),
+        Problem::Unverifiable(why) => Diagnostic::error(Code::NotChecked, why, at("/spec/schema")),
+        Problem::UncertainEdit(why) => Diagnostic::warning(Code::RegistryRefChanged, why, at("/spec/registryRef")),
         Problem::RefusedEdit(why) => Diagnostic::error(Reason::InvalidSubject, why, at("/spec/subject")),
         Problem::ReferenceToPart(part) => {
             let message = format!(
@@ -44,4 +46,15 @@ pub fn findings(facts: &ResourceFacts<'_>) -> Vec<Diagnostic> {
         }
     };
     facts.problems.iter().map(finding).collect()
+}
+
+/// "/spec/subject" becomes "spec.subject".
+fn name_of(pointer: &str) -> Sentence {
+    let keys: Vec<_> = pointer.split('/').skip(1).collect();
+    match &keys[..] {
+        ["spec", key, inner @ ..] if let Some(field) = Field::with_key(key) => {
+            inner.iter().fold(field.to_sentence(), |name, key| name + "." + key)
+        }
+        _ => keys.join(".").into(),
+    }
 }

@@ -1,7 +1,7 @@
 //! Assesses a registry resource by the plans for its `spec.global` and `spec.levels`.
 
 use super::details::Details;
-use crate::codes;
+use crate::codes::Code;
 use crate::gate::decide::assessment::Assessment;
 use crate::gate::decide::diagnostic::Diagnostic;
 use crate::gate::decide::verdict::Action;
@@ -33,7 +33,7 @@ pub fn assess(facts: &ResourceFacts<'_>) -> Assessment {
         Some(Err(denial)) => findings.push(Diagnostic::error(denial.reason, &denial.message, at("/spec/levels"))),
         Some(Ok(plan)) => {
             findings.extend(
-                plan.problems.iter().map(|why| Diagnostic::warning(codes::LEVELS_NOT_APPLIED, why, at("/spec/levels"))),
+                plan.problems.iter().map(|why| Diagnostic::warning(Code::LevelsNotApplied, why, at("/spec/levels"))),
             );
         }
     }
@@ -45,5 +45,12 @@ pub fn assess(facts: &ResourceFacts<'_>) -> Assessment {
         (_, _, Some(global)) => (Action::Update, format!("{global} and spec.levels")),
         (_, _, None) => (Action::Update, "would apply spec.levels".to_owned()),
     };
-    Assessment { action, summary, findings, changes, loosenings: facts.loosenings(), ..Assessment::default() }
+    Assessment {
+        action,
+        summary: summary.into(),
+        findings,
+        changes,
+        loosenings: facts.loosenings(),
+        ..Assessment::default()
+    }
 }

@@ -2,19 +2,18 @@
 
 use serde::Serialize;
 
+use crate::findings::Sentence;
 use crate::gate::decide::diagnostic::Diagnostic;
 
 /// The outcome of one file that may hold a schema.
-#[derive(Serialize)]
 pub struct FileEntry {
     pub file: String,
     pub status: Status,
     /// Why it was skipped, or the original that is checked in place of this copy.
-    pub reason: Option<String>,
+    pub reason: Option<Sentence>,
     /// The findings that concern the file as a whole.
     pub findings: Vec<Diagnostic>,
     /// Whether it has nothing to do with schemas.
-    #[serde(skip)]
     pub is_unrelated: bool,
 }
 
@@ -41,14 +40,5 @@ impl Status {
 impl FileEntry {
     pub fn new(file: &str, status: Status) -> FileEntry {
         FileEntry { file: file.to_owned(), status, reason: None, findings: Vec::new(), is_unrelated: false }
-    }
-
-    /// Formats the status, as in `skipped (cannot be read)`.
-    pub fn status_with_reason(&self) -> String {
-        let word = Status::ALL.iter().find(|(status, _)| *status == self.status).map_or("", |(_, word)| word);
-        match &self.reason {
-            Some(reason) => format!("{word} ({reason})"),
-            None => word.to_owned(),
-        }
     }
 }

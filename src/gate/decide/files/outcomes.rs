@@ -5,7 +5,8 @@ use std::path::{Path, PathBuf};
 
 use super::entry::{FileEntry, Status};
 use crate::api::Reason;
-use crate::codes;
+use crate::codes::Code;
+use crate::findings::{Phrase, Sentence, sentence};
 use crate::gate::decide::case::Case;
 use crate::gate::decide::diagnostic::Diagnostic;
 use crate::gate::decide::verdict::Action;
@@ -39,7 +40,7 @@ struct FileHistory {
 type ActionsByFile<'a> = HashMap<&'a Path, Vec<Action>>;
 
 /// `skipped` has the files whose resources got no verdict, with the reason.
-pub(super) fn entries(unit: &Facts<'_>, cases: &[Case<'_>], skipped: &HashMap<PathBuf, String>) -> Vec<FileEntry> {
+pub(super) fn entries(unit: &Facts<'_>, cases: &[Case<'_>], skipped: &HashMap<PathBuf, Sentence>) -> Vec<FileEntry> {
     let (head, before) = (unit.head, unit.files_before());
     let actions = actions_by_file(unit, cases);
     let plain_in_base: HashSet<_> =
@@ -58,22 +59,26 @@ pub(super) fn entries(unit: &Facts<'_>, cases: &[Case<'_>], skipped: &HashMap<Pa
             was_used: old.is_some_and(|old| old.state == FileState::Used),
             was_plain_schema: plain_in_base.contains(path.as_path()),
         };
-        let state = match skipped.get(path) {
-            Some(why) if !actions.contains_key(path.as_path()) => FileState::Skipped(why.clone()),
-            _ => file.state.clone(),
-        };
+        if let Some(why) = skipped.get(path).filter(|_| !actions.contains_key(path.as_path())) {
+            let findings = Vec::from_iter((change == FileChange::Changed).then(|| not_checked(&file.name, why)));
+            let entry =
+                FileEntry { reason: Some(why.clone()), findings, ..FileEntry::new(&file.name, Status::Skipped) };
+            entries.insert(path.clone(), entry);
+            continue;
+        }
 
-        let finding = finding_if_unchecked(&file.name, &state, &history);
+        let state = &file.state;
+        let finding = finding_if_unchecked(&file.name, state, &history);
         // Such a file is rejected, and not skipped.
-        let is_invalid = finding.as_ref().is_some_and(|finding| finding.code == Reason::InvalidSchema.as_str());
-        let status = match &state {
+        let is_invalid = finding.as_ref().is_some_and(|finding| finding.code == Reason::InvalidSchema);
+        let status = match state {
             _ if is_invalid => Status::Checked,
             FileState::Used => status_of_used_file(path, &actions, change),
             FileState::Covered(other) => status_of_used_file(other, &actions, change),
             _ => Status::Skipped,
         };
         let entry = FileEntry {
-            reason: reason_for(&state).filter(|_| !is_invalid),
+            reason: reason_for(state).filter(|_| !is_invalid).map(Sentence::from),
             is_unrelated: matches!(state, FileState::Unrelated(_) | FileState::Omitted(_)),
             findings: Vec::from_iter(finding),
             ..FileEntry::new(&file.name, status)
@@ -141,20 +146,25 @@ fn finding_if_unchecked(name: &str, state: &FileState, history: &FileHistory) ->
     Some(match state {
         FileState::Unrelated(_) | FileState::Omitted(_) if history.was_plain_schema => {
             let message = with_reason("this file was a schema in the base, but is now skipped");
-            Diagnostic::error(codes::NOT_CHECKED, message, Location::start_of(name))
+            Diagnostic::error(Code::NotChecked, message, Location::start_of(name))
         }
         FileState::Invalid { error, is_declared } if history.was_plain_schema || (*is_declared && may_be_changed) => {
             Diagnostic::error(Reason::InvalidSchema, &error.why, error.location.clone())
         }
         FileState::Skipped(_) | FileState::Incomplete(_) | FileState::Invalid { .. } if is_changed => {
-            warning(codes::FILE_SKIPPED, "this file changed, but is not checked")
+            not_checked(name, reason_for(state).unwrap_or_default())
         }
-        FileState::AlreadyFailed(_) => warning(codes::ALREADY_INVALID, "this file cannot be read in the base either"),
+        FileState::AlreadyFailed(_) => warning(Code::AlreadyInvalid, "this file cannot be read in the base either"),
         FileState::Excluded(_) if is_changed && history.was_used => {
-            warning(codes::FILE_SKIPPED, "this file changed, but is no longer checked")
+            warning(Code::FileSkipped, "this file changed, but is no longer checked")
         }
         _ => return None,
     })
+}
+
+fn not_checked(name: &str, why: impl Phrase) -> Diagnostic {
+    let message = sentence!("this file changed, but is not checked: {why}", why);
+    Diagnostic::warning(Code::FileSkipped, message, Location::start_of(name))
 }
 
 /// Warns of each schema file that differs from `base`, and that `apply` leaves out because nothing declares it.
@@ -165,7 +175,7 @@ pub fn changed_but_not_applied(head: &Revision, base: &Revision) -> Vec<Diagnost
             && base.inventory.files.get(path).is_none_or(|old| old.digest != file.digest)
         {
             let message = format!("this file changed, but is not applied: {why}");
-            warnings.push(Diagnostic::warning(codes::FILE_SKIPPED, message, Location::start_of(&file.name)));
+            warnings.push(Diagnostic::warning(Code::FileSkipped, message, Location::start_of(&file.name)));
         }
     }
     warnings

@@ -4,7 +4,7 @@ use std::cell::LazyCell;
 use std::collections::HashSet;
 use std::rc::Rc;
 
-use crate::codes;
+use crate::codes::Code;
 use crate::gate::decide::diagnostic::Diagnostic;
 use crate::repository::inventory::FileState;
 use crate::repository::past::revision::Revision;
@@ -39,7 +39,7 @@ pub(super) fn warnings(head: &Revision, before: Option<&Revision>, rendered_subj
         let places = LazyCell::new(|| project.places());
         for entry in find_unused(project, head, rendered_subjects) {
             let warning = entry.warning(&places);
-            all.push(Diagnostic { is_old: old.contains(&(project.file.clone(), entry)), ..warning });
+            all.push(warning.old_if(old.contains(&(project.file.clone(), entry))));
         }
     }
     all
@@ -77,7 +77,7 @@ fn find_unused(project: &Project, head: &Revision, other_subjects: &[String]) ->
     for subject in project.unused_subjects(&subjects) {
         all.push(UnusedEntry::Subject(subject.to_owned()));
     }
-    for code in project.acknowledged_codes().filter(|code| codes::find(code).is_none()) {
+    for code in project.acknowledged_codes().filter(|code| code.parse::<Code>().is_err()) {
         all.push(UnusedEntry::AcknowledgedCode(code.to_owned()));
     }
     all
@@ -105,6 +105,6 @@ impl UnusedEntry {
                 (Place::AcknowledgedCode(code.clone()), format!("{code:?} is not an advice code; {REMOVE}"))
             }
         };
-        Diagnostic::warning(codes::UNUSED_RULE, message, places.of(place))
+        Diagnostic::warning(Code::UnusedRule, message, places.of(place))
     }
 }

@@ -4,7 +4,7 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 use std::path::Path;
 use std::rc::Rc;
 
-use crate::codes;
+use crate::codes::Code;
 use crate::gate::decide::diagnostic::Diagnostic;
 use crate::gate::facts::stale_output::stale_resources;
 use crate::gate::facts::unit::Facts;
@@ -35,7 +35,7 @@ pub(super) fn warnings(unit: &Facts<'_>, before: Option<&Revision>) -> Vec<Diagn
             }
             _ => message,
         };
-        Diagnostic { is_old, ..Diagnostic::warning(codes::STALE_OUTPUT, message, Location::start_of(file)) }
+        Diagnostic::warning(Code::StaleOutput, message, Location::start_of(file)).old_if(is_old)
     };
     stale.into_iter().map(warning).collect()
 }

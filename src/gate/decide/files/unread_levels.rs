@@ -1,6 +1,7 @@
 //! Warns of the levels that a verdict has not considered, if they could reject an update that passed.
 
-use crate::codes;
+use crate::codes::Code;
+use crate::findings::sentence;
 use crate::gate::compare::engine::{Break, Compatibility};
 use crate::gate::decide::case::Case;
 use crate::gate::decide::diagnostic::Diagnostic;
@@ -14,10 +15,11 @@ pub(super) fn warnings(case: &Case<'_>) -> Vec<Diagnostic> {
     let Deployment { unread_levels, overlay_breaks, .. } = &case.facts.deployment;
     let of_overlays = overlay_breaks.iter().map(|(overlay, Break { id, message: violation })| {
         let (level, subject) = (overlay.level, &placed.subject);
-        let message = format!(
-            "this level {level} rejects the change of subject {subject:?}: {violation}; add --render for a verdict"
+        let message = sentence!(
+            "this level {level} rejects the change of subject {subject:?}: {violation}; add --render for a verdict",
+            violation
         );
-        Diagnostic::warning(codes::FILE_SKIPPED, message, overlay.location.clone()).with_break(*id)
+        Diagnostic::warning(Code::FileSkipped, message, overlay.location.clone()).with_break(*id)
     });
     unread_levels.iter().filter_map(|level| stricter_level(case, level)).chain(of_overlays).collect()
 }
@@ -33,11 +35,11 @@ fn stricter_level(case: &Case<'_>, UnreadLevel { level, location, cause }: &Unre
     let subject = &placed.subject;
     let result = match case.review()?.compatibility_with(past.versions(), Some(*level)) {
         Compatibility::Incompatible(first) => {
-            format!("it would reject the change of subject {subject:?}: {}", first.message)
+            sentence!("it would reject the change of subject {subject:?}: {}", first.message)
         }
         Compatibility::Compatible if has_history || !level.is_transitive() => return None,
         Compatibility::Compatible | Compatibility::Unknown => {
-            format!("the change of subject {subject:?} was not checked at it")
+            sentence!("the change of subject {subject:?} was not checked at it")
         }
     };
     let (why, remedy) = match cause {
@@ -47,7 +49,9 @@ fn stricter_level(case: &Case<'_>, UnreadLevel { level, location, cause }: &Unre
             ("only its namespace gets", "give this resource and the Schema the same namespace")
         }
     };
-    let message =
-        format!("{why} this level {level}, and {result}; if it applies, {remedy}, and otherwise exclude this file");
-    Some(Diagnostic::warning(codes::FILE_SKIPPED, message, location.clone()))
+    let message = sentence!(
+        "{why} this level {level}, and {result}; if it applies, {remedy}, and otherwise exclude this file",
+        result
+    );
+    Some(Diagnostic::warning(Code::FileSkipped, message, location.clone()))
 }

@@ -6,11 +6,12 @@
 use serde_json::Value;
 
 use super::files::declared_settings;
-use crate::api::{AdviceStatus, Follow, SchemaReference, SchemaSpec, SchemaType};
-use crate::codes::REFERENCE_BEHIND;
+use crate::api::{Follow, SchemaReference, SchemaSpec, SchemaType};
+use crate::codes::Code;
+use crate::findings::Warning;
 use crate::reconcile::interface::{
     CONTRACT_SETTINGS, LookupProblem, NORMALIZE, behind_effect, change_of_java_strings, contract, contract_setting,
-    has_java_strings, is_import_path, normalizes, pinned_version, plain,
+    has_java_strings, is_import_path, normalizes, pinned_version,
 };
 use crate::registry::contract::normalized;
 use crate::registry::settings::Settings;
@@ -147,8 +148,8 @@ impl<'a> SchemaChange<'a> {
         CONTRACT_SETTINGS.into_iter().find(is_changed).map(hidden_by)
     }
 
-    /// Warns of each unpinned reference whose target changes. Only for a Schema that gets no new version itself.
-    pub fn references_left_behind(&self) -> Vec<AdviceStatus> {
+    /// Each unpinned reference whose target changes. Only for a Schema that gets no new version itself.
+    pub fn references_left_behind(&self) -> Vec<ReferenceBehind> {
         let stays =
             |reference: &&SchemaReference| pinned_version(reference).is_none() && reference.follow != Follow::Always;
         let mut all = Vec::new();
@@ -159,11 +160,26 @@ impl<'a> SchemaChange<'a> {
             if let (Some(old), Some(new)) = (target(&self.old), target(&self.new))
                 && !is_same_stored_schema(&old.stored, &new.stored)
             {
-                let effect = behind_effect(self.new.spec.schema_type);
-                let message = format!("reference {:?} keeps its text of {}; {effect}", reference.name, self.label);
-                all.push(plain(REFERENCE_BEHIND, message));
+                let (name, label) = (reference.name.clone(), self.label.to_string());
+                all.push(ReferenceBehind { name, label, format: self.new.spec.schema_type });
             }
         }
         all
+    }
+}
+
+/// A reference that keeps the text which its target had in the revision with this label.
+#[derive(PartialEq, Eq, Hash)]
+pub struct ReferenceBehind {
+    name: String,
+    label: String,
+    format: SchemaType,
+}
+
+impl ReferenceBehind {
+    pub fn warning(&self) -> Warning {
+        let ReferenceBehind { name, label, format } = self;
+        let message = format!("reference {name:?} keeps its text of {label}; {}", behind_effect(*format));
+        Warning::new(Code::ReferenceBehind, message)
     }
 }

@@ -10,23 +10,26 @@ mod remedies;
 
 use std::collections::HashMap;
 
-use self::change::SchemaChange;
+use self::change::{ReferenceBehind, SchemaChange};
 use super::case::Case;
 use super::diagnostic::Diagnostic;
 use super::verdict::Action;
 use super::written;
-use crate::api::{AdviceStatus, ImplementationChoice};
-use crate::codes::{LEVEL_NOT_SET, REFERENCE_BEHIND};
-use crate::compat::advice::Code;
+use crate::api::ImplementationChoice;
+use crate::codes::Audience;
+use crate::codes::Code;
+use crate::codes::Weight;
 use crate::compat::diff::listed;
-use crate::reconcile::interface::{LookupProblem, acknowledges, is_about_a_gap};
+use crate::findings::ProjectEdit;
+use crate::findings::Remedy;
+use crate::findings::Warning;
+use crate::reconcile::interface::LookupProblem;
 use crate::repository::past::levels;
 use crate::repository::past::revision::PlacedSchema;
 use crate::repository::resources::catalog::Snapshot;
 use crate::repository::resources::resource::{ResourceId, Role};
 
 pub use self::files::is_referenced;
-pub use self::remedies::keeps_references_despite_inlining;
 
 /// Whether it is a Schema whose producers are considered.
 pub fn advises_on(case: &Case<'_>) -> bool {
@@ -39,16 +42,16 @@ fn is_for_a_registry(case: &Case<'_>) -> bool {
 }
 
 /// Whether the engine's or the operator's advice with this code says nothing about this Schema's producers.
-pub fn is_irrelevant(case: &Case<'_>, code: &str) -> bool {
+pub fn is_irrelevant(case: &Case<'_>, code: Code) -> bool {
     let is_untouched = || {
         let (placed, past) = case.with_past().filter(|_| case.own_action() == Action::Unchanged)?;
         Some(SchemaChange::since(past, placed, &placed.snapshot()?)?.is_empty())
     };
     // The plain files of one commit always move together, so a reference's new version needs no confirmation.
-    let is_needless = (code == Code::ReferenceBump.as_str() && case.resource().source.plain.is_some())
-        || (code == Code::SharedTypeChanged.as_str() && !is_for_a_registry(case))
+    let is_needless = (code == Code::ReferenceBump && case.resource().source.plain.is_some())
+        || (code == Code::SharedTypeChanged && !is_for_a_registry(case))
         // This change did not make the registry differ from the files. A level that cannot be set still matters.
-        || (is_about_a_gap(code) && code != LEVEL_NOT_SET && is_untouched() == Some(true));
+        || (code.is_about_a_gap() && code != Code::LevelNotSet && is_untouched() == Some(true));
     is_needless && advises_on(case)
 }
 
@@ -62,25 +65,21 @@ pub fn warnings(cases: &[Case<'_>]) -> HashMap<ResourceId, Vec<Diagnostic>> {
     let mut subjects = HashMap::<_, Vec<_>>::new();
     let mut first_occurrences = Vec::new();
     for (case, lookups) in &found {
-        for (advice, prominence) in &lookups.advice {
-            let with_message = subjects.entry((&advice.message, prominence)).or_default();
-            first_occurrences.extend(with_message.is_empty().then_some((case, advice, prominence)));
-            with_message.push(format!("{:?}", lookups.placed.subject));
+        for problem in &lookups.problems {
+            let with_problem = subjects.entry(problem).or_default();
+            first_occurrences.extend(with_problem.is_empty().then_some((case, problem)));
+            with_problem.push(format!("{:?}", lookups.placed.subject));
         }
     }
+
     let mut all = HashMap::<_, Vec<_>>::new();
-    for (case, advice, prominence) in first_occurrences {
-        let others = &subjects[&(&advice.message, prominence)][1..];
+    for (case, problem @ (cause, audience)) in first_occurrences {
+        let others = &subjects[problem][1..];
         let also = if others.is_empty() { String::new() } else { format!(" (also for {})", listed(others)) };
-        let warning = Diagnostic::warning(&advice.code, advice.message.clone() + &also, case.at_text());
-        let is_old = *prominence != Prominence::Printed;
-        let is_only_verbose = *prominence == Prominence::OnlyVerbose;
-        all.entry(case.resource().id).or_default().push(Diagnostic {
-            is_old,
-            never_fails: is_old,
-            is_only_verbose,
-            ..warning
-        });
+        let advice = cause.warning();
+        let warning = Diagnostic::warning(advice.code, advice.message() + also, case.at_text());
+        let weight = if *audience == Audience::Author { warning.weight } else { Weight::NeverFails };
+        all.entry(case.resource().id).or_default().push(Diagnostic { audience: *audience, weight, ..warning });
     }
 
     let mut predicted = obstacles_by_config(found.iter().map(|(_, lookups)| lookups));
@@ -89,7 +88,7 @@ pub fn warnings(cases: &[Case<'_>]) -> HashMap<ResourceId, Vec<Diagnostic>> {
         let obstacles = written::observed_obstacles(case).or_else(|| predicted.remove(&case.resource().id));
         let warning = |obstacle: &LookupProblem| {
             let field = format!("/spec/{}", obstacle.path().unwrap_or_default());
-            Diagnostic::warning(obstacle.code(), obstacle.advice().message, case.at(&field))
+            Diagnostic::from_warning(&obstacle.advice(), case.at(&field))
         };
         all.insert(case.resource().id, obstacles.iter().flatten().map(warning).collect());
     }
@@ -100,16 +99,28 @@ pub fn warnings(cases: &[Case<'_>]) -> HashMap<ResourceId, Vec<Diagnostic>> {
 struct Lookups<'a> {
     placed: &'a PlacedSchema,
     obstacles: Vec<LookupProblem>,
-    /// The advice that is not acknowledged.
-    advice: Vec<(AdviceStatus, Prominence)>,
+    /// Those that are not acknowledged. Only one for the author can fail a run.
+    problems: Vec<(Cause, Audience)>,
 }
 
-/// How the default output shows a warning. Only a printed one can fail a run.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
-enum Prominence {
-    Printed,
-    Counted,
-    OnlyVerbose,
+#[derive(PartialEq, Eq, Hash)]
+enum Cause {
+    /// It has the edit of registrar.yaml that replaces the operator's remedy, if there is one.
+    Obstacle(LookupProblem, Option<ProjectEdit>),
+    Reference(ReferenceBehind),
+}
+
+impl Cause {
+    fn warning(&self) -> Warning {
+        match self {
+            Cause::Obstacle(obstacle, None) => obstacle.advice(),
+            // The rules to paste must stay whole.
+            Cause::Obstacle(obstacle, Some(edit)) => {
+                Warning { limit: None, ..obstacle.advice() }.with_remedy(Remedy::EditProject(edit.clone()))
+            }
+            Cause::Reference(reference) => reference.warning(),
+        }
+    }
 }
 
 /// None if the change does not touch the Schema.
@@ -123,21 +134,22 @@ fn lookups_of<'a>(case: &Case<'a>) -> Option<Lookups<'a>> {
     }
 
     let obstacles = obstacles_of(case, placed, &snapshot, change.as_ref());
-    let prominence = |obstacle: &LookupProblem| match obstacle {
-        _ if !obstacle.is_standing() => Prominence::Printed,
+    let audience = |obstacle: &LookupProblem| match obstacle {
+        _ if !obstacle.is_standing() => Audience::Author,
         // The commands that adopt such a text have said it, and `init` prints the settings for a file that has it.
-        LookupProblem::JavaStringsRegistered => Prominence::OnlyVerbose,
-        _ if is_unchanged => Prominence::OnlyVerbose,
-        _ => Prominence::Counted,
+        LookupProblem::JavaStringsRegistered => Audience::Verbose,
+        _ if is_unchanged => Audience::Verbose,
+        _ => Audience::UntouchedFile,
     };
-    let mut advice: Vec<_> =
-        obstacles.iter().map(|obstacle| (remedies::advice(obstacle, placed), prominence(obstacle))).collect();
-    if let Some(change) = change.filter(|_| is_unchanged && !case.assessed.has_finding(REFERENCE_BEHIND)) {
-        advice.extend(change.references_left_behind().into_iter().map(|advice| (advice, Prominence::Printed)));
+    let cause = |obstacle: &LookupProblem| Cause::Obstacle(obstacle.clone(), remedies::in_project(obstacle, placed));
+    let mut problems: Vec<_> = obstacles.iter().map(|obstacle| (cause(obstacle), audience(obstacle))).collect();
+    if let Some(change) = change.filter(|_| is_unchanged && !case.assessed.has_finding(Code::ReferenceBehind)) {
+        problems
+            .extend(change.references_left_behind().into_iter().map(|one| (Cause::Reference(one), Audience::Author)));
     }
     let acknowledged = &placed.resource.schema()?.spec.acknowledge;
-    advice.retain(|(advice, _)| !acknowledged.iter().any(|known| acknowledges(known, advice)));
-    Some(Lookups { placed, obstacles, advice })
+    problems.retain(|(cause, _)| !cause.warning().is_acknowledged_by(acknowledged));
+    Some(Lookups { placed, obstacles, problems })
 }
 
 /// The obstacles that a registry has shown, or else those that the files predict.

@@ -6,7 +6,7 @@ use super::{File, assert_rows, file, results, row};
 
 const ORIGINAL: &str = r#"id:string user_id:string="" note:int=0"#;
 const ADDED: &str = r#"id:string user_id:string="" note:int=0 total:int=0"#;
-const RENAMED: &str = r#"id:string buyerId:string="" note:int=0"#;
+const REMOVED: &str = "id:string note:int=0";
 const READS_USER_ID: &str = r#"user_id:string="""#;
 const BLOCK: &str = r##"enforcement: Block, contact: "#team-billing""##;
 
@@ -33,23 +33,23 @@ fn change_is_judged_against_an_untouched_consumer() {
     let rows = [
         edit("added field", &blocking, ADDED, "orders-value Update").not_saying("Consumer"),
         edit("removed field that nobody reads", &blocking, r#"id:string user_id:string="""#, "orders-value Update").not_saying("Consumer"),
-        edit("rename, consumer of another subject", &of_refunds, RENAMED, "orders-value Update warning[RenameWithoutAlias] warning[FieldsShift]"),
-        edit("rename, invalid consumer that only warns", &invalid_warning, RENAMED, "invoicing Valid warning[ConsumerNotReady]; orders-value Update warning[ConsumerNotChecked] warning[RenameWithoutAlias] warning[FieldsShift]"),
-        edit("added field, invalid consumer", &invalid, ADDED, "invoicing Valid warning[ConsumerNotReady]; orders-value Update warning[ConsumerNotChecked]"),
-        edit("rename, invalid consumer", &invalid, RENAMED, "invoicing Valid warning[ConsumerNotReady]; orders-value Rejected error[WaitingForConsumers] warning[RenameWithoutAlias] warning[FieldsShift]").saying("cannot be evaluated (InvalidSchema)"),
-        edit("added field, consumer in another format", &json, ADDED, "invoicing Valid warning[ConsumerNotReady]; orders-value Update warning[ConsumerNotChecked]"),
-        edit("rename, consumer in another format", &json, RENAMED, "invoicing Valid warning[ConsumerNotReady]; orders-value Rejected error[WaitingForConsumers] warning[RenameWithoutAlias] warning[FieldsShift]").saying("cannot be evaluated (SchemaTypeMismatch)"),
+        edit("removal, consumer of another subject", &of_refunds, REMOVED, "orders-value Update warning[FieldsShift]"),
+        edit("removal, invalid consumer that only warns", &invalid_warning, REMOVED, "invoicing Valid old warning[ConsumerNotReady]; orders-value Update warning[ConsumerNotChecked] warning[FieldsShift]"),
+        edit("added field, invalid consumer", &invalid, ADDED, "invoicing Valid old warning[ConsumerNotReady]; orders-value Update warning[ConsumerNotChecked]"),
+        edit("removal, invalid consumer", &invalid, REMOVED, "invoicing Valid old warning[ConsumerNotReady]; orders-value Rejected error[WaitingForConsumers] warning[FieldsShift]").saying("cannot be evaluated (InvalidSchema)"),
+        edit("added field, consumer in another format", &json, ADDED, "invoicing Valid old warning[ConsumerNotReady]; orders-value Update warning[ConsumerNotChecked]"),
+        edit("removal, consumer in another format", &json, REMOVED, "invoicing Valid old warning[ConsumerNotReady]; orders-value Rejected error[WaitingForConsumers] warning[FieldsShift]").saying("cannot be evaluated (SchemaTypeMismatch)"),
     ];
     assert_rows(&rows, results);
 }
 
 #[test]
 #[rustfmt::skip]
-fn rename_passes_if_the_same_change_updates_or_deletes_the_consumer() {
+fn removal_passes_if_the_same_change_updates_or_deletes_the_consumer() {
     let base = [orders(ORIGINAL), reader(BLOCK, READS_USER_ID)];
     let rows = [
-        row("updated", &base, &[orders(RENAMED), reader(BLOCK, r#"buyerId:string="""#)], "orders-value Update warning[RenameWithoutAlias] warning[FieldsShift]").saying("BACKWARD compatible"),
-        row("deleted", &base, &[orders(RENAMED)], "orders-value Update warning[RenameWithoutAlias] warning[FieldsShift]; invoicing Remove").saying("BACKWARD compatible"),
+        row("updated", &base, &[orders(REMOVED), reader(BLOCK, "id:string")], "orders-value Update warning[FieldsShift]").saying("BACKWARD compatible"),
+        row("deleted", &base, &[orders(REMOVED)], "orders-value Update warning[FieldsShift]; invoicing Remove").saying("BACKWARD compatible"),
     ];
     assert_rows(&rows, results);
 }

@@ -3,12 +3,13 @@
 use std::collections::HashSet;
 
 use super::{File, Row, apply, assert_rows, file, manifest, predict, project, registry, row, schema};
-use crate::api::{AdviceStatus, Level};
+use crate::api::Level;
+use crate::codes::Code;
 use crate::gate::decide::case::Case;
 use crate::gate::decide::unit::decide;
 use crate::gate::decide::verdict::Verdict;
 use crate::gate::decide::{assess, exceptions, findings};
-use crate::gate::facts::pipeline::{NewerState, OutdatedLevel, Stage, Writes};
+use crate::gate::facts::pipeline::{Hindrance, Stage, Writes};
 use crate::gate::facts::unit::{Command, Facts, UnitEnvironment};
 use crate::reconcile::interface::{ApplyResult, ExpectedAction, JobOutcome, LevelChange, Registration};
 use crate::repository::past::schema_past::SuspectCommit;
@@ -41,10 +42,10 @@ fn rows() -> Vec<Row> {
         row("removed with its subject", &[schema("a", "int", "deletionPolicy: SoftDelete")], &[], "a Remove SubjectDeleted"),
 
         // The exceptions.
-        row("written", &int, &long, "a Update Later").with(write_with_advice),
+        row("written", &int, &long, "a Update VerdictsDiffer").with(write_with_advice),
         row("not written", &int, &long, "a Unknown").with(|facts| _ = apply(facts, Stage::Written(Box::default()))),
         row("left its rule", &ruled("a/x.avsc", "x-value"), &ruled("b/x.avsc", "x-value"), "b/x.avsc Rejected InvalidSubject; x-value Remove"),
-        row("outdated level", &[], &[config("compatibility: NONE")], "a Rejected NotLatest").with(loosen_behind_a_commit),
+        row("outdated level", &[], &[config("compatibility: NONE")], "a Rejected NotLatest").with(loosen_beside_a_foreign_version),
         row("old consumer that cannot read", &with_int(reader("c", "string")), &with_int(reader("c", "string")), "a Unchanged; c Valid ConsumerNotReady"),
         row("new consumer of a changed part", &[project(""), money(8), order("Money")], &[project("compatibility: FULL"), money(9), order("Money"), reader_of_money()], "c Rejected Unreadable; order-value Rejected FIXED_SIZE_MISMATCH FIXED_SIZE_MISMATCH"),
         row("undeclared file in a plan", &int, &with_int(file("b.avsc", r#""long""#)), "a Unchanged; b.avsc Valid").with(|facts| facts.command = Command::Plan),
@@ -117,15 +118,14 @@ fn loosen(facts: &mut Facts<'_>) {
     predict(facts, ExpectedAction::Update).loosening = Some(LOOSENING);
 }
 
-fn loosen_behind_a_commit(facts: &mut Facts<'_>) {
+fn loosen_beside_a_foreign_version(facts: &mut Facts<'_>) {
     loosen(facts);
-    let outdated = OutdatedLevel { loosening: (Some("a".into()), LOOSENING), newer: NewerState::Commit("main".into()) };
-    facts.resources[0].history.outdated_level = Some(outdated);
+    facts.resources[0].history.hindrance = Some(Hindrance::ForeignVersion(LOOSENING));
 }
 
 fn write_with_advice(facts: &mut Facts<'_>) {
     predict(facts, ExpectedAction::Update);
-    let advice = vec![AdviceStatus { code: "Later".into(), message: "why".into(), path: None }];
+    let advice = vec![crate::findings::Warning::new(Code::VerdictsDiffer, "why")];
     let ending =
         JobOutcome::InSync(Box::new(Registration { version_and_id: Some((2, 7)), advice, ..Default::default() }));
     let (kind, key) = facts.resources[0].key().unwrap();
@@ -150,7 +150,7 @@ fn share_the_subject(facts: &mut Facts<'_>) {
 fn each_resource_gets_its_action_and_its_findings() {
     let describe = |verdict: &Verdict| {
         // Each int that becomes a long gets that advice.
-        let findings = verdict.findings.iter().filter(|finding| finding.code != "LatestClients");
+        let findings = verdict.findings.iter().filter(|finding| finding.code != Code::LatestClients);
         let codes: String = findings.map(|finding| format!(" {}", finding.code)).collect();
         format!("{} {:?}{codes}", verdict.name_in(""), verdict.action)
     };

@@ -3,7 +3,8 @@
 use test_support::harness::workspace::{self, record};
 
 use super::{File, assert_rows, file, manifest, registry, results, row};
-use crate::codes;
+use crate::codes::Code;
+use crate::gate::facts::fail_on::Selector;
 use crate::gate::facts::unit::Facts;
 
 /// `metadata` is the name, and may go on with further fields.
@@ -37,8 +38,8 @@ fn level_entries_are_edited_with_the_schema() {
 fn untouched_settings_apply_to_a_change() {
     let beside = |name, other: File, expected| row(name, &[order("orders", "a:int b:int", ""), other.clone()], &[order("orders", "a:int", ""), other], expected);
     let rows = [
-        beside("misspelt level", registry(&entry("FUL", false)), "orders Unknown error[NotChecked]; default Unchanged warning[AlreadyInvalid]"),
-        beside("misspelt key", registry(&entry("FULL", false).replace("levels", "level")), "orders Unknown warning[LatestClients] error[NotChecked]; default Unchanged warning[AlreadyInvalid]"),
+        beside("misspelt level", registry(&entry("FUL", false)), "orders Unknown error[NotChecked]; default Unchanged old warning[AlreadyInvalid]"),
+        beside("misspelt key", registry(&entry("FULL", false).replace("levels", "level")), "orders Unknown warning[LatestClients] error[NotChecked]; default Unchanged old warning[AlreadyInvalid]"),
         beside("read-only subject", manifest("SubjectConfig", "orders", "mode: READONLY"), "orders Update warning[LatestClients] warning[ApplyWouldRefuse]").saying("declares the mode READONLY"),
         beside("read-only registry", registry("global: {mode: READONLY}"), "orders Update warning[LatestClients] warning[ApplyWouldRefuse]").saying("declares the mode READONLY"),
     ];
@@ -90,7 +91,7 @@ fn loosened_level_is_a_warning_with_the_old_verdict() {
 }
 
 fn fail_on_loosening(facts: &mut Facts<'_>) {
-    facts.fail_on.flags = Vec::leak(vec![codes::LEVEL_LOOSENED.to_owned()]);
+    facts.fail_on.flags = &[Selector::Code(Code::LevelLoosened)];
 }
 
 #[test]
@@ -98,7 +99,7 @@ fn fail_on_loosening(facts: &mut Facts<'_>) {
 fn subject_config_that_loosens_its_level_is_advice() {
     let config = |level: &str| [manifest("SubjectConfig", "a", &format!("compatibility: {level}"))];
     let edit = |name, level, expected| {
-        row(name, &config("BACKWARD"), &config(level), expected).with(|facts| facts.fail_on.flags = Vec::leak(vec!["advice".to_owned()]))
+        row(name, &config("BACKWARD"), &config(level), expected).with(|facts| facts.fail_on.flags = &[Selector::Advice])
     };
     let rows = [
         edit("to NONE", "NONE", "a Valid failing warning[LevelLoosened]"),

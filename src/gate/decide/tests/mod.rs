@@ -23,13 +23,15 @@ use super::unit::decide;
 use super::verdict::{Action, Verdict};
 use crate::api::Reason;
 use crate::compat::model::profile::DEFAULT_PROFILE;
-use crate::gate::compare::engine::Assumptions;
+use crate::findings::render;
+use crate::gate::compare::engine::{Assumptions, Occasion};
 use crate::gate::facts::pipeline::{Pipeline, Stage};
 use crate::gate::facts::removals::removals;
 use crate::gate::facts::resource::ResourceFacts;
 use crate::gate::facts::selection::Selection;
 use crate::gate::facts::unit::{BaseRevision, Command, Facts};
 use crate::gate::gather::offline::Examiner;
+use crate::gate::report::words;
 use crate::reconcile::interface::{ExpectedAction, Prediction};
 use crate::reconcile::{ConditionStatus, Progress};
 use crate::repository::inventory::Inventory;
@@ -97,8 +99,10 @@ impl Row {
             SchemaPast { predecessors: Vec::from_iter(old.cloned()), ..SchemaPast::without_relatives(past) }
         };
 
-        let mut facts =
-            Facts::new(&head, Assumptions { level: None, profile: DEFAULT_PROFILE, may_be_registered: false });
+        let mut facts = Facts::new(
+            &head,
+            Assumptions { level: None, profile: DEFAULT_PROFILE, may_be_registered: false, occasion: Occasion::Review },
+        );
         facts.base = Some(BaseRevision { tip: &base, label: "the base", files: Some(&base.inventory) });
         facts.fail_on.projects = Some(&head.inventory.projects);
         facts.pasts = head.schemas.iter().map(past_of).collect();
@@ -136,7 +140,7 @@ fn results(facts: &Facts<'_>) -> String {
         let effect = match finding {
             _ if finding.is_error() => "",
             _ if finding.fails(facts.fail_on.flags) => "failing ",
-            _ if finding.is_old => "old ",
+            _ if finding.is_old() => "old ",
             _ => "",
         };
         format!(" {effect}{}[{}]", finding.severity.as_str(), finding.code)
@@ -151,7 +155,7 @@ fn results(facts: &Facts<'_>) -> String {
         .filter(|verdict| !is_quiet(verdict))
         .map(|verdict| format!("{} {:?}{}", verdict.name_in(""), verdict.action, codes(&verdict.findings)))
         .collect();
-    let files = files::of_command(vec![decision.files], Vec::new(), facts.fail_on);
+    let files = files::of_command(decision.files, Vec::new(), facts.fail_on);
     all.extend(
         files.iter().filter(|file| !file.findings.is_empty()).map(|file| format!("file{}", codes(&file.findings))),
     );
@@ -163,13 +167,14 @@ fn messages(facts: &Facts<'_>) -> String {
     let decision = decide(facts);
     let mut lines = decision.notes.clone();
     for verdict in decision.all() {
-        lines.push(verdict.summary.clone());
+        lines.push(render::words(&verdict.summary, verdict.reader));
         lines.extend(verdict.changes.clone());
         lines.extend(verdict.offer.iter().map(|offer| format!("offer: {}", offer.block)));
     }
     let of_files = decision.files.iter().flat_map(|file| &file.findings);
     for finding in decision.all().flat_map(|verdict| &verdict.findings).chain(of_files) {
-        let Diagnostic { location, severity, code, message, hint, fix, .. } = finding;
+        let Diagnostic { location, severity, code, fix, .. } = finding;
+        let (message, hint) = (words::message(finding), words::hint(finding));
         lines.push(format!("{location}: {}[{code}]: {message}", severity.as_str()));
         lines.extend(hint.iter().map(|hint| format!("help: {hint}")));
         lines.extend(fix.clone());

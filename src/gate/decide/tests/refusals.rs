@@ -1,10 +1,11 @@
 //! What `apply` refuses, and of which refusals `check` warns.
 
 use super::{apply, assert_rows, file, manifest, predict, registry, row, schema};
-use crate::codes;
+use crate::codes::Code;
 use crate::gate::decide::diagnostic::Diagnostic;
 use crate::gate::decide::refusals::{self, Refusal};
 use crate::gate::decide::unit::decide;
+use crate::gate::facts::fail_on::Selector;
 use crate::gate::facts::pipeline::Stage;
 use crate::gate::facts::selection::Selection;
 use crate::gate::facts::unchecked::UnrenderedFile;
@@ -61,7 +62,7 @@ fn apply_refuses() {
         row("warning", &[], &orders, "").with(warn),
         row("selected warning", &[], &orders, "FailedReport").with(|facts| {
             warn(facts);
-            facts.fail_on.flags = Vec::leak(vec![codes::EARLIER_VERSION.to_owned()]);
+            facts.fail_on.flags = &[Selector::Code(Code::EarlierVersion)];
         }),
         row("needs a paused Schema", &[], &[paused("a"), importer], "NeededResource").with(plan),
         row("no tags", &[], &orders, "UnknownReleases").with(|facts| apply(facts, Stage::Planned).unknown_releases = Some("why".into())),
@@ -76,8 +77,8 @@ fn warn(facts: &mut Facts<'_>) {
 
 #[test]
 fn apply_refuses_what_is_gathered_before_and_after_its_plan() {
-    let skipped = Diagnostic::warning(codes::FILE_SKIPPED, "why", Location::start_of("a"));
-    let other = Diagnostic::warning(codes::NOT_DEPLOYED, "why", Location::start_of("a"));
+    let skipped = Diagnostic::warning(Code::FileSkipped, "why", Location::start_of("a"));
+    let other = Diagnostic::warning(Code::NotDeployed, "why", Location::start_of("a"));
     assert_eq!(names(&refusals::before_writing(&[skipped, other], Some("why".into()))), "UncheckedPart DataLoss");
 
     let unrendered = [UnrenderedFile::ChangesResources("kustomization.yaml".into())];
@@ -103,8 +104,9 @@ fn check_warns_of_a_refusal() {
     ];
     assert_rows(&rows, |facts| {
         let decision = decide(facts);
-        let warnings = decision.all().flat_map(|verdict| &verdict.findings).filter(|finding| finding.code == codes::APPLY_WOULD_REFUSE);
-        let without_file = warnings.filter_map(|warning| warning.message.rsplit(".yaml ").next());
+        let warnings = decision.all().flat_map(|verdict| &verdict.findings).filter(|finding| finding.code == Code::ApplyWouldRefuse);
+        let messages: Vec<_> = warnings.map(|warning| warning.message.words()).collect();
+        let without_file = messages.iter().filter_map(|message| message.rsplit(".yaml ").next());
         without_file.filter_map(|message| message.split([':', ';', ',']).next()).collect()
     });
 }

@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
-use crate::api::{AdviceStatus, Enforcement};
-use crate::codes;
+use crate::api::Enforcement;
+use crate::codes::Code;
 use crate::gate::decide::assess::consumers::schema_read_by;
 use crate::gate::decide::case::Case;
 use crate::gate::decide::diagnostic::Diagnostic;
@@ -35,7 +35,7 @@ fn undeployed_schema(case: &Case<'_>) -> Option<Diagnostic> {
     let message = format!(
         "no kustomization lists {file} and no deployer applies it, so this Schema will not be registered; {remedy}"
     );
-    Some(Diagnostic::warning(codes::NOT_DEPLOYED, message, case.at("/metadata/name")))
+    Some(Diagnostic::warning(Code::NotDeployed, message, case.at("/metadata/name")))
 }
 
 fn substituted_text(case: &Case<'_>) -> Option<Diagnostic> {
@@ -44,7 +44,7 @@ fn substituted_text(case: &Case<'_>) -> Option<Diagnostic> {
     let message = format!(
         "Flux substitutes variables in this text, and will replace or reject {part:?}; to keep it, annotate the resource that has the text with kustomize.toolkit.fluxcd.io/substitute: disabled"
     );
-    Some(Diagnostic::warning(codes::TEXT_SUBSTITUTED, message, case.at("/spec/schema")))
+    Some(Diagnostic::warning(Code::TextSubstituted, message, case.at("/spec/schema")))
 }
 
 /// Plain `kubectl apply` keeps a copy of the resource in an annotation, whose size Kubernetes limits.
@@ -59,7 +59,8 @@ fn large_manifest(case: &Case<'_>) -> Option<Diagnostic> {
         && document.value.to_string().len() > MAX_ANNOTATION_BYTES;
     let message = "this Schema has more than 256 KiB, so plain kubectl apply fails; use kubectl apply --server-side, or \
                    in Argo CD ServerSideApply=true";
-    (is_deployed && is_large).then(|| Diagnostic::tentative(codes::NOT_DEPLOYED, message, case.at("/spec/schema")))
+    (is_deployed && is_large)
+        .then(|| Diagnostic::warning(Code::NotDeployed, message, case.at("/spec/schema")).tentative_if(true))
 }
 
 /// `enforcement: Block` acts as Warn if the consumer may not block this subject's Schema.
@@ -67,9 +68,8 @@ fn powerless_consumer(case: &Case<'_>) -> Option<Diagnostic> {
     case.resource().consumer().filter(|consumer| consumer.spec.enforcement == Some(Enforcement::Block))?;
     let (catalog, schema) = schema_read_by(case.unit.head, case.facts)?;
     let effective = catalog.with_effective_enforcement(case.resource(), Some(schema), case.subject()?)?;
-    let AdviceStatus { code, message, .. } = block_not_allowed();
     (effective.enforcement != Enforcement::Block)
-        .then(|| Diagnostic::warning(code, message, case.at("/spec/enforcement")))
+        .then(|| Diagnostic::from_warning(&block_not_allowed(), case.at("/spec/enforcement")))
 }
 
 /// A forced update by Flux or Argo CD could trigger a destructive deletion policy.
@@ -80,7 +80,7 @@ fn forced_deletion(case: &Case<'_>) -> Option<Diagnostic> {
         old.document.value == case.resource().document.value
             && risk_of_force(old, flux_kustomizations_in_base).is_some()
     });
-    Some(Diagnostic { is_old, ..Diagnostic::warning(codes::FORCED_DELETION, message, case.at("/spec/deletionPolicy")) })
+    Some(Diagnostic::warning(Code::ForcedDeletion, message, case.at("/spec/deletionPolicy")).old_if(is_old))
 }
 
 /// With force, both tools delete a resource whose edit the API server rejects, so a typo is enough. Any of the

@@ -1,7 +1,8 @@
 //! Warns of a level that is loosened, left behind or unknown.
 
 use crate::api::{Level, LevelEntry};
-use crate::codes;
+use crate::codes::Code;
+use crate::findings::sentence;
 use crate::gate::compare::drafts::has_todays_project;
 use crate::gate::compare::engine::Compatibility;
 use crate::gate::decide::case::Case;
@@ -43,16 +44,16 @@ fn loosened_level(case: &Case<'_>) -> Option<Diagnostic> {
         {
             return None;
         }
-        "the schema itself is unchanged".to_owned()
+        "the schema itself is unchanged".into()
     } else {
         match review.compatibility_with(past.versions(), Some(old)) {
-            Compatibility::Incompatible(first) => format!("{old} would reject this change: {}", first.message),
-            Compatibility::Compatible => format!("this change is also {old} compatible"),
-            Compatibility::Unknown => format!("this change cannot be checked at {old}"),
+            Compatibility::Incompatible(first) => sentence!("{old} would reject this change: {}", first.message),
+            Compatibility::Compatible => sentence!("this change is also {old} compatible"),
+            Compatibility::Unknown => sentence!("this change cannot be checked at {old}"),
         }
     };
-    let message = format!("the level changes from {old} to {new}; {effect}");
-    Some(Diagnostic::warning(codes::LEVEL_LOOSENED, message, case.at("/spec/compatibility")))
+    let message = sentence!("the level changes from {old} to {new}; {effect}", effect);
+    Some(Diagnostic::warning(Code::LevelLoosened, message, case.at("/spec/compatibility")))
 }
 
 /// The registry's level and the project's, if a new registrar.yaml declares both and the second is looser. The base is
@@ -77,7 +78,7 @@ fn loosenings_in_registry(case: &Case<'_>) -> Vec<Diagnostic> {
     if loosenings.is_empty() || loosened_level(case).is_some() {
         return Vec::new();
     }
-    let warning = |message, field| Diagnostic::warning(codes::LEVEL_LOOSENED, message, case.at(field));
+    let warning = |message, field| Diagnostic::warning(Code::LevelLoosened, message, case.at(field));
     let global = loosenings.iter().find(|(subject, _)| subject.is_none()).map(|(_, change)| {
         warning(format!("this loosens the global level from {} to {}", change.from, change.to), "/spec/global")
     });
@@ -99,7 +100,7 @@ fn loosened_setting(case: &Case<'_>) -> Option<Diagnostic> {
     let assumed = (new == Level::None && case.resource().registry().is_some()).then_some(Level::Backward);
     let old = declared_level(in_base).map(|(level, _)| level).or(assumed).filter(|old| !new.implies(*old))?;
     let message = format!("the level changes from {old} to {new}, so changes that {old} rejects can be registered");
-    Some(Diagnostic::warning(codes::LEVEL_LOOSENED, message, case.at(field)))
+    Some(Diagnostic::warning(Code::LevelLoosened, message, case.at(field)))
 }
 
 /// The level that a SubjectConfig or a registry resource sets, and its field.
@@ -129,11 +130,7 @@ fn loosening_entries(case: &Case<'_>) -> Vec<Diagnostic> {
                 "subjects that match {:?} get {}, even if their level is stricter; run plan to list them",
                 declared.subjects, declared.compatibility
             );
-            warnings.push(Diagnostic::warning(
-                codes::LEVEL_LOOSENED,
-                message,
-                case.at(&format!("/spec/levels/{index}")),
-            ));
+            warnings.push(Diagnostic::warning(Code::LevelLoosened, message, case.at(&format!("/spec/levels/{index}"))));
         }
     }
     warnings
@@ -143,8 +140,7 @@ fn retained_level(case: &Case<'_>) -> Option<Diagnostic> {
     let level = levels::undeclared_level(case.placed()?, case.predecessor()?, case.unit.assumptions.level)?;
     let message =
         format!("the level {level} is no longer declared, but the registry keeps it; {}", levels::RETAINED_REMEDY);
-    (!resets::is_known_from_registry(case))
-        .then(|| Diagnostic::warning(codes::LEVEL_RETAINED, message, case.at("/spec")))
+    (!resets::is_known_from_registry(case)).then(|| Diagnostic::warning(Code::LevelRetained, message, case.at("/spec")))
 }
 
 /// A lenient policy stays although it is no longer declared, because of `deletionPolicy: Retain`.
@@ -161,7 +157,7 @@ fn retained_policy(case: &Case<'_>) -> Option<Diagnostic> {
         "compatibilityPolicy: {policy} is no longer declared, but the registry keeps it; to end it, declare \
          compatibilityPolicy: STRICT"
     );
-    Some(Diagnostic::warning(codes::LEVEL_RETAINED, message, case.at("/spec")))
+    Some(Diagnostic::warning(Code::LevelRetained, message, case.at("/spec")))
 }
 
 fn unknown_level(case: &Case<'_>) -> Option<Diagnostic> {
@@ -172,7 +168,7 @@ fn unknown_level(case: &Case<'_>) -> Option<Diagnostic> {
     let mut unfilled = resource.source.unfilled_fields.iter().map(String::as_str);
     let usual = if resource.registry().is_some() { "/spec/global/compatibility" } else { "/spec/compatibility" };
     let field = unfilled.find(|field| variables::is_level(field)).unwrap_or(usual);
-    Some(Diagnostic::warning(codes::FILE_SKIPPED, message, resource.document.locate_field(field)))
+    Some(Diagnostic::warning(Code::FileSkipped, message, resource.document.locate_field(field)))
 }
 
 /// Explains a rejection at a level that may belong to another cluster.
@@ -187,5 +183,5 @@ fn assumed_level(case: &Case<'_>) -> Option<Diagnostic> {
     let message = format!(
         "{level} was assumed, because the files do not show whether this {kind} is deployed with the Schema; if it is not, give that environment a {kind} of its own"
     );
-    Some(Diagnostic::warning(codes::LEVEL_ASSUMED, message, resource.document.locate_field("/spec")))
+    Some(Diagnostic::warning(Code::LevelAssumed, message, resource.document.locate_field("/spec")))
 }

@@ -1,7 +1,9 @@
 //! Warns of a Schema that gets another subject than its author may expect.
 
 use crate::api::{Adoption, Reason};
-use crate::codes;
+use crate::codes::Code;
+use crate::codes::Weight;
+use crate::findings::sentence;
 use crate::gate::compare::engine::Compatibility;
 use crate::gate::decide::case::{Case, Exception};
 use crate::gate::decide::diagnostic::Diagnostic;
@@ -47,10 +49,7 @@ fn changed_subject(case: &Case<'_>) -> Option<Diagnostic> {
         "the subject of this file changes from {from:?} (in {file}) to {to:?}, which {state}; to keep the old one, set it in a rule in registrar.yaml"
     );
     // A return is usually the revert of a mistake, which must pass.
-    Some(Diagnostic {
-        is_tentative: past.has_returned,
-        ..Diagnostic::warning(codes::SUBJECT_CHANGED, message, case.at_text())
-    })
+    Some(Diagnostic::warning(Code::SubjectChanged, message, case.at_text()).tentative_if(past.has_returned))
 }
 
 /// That error says the same.
@@ -80,7 +79,7 @@ fn unused_part(case: &Case<'_>) -> Option<Diagnostic> {
          write it, give it a subject in a rule",
         case.placed()?.subject
     );
-    Some(Diagnostic::warning(codes::SUBJECT_CHANGED, message, case.at_text()))
+    Some(Diagnostic::warning(Code::SubjectChanged, message, case.at_text()))
 }
 
 /// A renamed Schema is a new resource, which by default adopts its subject only with the latest text.
@@ -115,8 +114,8 @@ fn destructive_rename(case: &Case<'_>) -> Option<Diagnostic> {
          deletionPolicy: Retain in it, and rename it only after that change is deployed",
         old.key.name
     );
-    let warning = Diagnostic::warning(codes::SUBJECT_DELETED, message, case.at("/metadata/name"));
-    Some(Diagnostic { is_known_fault: true, ..warning })
+    let warning = Diagnostic::warning(Code::SubjectDeleted, message, case.at("/metadata/name"));
+    Some(Diagnostic { weight: Weight::Fails, ..warning })
 }
 
 /// A new Schema is incompatible with another file that declares the same subject.
@@ -128,18 +127,19 @@ fn shared_subject(case: &Case<'_>) -> Option<Diagnostic> {
             Compatibility::Incompatible(first) => Some(first.message),
             Compatibility::Compatible | Compatibility::Unknown => None,
         })?;
-    let message = format!(
-        "another file declares subject {:?} too, and one registry would not accept both: {violation}",
-        placed.subject
+    let subject = &placed.subject;
+    let message = sentence!(
+        "another file declares subject {subject:?} too, and one registry would not accept both: {violation}",
+        violation
     );
-    Some(Diagnostic::warning(codes::SUBJECT_SHARED, message, case.at_text()))
+    Some(Diagnostic::warning(Code::SubjectShared, message, case.at_text()))
 }
 
 /// Such a copy passes only because its folder is taken for another environment.
 fn conflicting_copy(case: &Case<'_>) -> Option<Diagnostic> {
     let message = "this copy counts as new, because its folder is taken for another environment; if it is one, list it under environments in registrar.yaml";
     (case.unit.environment?.is_guessed_from_copies && shared_subject(case).is_some())
-        .then(|| Diagnostic::warning(codes::FILE_SKIPPED, message, case.at("/metadata/name")))
+        .then(|| Diagnostic::warning(Code::FileSkipped, message, case.at("/metadata/name")))
 }
 
 /// A new Schema of an environment is a removed one under another subject, as after a new name prefix in an overlay.
@@ -158,7 +158,7 @@ fn moved_subject(case: &Case<'_>) -> Option<Diagnostic> {
     let message = format!(
         "the subject changes from {from:?} to {to:?}, which starts without versions; to keep the old one, set spec.subject"
     );
-    Some(Diagnostic::warning(codes::SUBJECT_CHANGED, message, case.at("/metadata/name")))
+    Some(Diagnostic::warning(Code::SubjectChanged, message, case.at("/metadata/name")))
 }
 
 /// Whether `old` is a Schema from the same file, with the same text or the same name apart from a prefix or suffix.

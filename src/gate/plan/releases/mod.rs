@@ -20,11 +20,10 @@ use std::path::PathBuf;
 
 use self::ledger::{Ledger, Outcome, Write};
 use self::outcomes::SubjectPlans;
-use self::search::{Attempt, Search, StepResults};
+use self::search::{Search, StepResults};
 use self::steps::{Step, StepBuilder};
 use self::texts::TextReader;
 use self::timeline::{Release, Timeline, TimelineReader};
-use super::global::UnwrittenSettings;
 use super::ownership::Ownership;
 use super::planning::{Planner, prediction_of};
 use crate::api::{Adoption, ManagedKind, Schema};
@@ -63,7 +62,6 @@ pub struct ReleasePlanner<'a> {
     /// None for a rendered environment.
     pub named_paths: Option<&'a [PathBuf]>,
     pub ownership: &'a Ownership,
-    pub withheld: &'a UnwrittenSettings,
 }
 
 impl TextReader<'_> {
@@ -130,7 +128,7 @@ impl ReleasePlanner<'_> {
         for (tag, _) in ledger.tags.iter().zip(&ledger.is_new).filter(|(_, is_new)| **is_new) {
             for unread in ledger.texts.by_commit.get(&tag.hash).into_iter().flat_map(|commit| &commit.unread) {
                 let cause = Cause::OfRelease(tag.name.clone(), Box::new(unread.cause.clone()));
-                Unread { cause, ..unread.clone() }.record();
+                ancestry.unread().add(Unread { cause, ..unread.clone() });
             }
         }
 
@@ -164,7 +162,7 @@ impl ReleasePlanner<'_> {
     ) -> Result<(), CommandError> {
         let earlier = self.planner.earlier;
         let mut with_steps = HashSet::new();
-        for id in steps.keys().filter(|id| !earlier.is_named() && id.text != order::HEAD) {
+        for id in steps.keys().filter(|id| !earlier.applied.is_named() && id.text != order::HEAD) {
             let released = timelines[id.timeline].history.released.iter();
             with_steps.extend(released.filter(|(edit, _)| edit.text == id.text).map(|(_, tag)| tag));
         }
@@ -187,7 +185,7 @@ impl ReleasePlanner<'_> {
         planned: &mut Planned,
         releases: &mut Releases,
     ) -> Result<StepResults, CommandError> {
-        let ReleasePlanner { planner, working_tree, withheld, .. } = *self;
+        let ReleasePlanner { planner, working_tree, .. } = *self;
         // A dry run returns the Schemas in the order of its input.
         let positions: HashMap<_, _> = manifests.schemas.iter().map(key_of).zip(0..).collect();
         let heads: Vec<_> = timelines.iter().map(|timeline| timeline.head).collect();
@@ -209,14 +207,16 @@ impl ReleasePlanner<'_> {
 
         releases.settings = without_schemas(manifests, working_tree);
         let settings = &releases.settings;
-        let search = Search { planner, withheld, heads: &heads, steps: &steps, settings, results: HashMap::new() };
+        let search = Search { planner, heads: &heads, steps: &steps, settings, results: HashMap::new() };
         let attempt = search.run(manifests, planned).await?;
         for (timeline, schema) in schemas.into_iter().enumerate().filter(|(at, _)| attempt.passed.contains_key(at)) {
             // The report compares with the subject as it is now.
             let key = key_of(&schema);
             planned.schemas[positions[&key]].status = schema.status;
-            if let Some(prediction) = planned.predictions.get_mut(&(ManagedKind::Schema, key)) {
-                include_steps(prediction, &attempt, timeline);
+            let steps = attempt.passed[&timeline].iter().filter(|(_, passed)| passed.new_version().is_some());
+            if let Some(head) = planned.predictions.get(&(ManagedKind::Schema, key.clone())) {
+                let of_run = Prediction::of_run(steps.map(|(_, passed)| &passed.prediction), head);
+                planned.predictions.insert((ManagedKind::Schema, key), of_run);
             }
         }
         for (step, passed) in attempt.passed.values().flatten().filter(|(step, _)| !step.is_head()) {
@@ -294,21 +294,4 @@ fn without_schemas(manifests: &Manifests, working_tree: &Revision) -> Manifests 
         }
     }
     settings
-}
-
-/// Makes the prediction for HEAD's text describe the whole run.
-fn include_steps(prediction: &mut Prediction, attempt: &Attempt<'_>, timeline: usize) {
-    let mut steps =
-        attempt.passed[&timeline].iter().map(|(_, passed)| passed).filter(|passed| passed.new_version().is_some());
-    let Some(first) = steps.next() else { return };
-    let has_no_new_text = match prediction.expected {
-        ExpectedAction::Unchanged => true,
-        ExpectedAction::Update => prediction.advice.is_none(),
-        _ => return,
-    };
-    if has_no_new_text {
-        prediction.clone_from(&steps.next_back().unwrap_or(first).prediction);
-    }
-    prediction.expected = first.prediction.expected;
-    prediction.loosening = first.prediction.loosening;
 }

@@ -9,12 +9,14 @@ use std::sync::Arc;
 use super::order::Role;
 use super::steps::{Progress, Step, StepId};
 use crate::api::{LastApplied, ManagedKind, Reason, Schema};
-use crate::compat::advice::Code;
+use crate::codes::Code;
+use crate::findings::Sentence;
+use crate::findings::sentence;
 use crate::gate::facts::resource::estimated_violations;
 use crate::gate::gather::dry_run::plan_resources;
-use crate::gate::plan::global::UnwrittenSettings;
 use crate::gate::plan::planning::{Planner, prediction_of};
 use crate::gate::release_table::Omission;
+use crate::gate::release_table::Rejection;
 use crate::reconcile::interface::{
     AppliedRecord, AssumedVersion, AssumedVersions, ExpectedAction, Manifests, PLANNED_ID, Planned, Prediction,
     contract,
@@ -55,12 +57,11 @@ type Situation = (StepId, Vec<StepId>, Vec<Option<i64>>);
 
 pub struct Search<'a> {
     pub planner: &'a Planner<'a>,
-    pub withheld: &'a UnwrittenSettings,
     /// By timeline.
     pub heads: &'a [&'a PlacedSchema],
     pub steps: &'a BTreeMap<usize, Vec<Step>>,
     pub settings: &'a Manifests,
-    pub results: HashMap<Situation, Result<Passed, String>>,
+    pub results: HashMap<Situation, Result<Passed, Sentence>>,
 }
 
 impl<'a> Search<'a> {
@@ -218,7 +219,7 @@ impl<'a> Search<'a> {
             self.plan_round(&round, &attempt).await?;
             round.retain(|step| {
                 let result = self.results.get(&attempt.situation(step)).cloned();
-                attempt.add(step, result.unwrap_or_else(|| Err("it has no verdict".to_owned())))
+                attempt.add(step, result.unwrap_or_else(|| Err("it has no verdict".into())))
             });
             attempt.rounds.extend((!round.is_empty()).then_some(round));
         }
@@ -236,14 +237,13 @@ impl<'a> Search<'a> {
             assumed_versions: attempt.assumed.clone(),
             ..attempt.progress.manifests(&steps, self.settings)
         };
-        let mut planned = plan_resources(manifests.clone(), remote, /* assumes_ownership */ false).await?;
-        self.withheld.add_rejections(&manifests, &mut planned, remote).await?;
+        let mut planned = plan_resources(manifests, remote, /* assumes_ownership */ false).await?;
         for (step, schema) in steps.iter().zip(&planned.schemas) {
             let Some(prediction) = planned.predictions.remove(&(ManagedKind::Schema, step.key())) else { continue };
             require_verdict(&prediction, step.subject.as_str())?;
             let result = match rejection(&prediction) {
                 Some(why) => Err(why),
-                None if prediction.is_rollback => Err("the registry takes it for an earlier version".to_owned()),
+                None if prediction.is_rollback => Err("the registry takes it for an earlier version".into()),
                 None => Ok(Passed::of(step, schema, prediction)),
             };
             self.results.insert(attempt.situation(step), result);
@@ -257,10 +257,13 @@ fn require_verdict(prediction: &Prediction, subject: &str) -> Result<(), Command
     if prediction.expected != ExpectedAction::Unknown {
         return Ok(());
     }
-    Err(CommandError::Usage(format!("the releases of {subject:?} cannot be planned: {}", prediction.verdict.message)))
+    Err(CommandError::Stopped(sentence!(
+        "the releases of {subject:?} cannot be planned: {}",
+        prediction.verdict.message
+    )))
 }
 
-pub fn rejection(prediction: &Prediction) -> Option<String> {
+pub fn rejection(prediction: &Prediction) -> Option<Sentence> {
     use ExpectedAction::{Blocked, Incompatible, Invalid};
     if matches!(prediction.expected, Blocked | Incompatible | Invalid) {
         let violation = prediction.violations.first().map(|violation| &violation.message);
@@ -275,7 +278,7 @@ impl Passed {
     fn of(step: &Step, planned: &Schema, mut prediction: Prediction) -> Passed {
         // Only the step has pinned its references, and not the user.
         if let Some(advice) = &mut prediction.advice {
-            advice.retain(|advice| !matches!(advice.code.parse(), Ok(Code::PinnedReferenceNotPortable)));
+            advice.retain(|advice| advice.code != Code::PinnedReferenceNotPortable);
         }
         let status = planned.status.clone().unwrap_or_default();
         let next = Version::new(status.latest_version.unwrap_or(0) + 1);
@@ -337,11 +340,11 @@ impl<'a> Attempt<'a> {
     }
 
     /// Returns whether the step has passed.
-    fn add(&mut self, step: &'a Step, result: Result<Passed, String>) -> bool {
+    fn add(&mut self, step: &'a Step, result: Result<Passed, Sentence>) -> bool {
         let passed = match result {
             Ok(passed) => passed,
             Err(why) => {
-                self.omissions.insert(step.id, Omission::Rejected(why));
+                self.omissions.insert(step.id, Omission::Rejected(Rejection(why)));
                 return false;
             }
         };
@@ -381,7 +384,10 @@ impl<'a> Attempt<'a> {
         let violations = of_head.map_or(&[][..], |prediction| &prediction.violations);
         let steps = self.passed_of(timeline).iter().filter(|(step, _)| !step.is_head());
         let cause = steps.max_by_key(|(step, passed)| {
-            (step.role != Role::Successor, violations.iter().any(|violation| violation.version == passed.new_version()))
+            (
+                step.role != Role::Successor,
+                violations.iter().any(|violation| violation.version.map(Version::number) == passed.new_version()),
+            )
         });
         cause.map(|(step, _)| step.id)
     }

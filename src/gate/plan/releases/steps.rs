@@ -90,6 +90,7 @@ impl Progress {
                     schema.spec.references[*index].version = self.versions.get(needed).copied().and_then(pin);
                 }
             }
+            manifests.earlier_releases.extend((!step.is_head()).then(|| step.key()));
             manifests.schemas.push(schema);
         }
         manifests

@@ -20,7 +20,6 @@ use crate::repository::past::lineage::Version;
 use crate::repository::past::revision::{PlacedSchema, Revision};
 use crate::repository::past::series::{CommitSeries, Difference, unreadable_parts};
 use crate::repository::resources::catalog::Snapshot;
-use crate::repository::tree::unread;
 use crate::repository::tree::unread::Unread;
 use crate::schema::Subject;
 
@@ -109,14 +108,14 @@ impl TextReader<'_> {
         let mut series = CommitSeries::open(self.ancestry, &hashes)?;
         let written = Selection::of(self.working_tree, self.named_paths).schemas(self.working_tree);
         let written: HashMap<_, _> = written.into_iter().map(|placed| (&placed.subject, placed)).collect();
-        let mut current = BTreeMap::new();
+        let (mut current, unread) = (BTreeMap::new(), self.ancestry.unread());
         for (number, hash) in hashes.into_iter().enumerate() {
             if number > 0 {
                 series.advance()?;
             }
             let mut is_complete = false;
             // The whole commit is loaded instead of a difference that cannot be read.
-            if let Some(Difference { revision, subjects }) = unread::may_fail(|| series.load_difference())? {
+            if let Some(Difference { revision, subjects }) = unread.may_fail(|| series.load_difference())? {
                 let mut schemas = self.applied_schemas(&revision, &written);
                 schemas.retain(|placed| subjects.contains(&placed.subject));
                 current.retain(|subject, _| !subjects.contains(subject));
@@ -126,11 +125,11 @@ impl TextReader<'_> {
             }
             let (mut unreadable, mut not_delivered) = (Vec::new(), Vec::new());
             if !is_complete {
-                let (revision, failures) = unread::apart(|| series.load_whole());
+                let (revision, failures) = unread.apart(|| series.load_whole());
                 let revision = revision?;
                 let mut absent: Vec<_> = written.values().copied().collect();
                 absent.retain(|today| revision.schemas_of_subject(&today.subject).next().is_none());
-                let (moved, further_failures) = unread::apart(|| series.load_moved(&absent, self.working_tree));
+                let (moved, further_failures) = unread.apart(|| series.load_moved(&absent, self.working_tree));
                 let moved = moved?;
                 let submodules = series.unread_submodules(&revision);
                 not_delivered.extend(failures.into_iter().chain(further_failures).chain(submodules));

@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 
 use super::order::{Edit, HEAD, SubjectHistory};
 use crate::api::{Follow, Override};
-use crate::gate::history::applied::VersionHistories;
 use crate::gate::history::commits::CommitGraph;
+use crate::gate::history::earlier_runs::VersionHistories;
 use crate::gate::matching::registered::{live_versions, matching_versions};
 use crate::reconcile::Connection;
 use crate::registry::Stored;

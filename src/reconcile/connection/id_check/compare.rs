@@ -14,6 +14,8 @@ use super::evidence::{self, IdToCheck, KnownIdSources};
 use super::respelled::SpecTexts;
 use super::{read, transient};
 use crate::api::{Management, Mode, Reason};
+use crate::findings::Term;
+use crate::findings::sentence;
 use crate::ids::account::{AccountedId, HighestIssuedIds, IdAnswer, Observation, account};
 use crate::ids::known::{IdRecord, RecordSource};
 use crate::ids::loss::Loss;
@@ -202,7 +204,10 @@ async fn suspend_if_loading(connection: &Connection) -> Result<()> {
 }
 
 fn transient_error(connection: &Connection, problem: &str) -> RegistryFailure {
-    RegistryFailure::transient(Reason::RegistryError, format!("registry {:?} {problem}", connection.registry.name))
+    RegistryFailure::transient(
+        Reason::RegistryError,
+        sentence!("{} {problem}", Term::registry(&connection.registry.name)),
+    )
 }
 
 fn is_worth_listing(connection: &Connection, records: &[IdToCheck<'_>]) -> bool {

@@ -3,6 +3,8 @@
 use std::sync::Arc;
 
 use crate::api::{Reason, ReferenceStatus, Schema, SchemaType};
+use crate::findings::Term;
+use crate::findings::sentence;
 use crate::ids::account::IdAnswer;
 use crate::ids::known::{IdRecord, RecordedSchema};
 use crate::ids::respelled::{Explanation, Mismatch};
@@ -85,7 +87,7 @@ impl SpecTexts<'_> {
                 match env.resources.schema_text(&key.namespace, &source.config_map_key_ref).await {
                     Ok((text, _)) => Some(text),
                     Err(error @ InputError::ConfigMapUnreadable { .. }) => {
-                        return Err(RegistryFailure::transient(error.reason(), error.to_string()));
+                        return Err(RegistryFailure::transient(error.reason(), error.message()));
                     }
                     Err(_) => None,
                 }
@@ -118,7 +120,10 @@ async fn look_up(connection: &Connection, mismatch: &Mismatch) -> Result<IdAnswe
             Lookup::Absent => {}
             Lookup::Invalid(why) => {
                 let (registry, subject) = (&connection.registry.name, subject.shown());
-                let message = format!("registry {registry:?} cannot look up version {version} of {subject:?}: {why}");
+                let message = sentence!(
+                    "{registry} cannot look up version {version} of {subject:?}: {why}",
+                    registry = Term::registry(registry)
+                );
                 return Err(RegistryFailure::transient(Reason::RegistryError, message));
             }
         }

@@ -57,8 +57,8 @@ impl Application<'_, '_> {
                 ReadBack::Needed => updates.push(self.read_back().await),
                 ReadBack::NotNeeded => {}
             },
-            Plan::Override(change) if self.observed.is_override_forced() => {
-                self.register_by_force(change, updates).await?
+            Plan::Override(change) if self.observed.is_override_direct() => {
+                self.register_directly(change, updates).await?
             }
             Plan::Override(change) => {
                 self.record_override().await?;
@@ -124,11 +124,13 @@ impl Application<'_, '_> {
     }
 
     /// Carries out `spec.override` in one request. If the registry ignores `force=true`, the level is lowered next.
-    async fn register_by_force(&mut self, change: Change, updates: &mut Vec<Update>) -> Result<()> {
+    async fn register_directly(&mut self, change: Change, updates: &mut Vec<Update>) -> Result<()> {
         self.state.rejection = None;
         let mut answers = Vec::new();
-        let read_back = self.register(change, Checks::Skipped, &mut answers).await?;
-        if answers.iter().any(|update| matches!(update, Update::Answer(Answer::Incompatible { .. }))) {
+        let is_forced = self.observed.settings.bypass != Bypass::OwnCheckOnly;
+        let checks = if is_forced { Checks::Skipped } else { Checks::Enforced };
+        let read_back = self.register(change, checks, &mut answers).await?;
+        if is_forced && answers.iter().any(|update| matches!(update, Update::Answer(Answer::Incompatible { .. }))) {
             self.state.force_ignored = Some(self.observed.generation);
             updates.push(Update::Bypass(Bypass::LowerLevel));
         } else {

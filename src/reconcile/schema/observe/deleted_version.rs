@@ -2,16 +2,17 @@
 //!
 //! The registry checks nothing after a soft delete, although the topic may still have records of the deleted version.
 
-use crate::api::{AdviceStatus, Level};
-use crate::codes::BREAKS_DELETED_VERSION;
+use crate::api::Level;
+use crate::codes::Code;
+use crate::findings::Warning;
+use crate::findings::sentence;
+use crate::reconcile::Result;
 use crate::reconcile::history::{History, references};
-use crate::reconcile::schema::report::advice::plain;
 use crate::reconcile::schema::{Observed, Target, evaluate};
-use crate::reconcile::{Result, one_line};
 use crate::schema::Version;
 
 /// Returns the advice if the spec, which is the latest of the `live` versions, breaks the deleted one.
-pub async fn advice(live: &[Version], observed: &Observed, target: &Target) -> Result<Option<AdviceStatus>> {
+pub async fn advice(live: &[Version], observed: &Observed, target: &Target) -> Result<Option<Warning>> {
     // Numbers continue after a soft delete, so a new subject needs no request.
     let only = match live {
         [only] if *only != Version::FIRST => only.number(),
@@ -35,10 +36,10 @@ pub async fn advice(live: &[Version], observed: &Observed, target: &Target) -> R
     else {
         return Ok(None);
     };
-    let message = format!(
+    let message = sentence!(
         "version {only} is registered, but is not {level} compatible with the soft-deleted {name}: {}; if the topic \
          still has such records, do not deploy this schema",
-        one_line(&violation, 200)
+        violation.shortened(200)
     );
-    Ok(Some(plain(BREAKS_DELETED_VERSION, message)))
+    Ok(Some(Warning::new(Code::BreaksDeletedVersion, message)))
 }

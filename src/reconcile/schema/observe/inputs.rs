@@ -10,9 +10,9 @@ use tokio::time::Instant;
 
 use super::{earlier, migrate, referents, resolve};
 use crate::api::{
-    AdviceStatus, DeletionPolicy, ManagedKind, Reason, Schema, SchemaSpec, SchemaStatus, SchemaType, condition,
-    find_condition,
+    DeletionPolicy, ManagedKind, Reason, Schema, SchemaSpec, SchemaStatus, SchemaType, condition, find_condition,
 };
+use crate::findings::Warning;
 use crate::ids::known::Annotations;
 use crate::reconcile::common::naming::is_key;
 use crate::reconcile::common::naming::{NamingError, schema_subject};
@@ -203,7 +203,7 @@ fn has_result_for_other_content(status: &SchemaStatus, config_map_version: Optio
 }
 
 /// Returns the installation's advice on finalizers, if the deletion policy needs one.
-fn finalizer_advice(spec: &SchemaSpec, env: &Env) -> Option<AdviceStatus> {
+fn finalizer_advice(spec: &SchemaSpec, env: &Env) -> Option<Warning> {
     if spec.deletion_policy.unwrap_or_default() == DeletionPolicy::Retain {
         return None;
     }
@@ -290,6 +290,7 @@ fn provenance(schema: &Schema, before: &SchemaStatus, env: &Env, state: &SchemaS
         has_standing_verdict: false,
         deleted_in_use: None,
         is_use_unknown: false,
+        has_reported_drift: find_condition(&before.conditions, condition::DRIFTED).is_some(),
         is_ready_at_earlier: has_reason(&before.conditions, Reason::EarlierVersion),
         epoch: env.with_registry(&registry, Annotations::of).and_then(|annotations| annotations.epoch),
         recorded_ids: None,

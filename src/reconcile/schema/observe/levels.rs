@@ -9,11 +9,12 @@ use tokio::time::Instant;
 
 use crate::api::{AppliedSettings, Level, Management, Mode, Reason, Schema, SchemaStatus, SubjectConfig};
 use crate::reconcile::bindings::entries::MatchedEntry;
-use crate::reconcile::bindings::levels::{ConfigLevel, ConfigRole, declared_levels};
-use crate::reconcile::levels::owner::{bypassed_global, entry_for, request_level};
+use crate::reconcile::bindings::levels::{ConfigLevel, ConfigRole, LevelContext, RegistryLevel, declared_levels};
+use crate::reconcile::levels::owner::{bypassed_global, declared_global, entry_for, request_level};
 use crate::reconcile::levels::records;
 use crate::reconcile::schema::observed::Levels;
 use crate::reconcile::schema::{ConfigView, Declarer, LevelTarget, Observed, SchemaState, Update, overrides};
+use crate::reconcile::settings::inheritance::is_unchanged_copy;
 use crate::reconcile::settings::task::Assessment;
 use crate::reconcile::settings::{CopyRecord, Decision, Record, SettingsGoal, Task, declared, only_level};
 use crate::reconcile::subject_config::readiness::{
@@ -22,7 +23,7 @@ use crate::reconcile::subject_config::readiness::{
 use crate::reconcile::unanswered::is_awaited;
 use crate::reconcile::{ObjectKey, RegistryFailure, Result, Session, key_of};
 use crate::registry::Comparison;
-use crate::registry::admin::{SettingsScope, mode_of};
+use crate::registry::admin::{LEVEL, SettingsScope, mode_of};
 use crate::registry::own_config::{OwnConfig, OwnLevel};
 use crate::registry::products::Merging;
 use crate::registry::{LevelInForce, LevelSource};
@@ -92,8 +93,11 @@ pub async fn observe(
     if let Some(entry) = &entry {
         entry.add_to(&mut declarations);
     }
-    let global = registry.spec.global.as_ref().and_then(|global| global.compatibility);
-    let mut levels = Levels { required: declarations.required, global, ..Levels::default() };
+    let subject = target.subject.without_default_context();
+    declarations.required.extend(env.repository_levels.unwritten.get(subject).cloned());
+    // From the cache, because a connection outlives an edit of its resource.
+    let global = env.with_registry(&key_of(registry), |registry| declared_global(registry, target.subject, env));
+    let mut levels = Levels { required: declarations.required.clone(), global: global.flatten(), ..Levels::default() };
     levels.is_lenient = config
         .as_ref()
         .is_some_and(|config| is_converged(config) && Comparison::of(&declared(&config.spec)).is_lenient);
@@ -106,7 +110,7 @@ pub async fn observe(
     let copies_of_config = || config.as_ref()?.status.as_ref()?.inherited_settings.as_deref();
     let has_written = applied.is_some_and(|applied| applied.level.is_some());
     let copies = copies_of_config().filter(|_| !has_written).or(before.inherited_settings.as_deref());
-    let is_edited = before.observed_generation != Some(observed.generation);
+    let is_edited = observed.provenance.is_edited;
     let record =
         || Record { is_edited, ..records::of_resource(schema, target.subject, registry, applied, copies, env) };
     let own_task = match declarations.written {
@@ -144,7 +148,7 @@ pub async fn observe(
         }
     }
 
-    match (declarations.written, &entry) {
+    match (declarations.written.clone(), &entry) {
         (Some((_, Declarer::Schema)), _) if is_assessed => levels.owner = Some(Declarer::Schema),
         // The operator itself enforces a level that it cannot write.
         (Some(own @ (_, Declarer::Schema)), _) => levels.required.insert(0, own),
@@ -167,10 +171,22 @@ pub async fn observe(
         levels.required.extend(earlier.map(|earlier| (earlier, Declarer::Earlier)));
     }
 
-    let is_declared = levels.owner.is_some() || levels.due.is_some() || !levels.required.is_empty() || global.is_some();
-    if !is_declared && entry.is_none() && level.is_some_and(|in_force| target.session.quirks().is_unset(in_force)) {
-        levels.required.push((Level::Backward, Declarer::Assumed));
-    }
+    let none_access = match (&declarations.written, &config) {
+        (Some((Level::None, Declarer::Config(_))), Some(config)) => env.none_access(config, target.subject),
+        (Some((Level::None, Declarer::Schema)), _) => env.none_access(schema, target.subject),
+        (None, _) if level.is_some_and(|in_force| in_force.level == Level::None) => {
+            env.none_access(schema, target.subject)
+        }
+        _ => Default::default(),
+    };
+    levels.is_none_denied = none_access.is_denied;
+    let all_copies = [copies_of_config(), before.inherited_settings.as_deref()];
+    levels.required.extend(declarations.further_levels(&LevelContext {
+        in_registry: registry_level(level, &all_copies),
+        global: levels.global,
+        floors: &none_access.floors,
+        is_disposable: observed.settings.is_disposable,
+    }));
 
     levels.bypassed_global = level
         .filter(|in_force| in_force.source == LevelSource::Subject)
@@ -180,6 +196,17 @@ pub async fn observe(
     let age = level.and_then(|in_force| state.level_age(in_force.level, Instant::now()));
     let grace_left = age.and_then(|age| observed.timings.grace.checked_sub(env.run.waited(age)));
     Ok(Update::Levels(Box::new(levels), view, level, grace_left))
+}
+
+/// `copies` are the records of the inherited settings that were copied to the subject.
+fn registry_level(in_force: Option<LevelInForce>, copies: &[Option<&[String]>]) -> RegistryLevel {
+    let Some(LevelInForce { level, source, .. }) = in_force else { return RegistryLevel::Unknown };
+    let is_copy = || copies.iter().flatten().any(|copies| is_unchanged_copy(copies, LEVEL, &level.to_string().into()));
+    match source {
+        LevelSource::Subject if !is_copy() => RegistryLevel::Own(level),
+        LevelSource::Subject | LevelSource::Global | LevelSource::Planned => RegistryLevel::Inherited(level),
+        LevelSource::RegistryDefault => RegistryLevel::Unknown,
+    }
 }
 
 /// Stands in for the subject's config, if the task has nothing to write whatever else that holds.

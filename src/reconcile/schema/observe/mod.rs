@@ -104,6 +104,7 @@ pub async fn observe(
     observed.update(Update::Session(SessionFacts {
         is_replica,
         is_disposable: is_disposable(&target.session.connection, env),
+        is_earlier_release: env.earlier_releases.contains(&key_of(schema)),
         times_out,
         timeout_pause,
         has_unsupported_draft: !is_replica && target.has_unsupported_draft(),

@@ -1,11 +1,11 @@
 //! Decides whether `spec.normalize` needs a new version, or has no effect. Confluent only.
 
 use crate::api::SchemaType;
-use crate::codes::NORMALIZE_IGNORED;
+use crate::codes::Code;
+use crate::findings::Warning;
 use crate::reconcile::Result;
 use crate::reconcile::producer::running_builds::normalizes;
 use crate::reconcile::schema::observed::Latest;
-use crate::reconcile::schema::report::advice::plain;
 use crate::reconcile::schema::{Observed, Target, Update};
 use crate::registry::Lookup;
 
@@ -28,7 +28,10 @@ pub async fn observe(observed: &Observed, target: &Target, was_edited: bool) -> 
             if normalizes(&settings) != Some(true) {
                 return Ok(NOTHING_TO_DO);
             }
-            Ok(Update::Normalization { advice: vec![plain(NORMALIZE_IGNORED, IGNORED.to_owned())], is_due: false })
+            Ok(Update::Normalization {
+                advice: vec![Warning::new(Code::NormalizeIgnored, IGNORED.to_owned())],
+                is_due: false,
+            })
         }
         // A key would get another id. It is normalized with its next change.
         Some(true) if was_edited && !target.is_key && target.candidate.schema_type != SchemaType::Avro => {

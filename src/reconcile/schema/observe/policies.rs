@@ -36,7 +36,7 @@ pub async fn observe(
     if scope.has_policies() {
         violations = match judge(&key_of(schema), &mut scope, previous_version_in_git, observed, target, state).await {
             // A policy that only warns must not hold a change.
-            Err(failure) if !scope.may_block() => policy::not_checked(&scope, &Problem::unchecked(&failure.message)),
+            Err(failure) if !scope.may_block() => policy::not_checked(&scope, &Problem::unchecked(&failure)),
             result => result?,
         };
     }
@@ -192,7 +192,7 @@ fn downgrade_to_warning(violation: Violation) -> Option<Violation> {
     }
     let fix =
         "the base has this too, but the registry lacks the subject, so an operator with this policy would reject it";
-    let problem = Problem { fix: fix.to_owned(), ..violation.problem.clone() };
+    let problem = Problem { fix: fix.into(), ..violation.problem.clone() };
     Some(Violation { enforcement: Enforcement::Warn, problem, ..violation })
 }
 
@@ -262,7 +262,7 @@ mod tests {
         let key = key_of(&registry);
 
         let failure = sets_of(&key, &env).unwrap_err();
-        assert!(failure.is_transient() && failure.message.contains(r#"SchemaRegistry "main""#), "{failure:?}");
+        assert!(failure.is_transient() && failure.to_string().contains(r#"SchemaRegistry "main""#), "{failure:?}");
 
         store(&objects.registries, registry);
         assert_eq!(sets_of(&key, &env).unwrap().len(), 1);

@@ -9,6 +9,7 @@ use std::time::Duration;
 use super::earlier::has_same_content;
 use super::equality::is_same_schema;
 use crate::api::{Follow, ReferenceStatus, SchemaType};
+use crate::findings::sentence;
 use crate::reconcile::history::references::NamedReference;
 use crate::reconcile::producer::lookup::{self, Answer, NoAnswerReason};
 use crate::reconcile::producer::running_builds::is_import_path;
@@ -370,7 +371,7 @@ pub async fn fetch_referenced(
         Ok(Some(stored)) => stored,
         Ok(None) => return Ok(Err(missing)),
         Err(failure) => {
-            let message = format!("reference {reference:?}: {}", failure.message);
+            let message = sentence!("reference {reference:?}: {}", failure.message);
             return Err(RegistryFailure { message, ..failure });
         }
     };

@@ -11,16 +11,18 @@ use std::time::Duration;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 
 use crate::api::{
-    Acknowledgement, Adoption, AdviceStatus, BrokenDependent, DriftPolicy, Follow, Level, ReadyWhen, Reason,
-    ReferenceStatus, SchemaType,
+    Acknowledgement, Adoption, BrokenDependent, DriftPolicy, Follow, Level, ReadyWhen, Reason, ReferenceStatus,
+    SchemaType,
 };
 use crate::compat::advice::Loss;
 use crate::compat::diff::Changes;
+use crate::findings::Warning;
 use crate::policy::{PolicyReview, Violation};
 use crate::reconcile::common::deadline::Deadline;
 use crate::reconcile::common::missing_registry::Alternatives;
 use crate::reconcile::schema::Evaluation;
 use crate::reconcile::schema::references::DeclaredReference;
+use crate::reconcile::schema::unusable::UnusableText;
 use crate::reconcile::unanswered::{Content, is_awaited};
 use crate::reconcile::{Claim, FailedWrite, InputError, Timings};
 use crate::registry::LevelSource;
@@ -118,9 +120,9 @@ pub struct Inputs {
     /// Another format in which the registry already stores, or would store, the same text.
     pub(crate) type_clash: Option<SchemaType>,
     /// Why a text that is not registered yet must not be, although the registry would accept it.
-    pub(crate) unusable: Option<String>,
+    pub(crate) unusable: Option<UnusableText>,
     /// Set if the spec is registered, and breaks the soft-deleted version before it.
-    pub(crate) deleted_version_advice: Option<AdviceStatus>,
+    pub(crate) deleted_version_advice: Option<Warning>,
     /// None if the dependents were not evaluated.
     pub(crate) broken_dependents: Option<Vec<BrokenDependent>>,
 }
@@ -228,6 +230,12 @@ impl Observed {
         self.reading().filter(|reading| reading.level_is_known).map(|reading| reading.level.level)
     }
 
+    /// Like [`known_level`](Self::known_level), without the default that stands in if the registry reports no level.
+    pub(crate) fn reported_level(&self) -> Option<Level> {
+        let is_reported = self.reading()?.level.source != LevelSource::RegistryDefault;
+        if is_reported { self.known_level() } else { None }
+    }
+
     /// The engine's result for the candidate, if it used the registry's level.
     pub fn judged_like_registry(&self) -> Option<&Evaluation> {
         let is_same_level = self.unheld_level().is_none() && self.known_level().is_some();
@@ -260,7 +268,7 @@ impl Observed {
     /// The losses of the pending change that are not acknowledged. None where the registry's data does not matter.
     pub(crate) fn losses(&self) -> impl Iterator<Item = &Loss> + Clone {
         let judged = self.judged.iter().filter(|_| !self.settings.is_disposable);
-        judged.flat_map(|evaluation| evaluation.open_losses(&self.acknowledged))
+        judged.flat_map(|evaluation| evaluation.open_losses(&self.acknowledged, self.settings.is_earlier_release))
     }
 
     /// Whether the spec may be Ready at a version that is not the latest.
@@ -288,6 +296,14 @@ impl Observed {
         let (Some(reading), Some(applied)) = (self.reading(), &self.last_applied) else { return false };
         let is_newer = reading.latest.as_ref().is_some_and(|latest| latest.version > applied.version);
         is_newer && !reading.lost.as_ref().is_some_and(Changes::is_empty)
+    }
+
+    /// Whether the resource was created at an earlier version, and another client has registered one since then.
+    pub(crate) fn has_version_since_adoption(&self) -> bool {
+        let Provenance { accepted_earlier, last_read, has_reported_drift, .. } = self.provenance;
+        let (Some(latest), Some(last_read)) = (self.latest(), last_read) else { return false };
+        let is_newer = latest.version > last_read || (latest.version == last_read && has_reported_drift);
+        is_newer && accepted_earlier.is_some() && self.last_applied.is_none()
     }
 
     /// Whether the latest version is the last applied one.

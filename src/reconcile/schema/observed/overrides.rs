@@ -27,20 +27,20 @@ impl Observed {
         }
     }
 
-    /// Whether an override of this change is sent with `force=true`.
-    pub(crate) fn is_override_forced(&self) -> bool {
-        matches!(self.settings.bypass, Bypass::Force | Bypass::TryForce)
+    /// Whether an override of this change is sent without a write of the level.
+    pub(crate) fn is_override_direct(&self) -> bool {
+        matches!(self.settings.bypass, Bypass::Force | Bypass::TryForce | Bypass::OwnCheckOnly)
     }
 
     /// Whether an override of this change is known to need no write of the level.
     pub(crate) fn is_force_certain(&self) -> bool {
-        self.settings.bypass == Bypass::Force
+        matches!(self.settings.bypass, Bypass::Force | Bypass::OwnCheckOnly)
     }
 
     /// The record that must be in status before an override writes.
     pub(crate) fn override_journal(&self) -> Option<OverrideStatus> {
         let request = self.settings.requested_override.clone()?;
-        if self.is_override_forced() {
+        if self.is_override_direct() {
             return Some(OverrideStatus { request, ..OverrideStatus::default() });
         }
         Some(OverrideStatus {

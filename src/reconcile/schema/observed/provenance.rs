@@ -49,6 +49,8 @@ pub struct Provenance {
     pub(crate) is_use_unknown: bool,
     /// Whether the stored status is Ready because of the accepted earlier version.
     pub(crate) is_ready_at_earlier: bool,
+    /// Whether the stored status has the condition Drifted.
+    pub(crate) has_reported_drift: bool,
     /// Set if the spec is an earlier version, and the subject's last versions only repeat earlier ones.
     pub(crate) alternation: Option<Alternation>,
     /// Set after planning, if the result is about another version than the spec.

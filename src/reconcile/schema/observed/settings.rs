@@ -1,6 +1,8 @@
 //! The levels, settings and data contract of a Schema's subject.
 
-use crate::api::{AdviceStatus, AppliedSettings, Level, Management, Override, OverrideStatus};
+use crate::api::{AppliedSettings, Level, Management, Override, OverrideStatus};
+use crate::findings::Sentence;
+use crate::findings::Warning;
 use crate::reconcile::RegistryFailure;
 use crate::reconcile::bindings::levels::Declarer;
 use crate::reconcile::producer::obstacle::LookupProblem;
@@ -29,6 +31,8 @@ pub enum Bypass {
     Force,
     /// The same is tried on a hidden release, which may ignore it.
     TryForce,
+    /// The level cannot be read, so the override passes only the operator's check, and the registry still decides.
+    OwnCheckOnly,
     /// The subject has this logical policy. That refuses the level NONE, and its checks must not be skipped.
     Impossible(&'static str),
 }
@@ -57,12 +61,14 @@ pub struct SettingsState {
     pub(crate) required_by: Option<Declarer>,
     /// Whether the latest version has to be registered again, normalized.
     pub(crate) normalize_due: bool,
-    pub(crate) normalize_advice: Vec<AdviceStatus>,
+    pub(crate) normalize_advice: Vec<Warning>,
     /// None if the registry was not asked, or did not answer.
     pub(crate) findability: Option<Findability>,
     pub(crate) is_replica: bool,
     /// Whether the registry's data does not matter.
     pub(crate) is_disposable: bool,
+    /// Whether the spec has the text of an earlier release, which `apply` replays.
+    pub(crate) is_earlier_release: bool,
     pub(crate) requested_override: Option<Override>,
     /// How an override would pass the level. Read only for a change that has one, or is rejected.
     pub(crate) bypass: Bypass,
@@ -71,7 +77,7 @@ pub struct SettingsState {
     /// Why `spec.override` may not be used.
     pub(crate) override_denied: Option<OverrideDenial>,
     /// Why a rejected change is not offered an override.
-    pub(crate) override_unavailable: Option<String>,
+    pub(crate) override_unavailable: Option<Sentence>,
     /// The current `status.override`.
     pub(crate) override_record: Option<OverrideStatus>,
     /// Why the level that an override lowered is not known to be restored.
@@ -82,7 +88,7 @@ pub struct SettingsState {
     pub(crate) is_check_denied: bool,
     /// Whether "not found" may mean that the account has no access.
     pub(crate) may_hide_subjects: bool,
-    pub(crate) advice: Vec<AdviceStatus>,
+    pub(crate) advice: Vec<Warning>,
 }
 
 /// The level of a subject as it was read.
@@ -106,8 +112,10 @@ pub struct Findability {
 pub struct Levels {
     /// The resource that sets the subject's level.
     pub owner: Option<Declarer>,
-    /// The level in `spec.global` of the Schema's registry resource.
+    /// The declared global level.
     pub global: Option<Level>,
+    /// Whether the access rules would not let a resource declare the NONE that is in force.
+    pub(crate) is_none_denied: bool,
     /// The declared global level, if the subject has a weaker one that no resource declares.
     pub(crate) bypassed_global: Option<Level>,
     /// Whether the subject's SubjectConfig has set `compatibilityPolicy: LENIENT`.

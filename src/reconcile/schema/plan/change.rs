@@ -59,7 +59,7 @@ pub fn after_grace(observed: &Observed, rejection: Plan) -> Plan {
 /// `spec.override` names exactly this change.
 fn overridden(observed: &Observed, change: Change) -> Option<Plan> {
     let reading = observed.reading()?;
-    let applies = reading.level_is_known
+    let applies = (reading.level_is_known || observed.settings.required_by.is_some())
         && observed.is_overridden()
         && observed.is_pending()
         && !observed.settings.override_failed

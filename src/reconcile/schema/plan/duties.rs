@@ -25,7 +25,7 @@ fn level_right(observed: &Observed, for_text: &Plan) -> LevelRight {
         Plan::InSync(InSync::EarlierVersion) if observed.last_applied.is_none() => LevelRight::Tighten,
         Plan::InSync(_) => LevelRight::Required,
         _ if !observed.has_version() => LevelRight::Nothing,
-        Plan::Blocked(Blocked::Drifted { .. }) => LevelRight::Any,
+        Plan::Blocked(Blocked::Drifted { .. }) if observed.last_applied.is_some() => LevelRight::Any,
         // A later commit may have set the level.
         Plan::Blocked(Blocked::ChangedSincePlan { .. }) => LevelRight::Nothing,
         Plan::Blocked(_) | Plan::Refused(_) | Plan::Wait(Wait::Input(_) | Wait::Consumers | Wait::Config) => {

@@ -6,21 +6,22 @@ use std::collections::HashSet;
 
 use super::external::ignored_change;
 use super::verdicts::disagreement;
-use super::{consumers, losses, policies};
-use crate::api::{Acknowledgement, AdviceStatus, Follow, Level, ReferenceStatus, SchemaStatus, SchemaType};
-use crate::codes::{self, Audience, Reporter};
-use crate::codes::{
-    BREAKS_DELETED_VERSION, LEVEL_NOT_REPLICATED, LEVEL_NOT_SET, MORE_ADVICE, NORMALIZE_IGNORED, NOT_FINDABLE,
-    NOT_NORMALIZED, REFERENCE_BEHIND, REGISTRY_IGNORED_CHANGE, REMOTE_REFERENCE, UNDECLARED_LEVEL_NONE, UNKNOWN_CODE,
-    UNSUPPORTED_DRAFT, VERDICTS_DIFFER,
-};
-use crate::compat::advice::{ANY_PATH, Advice, Code, Loss, pinned_reference};
-use crate::reconcile::common::messages::advice_status;
+use super::{consumers, policies};
+use crate::api::{Acknowledgement, Follow, Level, ReferenceStatus, SchemaStatus, SchemaType};
+use crate::codes::Code;
+use crate::codes::{Audience, Reporter};
+use crate::compat::advice::{Advice, Loss, pinned_reference};
+use crate::findings::Field;
+use crate::findings::LevelToSet;
+use crate::findings::Remedy;
+use crate::findings::Warning;
+use crate::findings::sentence;
 use crate::reconcile::one_line;
 use crate::reconcile::producer::obstacle::LookupProblem;
 use crate::reconcile::schema::references::DeclaredReference;
 use crate::reconcile::schema::{Declarer, InSync, Observed, Plan, Refused};
 use crate::reconcile::settings::record::is_about_retained;
+use crate::registry::LevelSource;
 use crate::schema::Version;
 
 const MAX_CHANGE_ADVICE: usize = 12;
@@ -35,14 +36,12 @@ pub fn advice(
     plan: &Plan,
     before: &SchemaStatus,
     still_valid: Option<&SchemaStatus>,
-) -> Vec<AdviceStatus> {
-    let is_unacknowledged = |advice: &AdviceStatus| {
-        !observed.acknowledged.iter().any(|acknowledgement| acknowledges(acknowledgement, advice))
-    };
+) -> Vec<Warning> {
+    let is_unacknowledged = |advice: &Warning| !advice.is_acknowledged_by(&observed.acknowledged);
     let mut all = consumers::advice(observed, plan, still_valid, is_unacknowledged);
 
     let is_lossy = *plan == Plan::Refused(Refused::LosesData);
-    let mut on_change: Vec<_> = observed.losses().filter(|_| is_lossy).map(losses::status_of).collect();
+    let mut on_change: Vec<_> = observed.losses().filter(|_| is_lossy).map(Loss::warning).collect();
     on_change.extend(policies::advice(observed, before, is_unacknowledged));
     on_change.extend(change_advice(observed, plan, still_valid).into_iter().filter(is_unacknowledged));
     let at = if is_lossy { 0 } else { all.len() };
@@ -60,12 +59,12 @@ pub fn advice(
     let acknowledged = observed.acknowledged.iter().filter(|acknowledgement| seen_codes.insert(&acknowledgement.code));
     all.extend(acknowledged.filter_map(unknown).take(MAX_UNKNOWN_CODES));
     // `kubectl get` shows only the first.
-    all.sort_by_key(|advice| codes::find(&advice.code).map_or(Audience::Author, |row| row.audience));
+    all.sort_by_key(|advice| advice.code.row().audience);
     all
 }
 
 /// Returns the advice that comes from comparing the spec with the registered versions.
-fn change_advice(observed: &Observed, plan: &Plan, still_valid: Option<&SchemaStatus>) -> Vec<AdviceStatus> {
+fn change_advice(observed: &Observed, plan: &Plan, still_valid: Option<&SchemaStatus>) -> Vec<Warning> {
     let mut all = Vec::new();
     // No version is registered. But readers that return to this one may misread the data of the latest.
     if *plan == Plan::InSync(InSync::EarlierVersion) {
@@ -75,40 +74,43 @@ fn change_advice(observed: &Observed, plan: &Plan, still_valid: Option<&SchemaSt
                 && !is_accepted(advice, &observed.acknowledged)
         };
         let advice = observed.judged.iter().flat_map(|evaluation| &evaluation.advice);
-        return advice.filter(misreads).map(advice_status).collect();
+        return advice.filter(misreads).map(Advice::warning).collect();
     }
     // The registry takes the spec for its latest version, although the two differ.
     if *plan == Plan::InSync(InSync::LatestToRegistry) {
-        all.push(plain(REGISTRY_IGNORED_CHANGE, one_line(&ignored_change(observed), 500)));
+        all.push(Warning::new(Code::RegistryIgnoredChange, ignored_change(observed)).within(500));
     }
     if let Some(evaluation) = &observed.judged {
         all.extend(observed.inputs.deleted_version_advice.clone());
-        all.extend(disagreement(observed, plan).map(|message| plain(VERDICTS_DIFFER, message)));
+        all.extend(disagreement(observed, plan).map(|message| Warning::new(Code::VerdictsDiffer, message)));
         all.extend(evaluation.remote_reference.as_deref().map(remote_reference));
         let is_listed = |advice: &Advice| {
             *plan == Plan::Refused(Refused::LosesData) && observed.losses().any(|loss| loss.is_from(advice))
         };
         let warnings = evaluation.advice.iter().filter(|advice| !is_listed(advice));
-        all.extend(warnings.filter(|advice| !is_accepted(advice, &observed.acknowledged)).map(advice_status));
+        all.extend(warnings.filter(|advice| !is_accepted(advice, &observed.acknowledged)).map(Advice::warning));
     } else if let Some(still_valid) = still_valid {
         // No new comparison ran, so the previous advice still applies.
-        all.extend(still_valid.advice.iter().filter(|advice| is_of_change(&advice.code)).cloned());
+        all.extend(Warning::recorded(&still_valid.advice).filter(|advice| is_of_change(advice.code)));
     }
     all
 }
 
 /// Replaces the entries beyond [`MAX_CHANGE_ADVICE`] with one that counts them.
-fn truncated(mut all: Vec<AdviceStatus>) -> Vec<AdviceStatus> {
+fn truncated(mut all: Vec<Warning>) -> Vec<Warning> {
     let more = all.len().saturating_sub(MAX_CHANGE_ADVICE);
     if more > 0 {
         all.truncate(MAX_CHANGE_ADVICE);
         let pieces = if more == 1 { "piece" } else { "pieces" };
-        all.push(plain(MORE_ADVICE, format!("and {more} {pieces} of advice more; schema-registrar compare lists all")));
+        all.push(Warning::new(
+            Code::MoreAdvice,
+            format!("and {more} {pieces} of advice more; schema-registrar compare lists all"),
+        ));
     }
     all
 }
 
-fn settings_advice(observed: &Observed) -> Vec<AdviceStatus> {
+fn settings_advice(observed: &Observed) -> Vec<Warning> {
     let settings = &observed.settings;
     let mut all = Vec::new();
     all.extend(settings.advice.iter().cloned());
@@ -120,57 +122,44 @@ fn settings_advice(observed: &Observed) -> Vec<AdviceStatus> {
 }
 
 /// Without a new read of the level, the previous advice stays.
-fn retained_level(observed: &Observed, before: &SchemaStatus) -> Option<AdviceStatus> {
+fn retained_level(observed: &Observed, before: &SchemaStatus) -> Option<Warning> {
     let levels = &observed.settings.levels;
     if levels.applied.is_none() {
-        return before.advice.iter().find(|advice| is_about_retained(advice)).cloned();
+        return Warning::recorded(&before.advice).find(|advice| is_about_retained(advice.code));
     }
     levels.retained.iter().find(|retained| retained.is_warning).map(|retained| retained.advice.clone())
 }
 
 /// Returns why producers may not find the version. Without a new answer from the registry, the previous advice stays.
-fn lookup_advice(observed: &Observed, still_valid: Option<&SchemaStatus>) -> Vec<AdviceStatus> {
+fn lookup_advice(observed: &Observed, still_valid: Option<&SchemaStatus>) -> Vec<Warning> {
     match (&observed.settings.findability, still_valid) {
         (Some(found), _) => found.obstacles.iter().map(LookupProblem::advice).collect(),
         (None, Some(still_valid)) => {
-            still_valid.advice.iter().filter(|advice| is_about_lookups(&advice.code)).cloned().collect()
+            Warning::recorded(&still_valid.advice).filter(|advice| advice.code.is_about_lookups()).collect()
         }
         (None, None) => Vec::new(),
     }
 }
 
-/// Whether the advice code reports a *gap*: the registry differs from the files, although there is nothing to write.
-pub(crate) fn is_about_a_gap(code: &str) -> bool {
-    [REGISTRY_IGNORED_CHANGE, REFERENCE_BEHIND, NORMALIZE_IGNORED, LEVEL_NOT_SET].contains(&code)
-}
-
-/// Whether the advice code says that serializers may not find the latest version.
-pub(crate) fn is_about_lookups(code: &str) -> bool {
-    code == NOT_NORMALIZED || code == NOT_FINDABLE
-}
-
 /// Whether the advice code describes a change, and so stays in status until the next change.
-fn is_of_change(code: &str) -> bool {
-    code == VERDICTS_DIFFER
-        || code == MORE_ADVICE
-        || code == BREAKS_DELETED_VERSION
-        || code == REMOTE_REFERENCE
-        // The engine's codes, except the one that `reference_advice` derives in every reconcile.
-        || code.parse().is_ok_and(|code: Code| code != Code::PinnedReferenceNotPortable)
+fn is_of_change(code: Code) -> bool {
+    matches!(code, Code::VerdictsDiffer | Code::MoreAdvice | Code::BreaksDeletedVersion | Code::RemoteReference)
+        // `reference_advice` derives that one in every reconcile.
+        || (code.is_from_engine() && code != Code::PinnedReferenceNotPortable)
 }
 
 /// Advice on outdated references, followed by advice on references that are pinned to a number.
-fn reference_advice(observed: &Observed) -> impl Iterator<Item = AdviceStatus> {
+fn reference_advice(observed: &Observed) -> impl Iterator<Item = Warning> {
     let pairs = observed.inputs.declared.iter().zip(observed.inputs.resolved.iter().flatten());
     let behind =
         pairs.clone().filter_map(|(declared, used)| reference_behind(declared, used, observed.spec.schema_type));
     let pinned = pairs.filter(|(declared, _)| declared.is_pinned()).filter_map(|(_, used)| {
-        Some(advice_status(&pinned_reference(&used.name, &used.subject, Version::new(used.version)?)))
+        Some(pinned_reference(&used.name, &used.subject, Version::new(used.version)?).warning())
     });
     behind.chain(pinned)
 }
 
-/// The end of each message of [`REFERENCE_BEHIND`].
+/// The end of each message of [`Code::ReferenceBehind`].
 pub fn behind_effect(schema_type: SchemaType) -> String {
     let remedy = match schema_type {
         // Following gives two ids the same text, which those clients confuse.
@@ -186,11 +175,7 @@ pub fn behind_effect(schema_type: SchemaType) -> String {
 }
 
 /// The advice for a reference that does not use the newest version.
-fn reference_behind(
-    declared: &DeclaredReference,
-    used: &ReferenceStatus,
-    schema_type: SchemaType,
-) -> Option<AdviceStatus> {
+fn reference_behind(declared: &DeclaredReference, used: &ReferenceStatus, schema_type: SchemaType) -> Option<Warning> {
     if declared.follow != Follow::OnOwnChange {
         return None;
     }
@@ -200,78 +185,77 @@ fn reference_behind(
         "reference {name:?} uses version {version} of subject {subject:?}, but version {newer} exists; {}",
         behind_effect(schema_type)
     );
-    Some(plain(REFERENCE_BEHIND, one_line(&message, 500)))
-}
-
-pub(crate) fn acknowledges(acknowledgement: &Acknowledgement, advice: &AdviceStatus) -> bool {
-    let has_path =
-        matches!(acknowledgement.path.as_deref(), None | Some(ANY_PATH)) || acknowledgement.path == advice.path;
-    acknowledgement.code == advice.code && has_path
+    Some(Warning::new(Code::ReferenceBehind, message).within(500))
 }
 
 /// Whether an entry accepts the finding as a loss, which also silences it as a warning.
 pub(crate) fn is_accepted(advice: &Advice, acknowledged: &[Acknowledgement]) -> bool {
-    acknowledged.iter().any(|entry| advice.is_named_by(&entry.code, entry.path.as_deref()))
+    acknowledged.iter().any(|entry| advice.is_named_by(entry.code(), entry.path.as_deref()))
 }
 
 /// Whether advice is about data, a producer's lookup or an undeclared NONE, so that it deserves an event.
-pub(crate) fn deserves_event(code: &str) -> bool {
+pub(crate) fn deserves_event(code: Code) -> bool {
     let is_about_data =
-        |code: Code| code.finding().audience == Audience::Author && code != Code::PinnedReferenceNotPortable;
-    code.parse().is_ok_and(is_about_data) || is_about_lookups(code) || code == UNDECLARED_LEVEL_NONE
+        code.is_from_engine() && code.row().audience == Audience::Author && code != Code::PinnedReferenceNotPortable;
+    is_about_data || code.is_about_lookups() || code == Code::UndeclaredLevelNone
 }
 
 /// Reports a misspelt code, which would otherwise silently have no effect.
-fn unknown(acknowledgement: &Acknowledgement) -> Option<AdviceStatus> {
-    if codes::find(&acknowledgement.code).is_some_and(|row| row.reporter != Reporter::CommandLine) {
+fn unknown(acknowledgement: &Acknowledgement) -> Option<Warning> {
+    if acknowledgement.code().is_some_and(|code| code.row().reporter != Reporter::CommandLine) {
         return None;
     }
-    let message =
-        format!("spec.acknowledge has the unknown advice code {:?}; correct or remove it", acknowledgement.code);
-    Some(plain(UNKNOWN_CODE, message))
+    let code = &acknowledgement.code;
+    let message = sentence!("{} has the unknown advice code {code:?}; correct or remove it", Field::Acknowledge);
+    Some(Warning::new(Code::UnknownCode, message))
 }
 
 /// The advice on a registered text. A new one with such a `$ref` is invalid.
-fn remote_reference(url: &str) -> AdviceStatus {
-    let message = format!(
-        "no reference provides the $ref {:?}, so Confluent fetches that URL and its content can change without a new \
-         version; register it as a schema, and add it to spec.references",
-        one_line(url, 200)
+fn remote_reference(url: &str) -> Warning {
+    let url = one_line(url, 200);
+    let message = sentence!(
+        "no reference provides the $ref {url:?}, so Confluent fetches that URL and its content can change without a new \
+         version; register it as a schema, and {}",
+        Remedy::AddReference
     );
-    plain(REMOTE_REFERENCE, message)
+    Warning::new(Code::RemoteReference, message)
 }
 
-fn undeclared_level(observed: &Observed) -> Option<AdviceStatus> {
+fn undeclared_level(observed: &Observed) -> Option<Warning> {
     let levels = &observed.settings.levels;
-    let is_declared = levels.owner.is_some() || !levels.required.is_empty() || levels.global == Some(Level::None);
-    if is_declared {
+    let is_declared = |(_, by): &(Level, Declarer)| !matches!(by, Declarer::Global | Declarer::Assumed);
+    let is_own = observed.reading()?.level.source == LevelSource::Subject;
+    if !is_own || levels.owner.is_some() || levels.required.iter().any(is_declared) {
         return None;
     }
-    let message = match (observed.known_level()?, levels.bypassed_global) {
-        (level, Some(global)) => format!(
-            "the level is {level} and no resource declares it, so changes that the global level {global} rejects are \
-             accepted; set spec.compatibility to {global}"
+    let (cause, wanted) = match (observed.known_level()?, levels.bypassed_global) {
+        (Level::None, _) if levels.global != Some(Level::None) => (
+            "the level is NONE and no resource declares it, so other clients' breaking changes are accepted".to_owned(),
+            levels.global.unwrap_or(Level::Backward),
         ),
-        (Level::None, None) => {
-            "the level is NONE and no resource declares it, so breaking changes are accepted; set spec.compatibility"
-                .to_owned()
-        }
+        (level, Some(global)) => (
+            format!(
+                "the level is {level} and no resource declares it, so changes that the global level {global} rejects \
+                 are accepted"
+            ),
+            global,
+        ),
         _ => return None,
     };
-    Some(plain(UNDECLARED_LEVEL_NONE, message))
+    Some(Warning::new(Code::UndeclaredLevelNone, cause).with_remedy(Remedy::SetLevel(LevelToSet::Named(wanted))))
 }
 
-fn unsupported_draft(observed: &Observed) -> Option<AdviceStatus> {
+fn unsupported_draft(observed: &Observed) -> Option<Warning> {
     if !observed.inputs.has_unsupported_draft {
         return None;
     }
     let message = "Apicurio compares JSON Schema only up to draft 7, so any change fails unless the level is NONE; use \
                    draft-07 in $schema";
-    Some(plain(UNSUPPORTED_DRAFT, message.to_owned()))
+    Some(Warning::new(Code::UnsupportedDraft, message.to_owned()))
 }
 
 /// There is no advice if the subject inherits the same level.
-fn level_not_set(observed: &Observed) -> Option<AdviceStatus> {
+fn level_not_set(observed: &Observed) -> Option<Warning> {
     let level = observed.settings.levels.denied?;
     let denied = |effect: String| {
         format!(
@@ -289,25 +273,22 @@ fn level_not_set(observed: &Observed) -> Option<AdviceStatus> {
              and change them, or acknowledge this advice"
         ),
     };
-    Some(plain(LEVEL_NOT_SET, message))
+    Some(Warning::new(Code::LevelNotSet, message))
 }
 
-fn not_replicated(observed: &Observed) -> Option<AdviceStatus> {
+fn not_replicated(observed: &Observed) -> Option<Warning> {
     if !observed.settings.is_replica {
         return None;
     }
     let level = observed.known_level()?;
     let required = &observed.settings.levels.required;
     let (declared, _) = required.iter().find(|(declared, by)| *by == Declarer::Schema && *declared != level)?;
-    let message = format!(
-        "the replica has the level {level}, and spec.compatibility is not written to it; set {declared} on the primary, and replicate its config"
+    let message = sentence!(
+        "the replica has the level {level}, and {} is not written to it; set {declared} on the primary, and replicate \
+         its config",
+        Field::Compatibility
     );
-    Some(plain(LEVEL_NOT_REPLICATED, message))
-}
-
-/// Builds advice that has no path.
-pub fn plain(code: &str, message: String) -> AdviceStatus {
-    AdviceStatus { code: code.to_owned(), message, path: None }
+    Some(Warning::new(Code::LevelNotReplicated, message))
 }
 
 #[cfg(test)]
@@ -318,29 +299,25 @@ mod tests {
         Acknowledgement { code: code.into(), path: path.map(Into::into), reason: "read".into() }
     }
 
-    fn at(path: Option<&str>) -> AdviceStatus {
-        AdviceStatus { path: path.map(Into::into), ..plain("EnumGrew", "an enum grew".into()) }
-    }
-
     #[test]
     fn acknowledgement_silences_advice_at_one_path_or_at_all_paths() {
+        let (code, first) = (Code::EnumGrew, Some("/fields/1"));
         let everywhere = acknowledgement("EnumGrew", None);
-        assert!(acknowledges(&everywhere, &at(Some("/fields/1"))) && acknowledges(&everywhere, &at(None)));
-        let one = acknowledgement("EnumGrew", Some("/fields/1"));
-        assert!(acknowledges(&one, &at(Some("/fields/1"))));
-        assert!(!acknowledges(&one, &at(Some("/fields/2"))), "another path");
-        assert!(!acknowledges(&acknowledgement("DefaultChanged", None), &at(None)), "another code");
+        assert!(everywhere.covers(code, first) && everywhere.covers(code, None));
+        let one = acknowledgement("EnumGrew", first);
+        assert!(one.covers(code, first));
+        assert!(!one.covers(code, Some("/fields/2")), "another path");
+        assert!(!acknowledgement("DefaultChanged", None).covers(code, None), "another code");
     }
 
     #[test]
     fn unknown_acknowledged_code_is_reported() {
-        let still_valid = unknown(&acknowledgement("EnumGrow", None)).map(|advice| advice.message);
+        let message =
+            unknown(&acknowledgement("EnumGrow", None)).map(|advice| crate::findings::render::advice(&advice).message);
         let words = r#"spec.acknowledge has the unknown advice code "EnumGrow"; correct or remove it"#;
-        assert_eq!(still_valid.as_deref(), Some(words));
-        for known in
-            Code::ALL.map(Code::as_str).into_iter().chain([REGISTRY_IGNORED_CHANGE, VERDICTS_DIFFER, REMOTE_REFERENCE])
-        {
-            assert_eq!(unknown(&acknowledgement(known, None)), None);
+        assert_eq!(message.as_deref(), Some(words));
+        for row in crate::codes::all().filter(|row| row.reporter != Reporter::CommandLine) {
+            assert!(unknown(&acknowledgement(row.name, None)).is_none());
         }
     }
 }

@@ -4,6 +4,7 @@
 
 use super::verdicts::{by_engine, engine_compared_versions, engine_violations, explained, incompatible};
 use crate::api::{CompatibilityStatus, LevelVerdict, LevelVerdicts, ViolationStatus};
+use crate::findings::render;
 use crate::reconcile::bindings::levels::REGISTRY_LEVELS;
 use crate::reconcile::common::messages::versions;
 use crate::reconcile::one_line;
@@ -14,6 +15,8 @@ use crate::schema::Version;
 
 /// How many violations are listed; the summary counts them all.
 pub const MAX_VIOLATIONS: usize = 10;
+/// The limit on a violation's message, and on its hint.
+const MAX_TEXT: usize = 300;
 
 /// Builds the compatibility status.
 /// If `is_same_change`, `before` is for the same schema and versions, so its results still apply.
@@ -50,18 +53,17 @@ pub fn compatibility(
         Plan::Refused(Refused::Incompatible { refusal, compared }) => {
             status.compatible = Some(false);
             status.compared_versions = version_list(compared);
-            status.summary = Some(incompatible(observed, refusal, compared));
-            status.violations = violations(&explained(observed, refusal), compared);
+            status.summary = Some(render::for_resource(&incompatible(observed, refusal, compared)));
         }
         Plan::Refused(Refused::ByEngine) => {
             status.compatible = Some(false);
             status.compared_versions = version_list(engine_compared_versions(observed));
-            status.summary = Some(by_engine(observed));
-            status.violations = violations(engine_violations(observed), &[]);
+            status.summary = Some(render::for_resource(&by_engine(observed)));
         }
         Plan::Refused(Refused::LosesData) => status.compatible = Some(false),
         _ => {}
     }
+    status.violations = violations(observed, plan).into_iter().map(violation_status).collect();
     Some(status)
 }
 
@@ -78,7 +80,7 @@ fn level_and_source(
         // The engine rejected the change at a declared level that the registry does not enforce.
         let declarer = match observed.settings.required_by {
             Some(Declarer::Schema) => "Schema",
-            Some(Declarer::Assumed | Declarer::Earlier) => "Assumed",
+            Some(Declarer::Global | Declarer::Assumed | Declarer::Floor(_) | Declarer::Earlier) => "Assumed",
             Some(Declarer::Entry { .. }) => REGISTRY_LEVELS,
             Some(Declarer::Config(_)) | None => "SubjectConfig",
         };
@@ -130,20 +132,26 @@ fn with_answer(levels: LevelVerdicts, observed: &Observed, plan: &Plan) -> Level
     observed.known_level().map_or(levels, |level| levels.or(level, answer))
 }
 
-fn violations(all: &[Explained], compared: &[Version]) -> Vec<ViolationStatus> {
-    // Not every registry names the version of a violation.
-    let only = match compared {
-        [only] => Some(*only),
-        _ => None,
+/// The violations that reject the change, as far as they are listed.
+pub fn violations(observed: &Observed, plan: &Plan) -> Vec<Explained> {
+    let (all, compared) = match plan {
+        Plan::Refused(Refused::Incompatible { refusal, compared }) => (explained(observed, refusal), &compared[..]),
+        Plan::Refused(Refused::ByEngine) => (engine_violations(observed).to_vec(), &[][..]),
+        _ => return Vec::new(),
     };
-    let listed = all.iter().take(MAX_VIOLATIONS);
-    listed
-        .map(|violation| ViolationStatus {
-            hint: violation.hint.as_deref().map(|hint| one_line(hint, 300)),
-            message: one_line(&violation.message, 300),
-            path: violation.path.as_deref().map(|path| one_line(path, 200)),
-            rule: violation.rule.as_deref().map(|rule| one_line(rule, 100)),
-            version: violation.version.or(only).map(Version::number),
-        })
-        .collect()
+    // Not every registry names the version of a violation.
+    let only = if let [only] = compared { Some(*only) } else { None };
+    let listed = |violation: Explained| Explained {
+        message: violation.message.shortened(MAX_TEXT),
+        path: violation.path.as_deref().map(|path| one_line(path, 200)),
+        rule: violation.rule.as_deref().map(|rule| one_line(rule, 100)),
+        version: violation.version.or(only),
+        ..violation
+    };
+    all.into_iter().take(MAX_VIOLATIONS).map(listed).collect()
+}
+
+fn violation_status(Explained { rule, path, version, message, hint, .. }: Explained) -> ViolationStatus {
+    let hint = hint.map(|hint| one_line(&render::for_resource(&hint), MAX_TEXT));
+    ViolationStatus { hint, message: render::for_resource(&message), path, rule, version: version.map(Version::number) }
 }

@@ -1,8 +1,12 @@
 //! The consumers in a Schema's status and messages. Pure.
 
-use crate::api::{AdviceStatus, ConsumersStatus, Reason, SchemaStatus};
+use crate::api::AdviceStatus;
+use crate::api::{ConsumersStatus, Reason, SchemaStatus};
+use crate::codes::Code;
+use crate::findings::Sentence;
+use crate::findings::Warning;
+use crate::findings::sentence;
 use crate::reconcile::consumer::impact::AffectedConsumer;
-use crate::reconcile::consumer::impact_messages::CODES;
 use crate::reconcile::has_reason;
 use crate::reconcile::schema::{Observed, Plan};
 
@@ -64,24 +68,20 @@ pub fn advice(
     observed: &Observed,
     plan: &Plan,
     previous: Option<&SchemaStatus>,
-    is_unacknowledged: impl Fn(&AdviceStatus) -> bool,
-) -> Vec<AdviceStatus> {
+    is_unacknowledged: impl Fn(&Warning) -> bool,
+) -> Vec<Warning> {
     if observed.consumers.count == Some(0) {
         return Vec::new();
     }
     let Some(verdicts) = &observed.consumers.verdicts else {
         // The consumers were not checked again, so the previous advice still applies.
-        let earlier = previous.iter().flat_map(|status| &status.advice);
-        return earlier.filter(|advice| is_about_consumer(advice) && is_unacknowledged(advice)).cloned().collect();
+        let earlier = previous.iter().flat_map(|status| Warning::recorded(&status.advice));
+        return earlier.filter(|advice| advice.code.is_about_consumers() && is_unacknowledged(advice)).collect();
     };
 
     let is_registered = matches!(plan, Plan::InSync(_));
     let not_blocking = verdicts.affected.iter().filter(|affected| is_registered || !affected.blocks());
     not_blocking.map(|affected| affected.advice(is_registered)).filter(is_unacknowledged).take(MAX_ADVICE).collect()
-}
-
-fn is_about_consumer(advice: &AdviceStatus) -> bool {
-    CODES.contains(&advice.code.as_str())
 }
 
 /// Whether a status reports that consumers hold a change.
@@ -93,15 +93,15 @@ pub fn is_held(status: &SchemaStatus) -> bool {
 /// Whether a status mentions a particular consumer, and so may be outdated when that consumer changes.
 pub fn names_consumers(status: &SchemaStatus) -> bool {
     status.consumers.as_ref().is_some_and(|consumers| consumers.broken_count.is_some())
-        || status.advice.iter().any(is_about_consumer)
+        || status.advice.iter().filter_map(AdviceStatus::code).any(Code::is_about_consumers)
 }
 
 /// The first of these consumers with the remedy, and the number of others.
-pub fn first_of<'a>(mut all: impl Iterator<Item = &'a AffectedConsumer>, is_registered: bool) -> Option<String> {
+pub fn first_of<'a>(mut all: impl Iterator<Item = &'a AffectedConsumer>, is_registered: bool) -> Option<Sentence> {
     let first = all.next()?.message(is_registered);
     Some(match all.count() {
         0 => first,
-        1 => format!("{first} (and 1 more consumer; see status.consumers)"),
-        more => format!("{first} (and {more} more consumers; see status.consumers)"),
+        1 => sentence!("{first} (and 1 more consumer; see status.consumers)", first),
+        more => sentence!("{first} (and {more} more consumers; see status.consumers)", first),
     })
 }

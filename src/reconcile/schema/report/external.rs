@@ -3,7 +3,13 @@
 use super::names::MessageNames;
 use crate::api::{Adoption, DriftPolicy};
 use crate::compat::diff::listed;
-use crate::reconcile::common::conditions::{MAX_MESSAGE, brief, one_line};
+use crate::findings::Field;
+use crate::findings::Phrase;
+use crate::findings::Remedy;
+use crate::findings::Sentence;
+use crate::findings::VersionToCopy;
+use crate::findings::sentence;
+use crate::reconcile::common::conditions::{MAX_MESSAGE, brief};
 use crate::reconcile::schema::adoption::{check_additive, rejected_by};
 use crate::reconcile::schema::contract::{ContractEntry, Difference};
 use crate::reconcile::schema::decision::RevertHindrance;
@@ -13,17 +19,17 @@ use crate::schema::Version;
 /// Why a Schema may not write to a subject whose versions it did not register, without the remedy.
 #[derive(Clone, Debug)]
 pub struct AdoptionProblem {
-    pub cause: String,
+    pub cause: Sentence,
     /// The end of the message, with the command that prints the latest version.
-    pub command: String,
+    pub command: Sentence,
     /// Whether the latest version differs only by the properties that Java's generated classes add.
     pub is_java_variant: bool,
 }
 
 pub fn adoption_problem(observed: &Observed, plan: &Plan) -> Option<AdoptionProblem> {
     Some(AdoptionProblem {
-        cause: why_not_adopted(observed, plan)?,
-        command: with_command(observed, plan, String::new()),
+        cause: why_not_adopted(observed, plan)?.into(),
+        command: with_command(observed, plan, Sentence::default()),
         is_java_variant: observed.latest().is_some_and(|latest| latest.is_java_variant),
     })
 }
@@ -55,7 +61,7 @@ fn older_version(observed: &Observed, MessageNames { subject, latest, .. }: &Mes
 }
 
 /// Ends a message about another version with the command that gets it. If both are too long, the message is cut.
-pub fn with_command(observed: &Observed, plan: &Plan, message: String) -> String {
+pub fn with_command(observed: &Observed, plan: &Plan, message: Sentence) -> Sentence {
     let Some(other) = &observed.provenance.other_version else { return message };
     let may_be_lost =
         matches!(plan, Plan::Blocked(Blocked::VersionMissing { .. })) && !observed.is_applied_version_soft_deleted();
@@ -66,17 +72,17 @@ pub fn with_command(observed: &Observed, plan: &Plan, message: String) -> String
         None => return message,
     };
     match MAX_MESSAGE.checked_sub(command.len()) {
-        Some(room) if room >= MAX_MESSAGE / 2 => one_line(&message, room) + &command,
+        Some(room) if room >= MAX_MESSAGE / 2 => message.shortened(room) + command,
         _ => message,
     }
 }
 
 /// A message whose remedy edits the spec. A resource does not show whether `generate` wrote it, which would undo that edit.
-fn advise_edit(observed: &Observed, cause: &str, remedy: &str) -> String {
+fn advise_edit(observed: &Observed, cause: impl Phrase, remedy: impl Phrase) -> Sentence {
     // `generate` never writes spec.schemaFrom.
     let may_be_generated = observed.inputs.config_map_version.is_none();
     let note = if may_be_generated { "; if this manifest is generated, edit its source" } else { "" };
-    brief(cause, &format!("; {remedy}{note}"))
+    brief(cause.to_sentence(), sentence!("; {remedy}{note}", remedy))
 }
 
 /// [`difference_of_latest`] in parentheses, or nothing.
@@ -99,15 +105,15 @@ pub fn difference_of_latest(observed: &Observed) -> Option<String> {
 }
 
 /// The message for a subject that has versions, none of which is the spec.
-pub fn not_adopted(observed: &Observed, names: &MessageNames) -> String {
+pub fn not_adopted(observed: &Observed, names: &MessageNames) -> Sentence {
     let what = not_among_versions(observed, names);
-    let adopt = how_to_copy(observed, &format!("version {}", names.latest));
+    let adopt = how_to_copy(observed, Some(&names.latest));
     let step = match why_not_added(observed) {
-        Some(why) => format!("{why}; {adopt} to adopt it, and then edit it"),
+        Some(why) => sentence!("{why}; {adopt} to adopt it, and then edit it", adopt),
         None if observed.provenance.takeover.as_ref().is_some_and(|takeover| takeover.may_be_rolled_back) => {
-            "the registry lacks known ids and may have been rolled back, so restore those first".to_owned()
+            "the registry lacks known ids and may have been rolled back, so restore those first".into()
         }
-        None => "set adoption: IfAdditive to register it, unless the registry was rolled back".to_owned(),
+        None => "set adoption: IfAdditive to register it, unless the registry was rolled back".into(),
     };
     advise_edit(observed, &what, &step)
 }
@@ -121,7 +127,7 @@ fn why_not_added(observed: &Observed) -> Option<String> {
 }
 
 /// The message for an edit that would undo another client's changes.
-pub fn overwritten(observed: &Observed, MessageNames { subject, latest, .. }: &MessageNames) -> String {
+pub fn overwritten(observed: &Observed, MessageNames { subject, latest, .. }: &MessageNames) -> Sentence {
     let own = own_edit_note(observed);
     let lost = undone_changes(observed);
     let fields = fields_to_merge(observed);
@@ -132,8 +138,8 @@ pub fn overwritten(observed: &Observed, MessageNames { subject, latest, .. }: &M
     } else {
         format!("another client registered version {latest} of subject {subject}{own}")
     };
-    let remedy = format!("merge its changes into {fields}, or set adoption: Update to overwrite them");
-    advise_edit(observed, &format!("{what}{lost}"), &remedy)
+    let remedy = sentence!("merge its changes into {fields}, or set adoption: Update to overwrite them", fields);
+    advise_edit(observed, what + &lost, &remedy)
 }
 
 /// The message for another client's version after the last applied one. `revert` says why it is not reverted.
@@ -141,102 +147,107 @@ pub fn drifted(
     observed: &Observed,
     MessageNames { registry, subject, latest, .. }: &MessageNames,
     revert: RevertHindrance,
-) -> String {
+) -> Sentence {
     let ours =
         observed.last_applied.as_ref().map(|applied| format!(" after version {}", applied.version)).unwrap_or_default();
-    let what = format!(
+    let what = sentence!(
         "another client registered version {latest} of subject {subject}{ours}{}{}",
         own_edit_note(observed),
         how_latest_differs(observed)
     );
-    let adopt = format!("{} to adopt it", how_to_copy(observed, "it"));
+    let adopt = sentence!("{} to adopt it", how_to_copy(observed, None));
     let remedy = match revert {
         RevertHindrance::NotAsked => adopt,
         RevertHindrance::CannotMakeLatest if observed.spec.is_key => {
-            format!("a revert would give the key yet another id, so {adopt}")
+            sentence!("a revert would give the key yet another id, so {adopt}", adopt)
         }
         RevertHindrance::CannotMakeLatest => {
-            format!("registry {registry} cannot make an older version the latest again, so {adopt}")
+            sentence!("{registry} cannot make an older version the latest again, so {adopt}", registry, adopt)
         }
         RevertHindrance::Rejected => {
-            format!("a level, a consumer or the mode does not allow reverting it, so {adopt}")
+            sentence!("a level, a consumer or the mode does not allow reverting it, so {adopt}", adopt)
         }
-        RevertHindrance::TooOften => "it was already reverted 3 times within an hour, so stop that client".to_owned(),
+        RevertHindrance::TooOften => "it was already reverted 3 times within an hour, so stop that client".into(),
     };
     advise_edit(observed, &what, &remedy)
 }
 
 /// The end of the message about a rejection that no edit has caused, but `driftPolicy: Revert`.
-pub fn note_on_rejected_revert(observed: &Observed, MessageNames { latest, .. }: &MessageNames) -> Option<String> {
+pub fn note_on_rejected_revert(observed: &Observed, MessageNames { latest, .. }: &MessageNames) -> Option<Sentence> {
     let is_revert = observed.spec.drift_policy == DriftPolicy::Revert && !observed.is_pending();
     (is_revert && observed.has_external_version()).then(|| {
-        format!(
+        sentence!(
             "; another client registered version {latest}, and driftPolicy: Revert cannot undo it; {} to adopt it",
-            how_to_copy(observed, "it")
+            how_to_copy(observed, None)
         )
     })
 }
 
 /// The message for a spec that equals the older version `spec_at`.
-pub fn not_latest(observed: &Observed, names: &MessageNames, spec_at: Version, can_make_latest: bool) -> String {
+pub fn not_latest(observed: &Observed, names: &MessageNames, spec_at: Version, can_make_latest: bool) -> Sentence {
     let MessageNames { registry, latest, .. } = names;
     let what = older_version(observed, names, spec_at);
-    let put_latest = how_to_copy(observed, &format!("version {latest}"));
+    let put_latest = how_to_copy(observed, Some(latest));
     let why = match observed.last_applied {
-        None => "a new resource never rolls a subject back".to_owned(),
-        Some(_) if observed.spec.is_key => "a key would get another id as a new version".to_owned(),
-        Some(_) if can_make_latest => "another client registered both".to_owned(),
-        Some(_) => format!("registry {registry} cannot make an older version the latest again"),
+        None => "a new resource never rolls a subject back".into(),
+        Some(_) if observed.spec.is_key => "a key would get another id as a new version".into(),
+        Some(_) if can_make_latest => "another client registered both".into(),
+        Some(_) => sentence!("{registry} cannot make an older version the latest again", registry),
     };
-    advise_edit(observed, &what, &format!("{why}, so {put_latest}"))
+    advise_edit(observed, &what, &sentence!("{why}, so {put_latest}", why, put_latest))
 }
 
 /// The message for a latest version that lacks declared rules.
-pub fn dropped_rules(observed: &Observed, MessageNames { registry, latest, .. }: &MessageNames) -> String {
+pub fn dropped_rules(observed: &Observed, MessageNames { registry, latest, .. }: &MessageNames) -> Sentence {
     let missing = observed.contract.difference.missing.iter().filter(|entry| entry.is_rule());
     let rules = listed(&missing.map(ContractEntry::describe).collect::<Vec<_>>());
-    format!(
-        "registry {registry} has version {latest} without {rules}, so that is not in force; rules need Confluent \
-         Enterprise or Cloud; if the data may do without it, remove spec.ruleSet"
+    sentence!(
+        "{registry} has version {latest} without {rules}, so that is not in force; rules need Confluent \
+         Enterprise or Cloud; if the data may do without it, remove spec.ruleSet",
+        registry
     )
 }
 
 /// Advice for an edit that the registry did not store.
-pub fn ignored_change(observed: &Observed) -> String {
+pub fn ignored_change(observed: &Observed) -> Sentence {
     let MessageNames { registry, latest, .. } = MessageNames::of(observed);
     let difference = &observed.contract.difference;
     if !difference.is_empty() {
         let entries = entries(difference);
         let fields = difference.fields();
-        return format!(
-            "the latest version lacks {entries} of {fields}, because registry {registry} dropped that or the version \
+        return sentence!(
+            "the latest version lacks {entries} of {fields}, because {registry} dropped that or the version \
              was adopted without it; it is sent with the next version; metadata needs Confluent 7.4 (or Redpanda \
-             26.1, for properties only), and rules need Confluent Enterprise or Cloud"
+             26.1, for properties only), and rules need Confluent Enterprise or Cloud",
+            registry
         );
     }
-    format!(
-        "registry {registry} treats this schema as version {latest} and did not store the difference{}; it is stored \
+    sentence!(
+        "{registry} treats this schema as version {latest} and did not store the difference{}; it is stored \
          only together with a change that the registry recognises",
-        difference_from_latest(observed)
+        difference_from_latest(observed),
+        registry
     )
 }
 
 /// How to copy the latest version into the spec, with its references and contract.
-pub fn how_to_copy(observed: &Observed, version: &str) -> String {
-    let mut remedy = format!("put {version} in {}", place_of_text(observed));
-    if observed.latest().is_some_and(|latest| latest.refers) {
-        remedy += " and its references in spec.references";
-    }
+pub fn how_to_copy(observed: &Observed, version: Option<&String>) -> Remedy {
     // Only the entries that the latest version has can be copied from it.
     let theirs = Difference { missing: Vec::new(), ..observed.contract.difference.clone() };
-    if !theirs.is_empty() {
-        remedy += &format!(" and its {} in {}", entries(&theirs), theirs.fields());
-    }
-    remedy
+    Remedy::CopyVersion(Box::new(VersionToCopy {
+        version: version.cloned(),
+        is_in_config_map: observed.inputs.config_map_version.is_some(),
+        has_references: observed.latest().is_some_and(|latest| latest.refers),
+        contract: (!theirs.is_empty()).then(|| (entries(&theirs), theirs.fields())),
+    }))
 }
 
-fn place_of_text(observed: &Observed) -> &'static str {
-    if observed.inputs.config_map_version.is_some() { "the text of spec.schemaFrom" } else { "spec.schema" }
+fn place_of_text(observed: &Observed) -> Sentence {
+    if observed.inputs.config_map_version.is_some() {
+        "the text of spec.schemaFrom".into()
+    } else {
+        Field::Schema.to_sentence()
+    }
 }
 
 fn entries(difference: &Difference) -> String {
@@ -281,15 +292,15 @@ fn phrases(all: [(&str, [Vec<String>; 2]); 3]) -> Vec<String> {
 }
 
 /// The spec fields into which the user has to merge the external changes.
-fn fields_to_merge(observed: &Observed) -> String {
+fn fields_to_merge(observed: &Observed) -> Sentence {
     let lost_in_schema = observed.reading().and_then(|reading| reading.lost.as_ref());
     let lost_in_contract = &observed.contract.lost;
     if lost_in_contract.is_empty() {
-        place_of_text(observed).to_owned()
+        place_of_text(observed)
     } else if lost_in_schema.is_some_and(|changes| changes.is_empty()) {
-        lost_in_contract.fields().to_owned()
+        lost_in_contract.fields().into()
     } else {
-        format!("{} and {}", place_of_text(observed), lost_in_contract.fields())
+        sentence!("{} and {}", place_of_text(observed), lost_in_contract.fields())
     }
 }
 

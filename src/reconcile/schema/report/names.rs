@@ -1,10 +1,14 @@
 //! The names that a Schema's messages use. Each is empty where it is unknown.
 
+use crate::findings::Field;
+use crate::findings::Phrase;
+use crate::findings::Sentence;
+use crate::findings::Term;
+use crate::reconcile::schema::Declarer;
 use crate::reconcile::schema::Observed;
 
 pub struct MessageNames {
-    /// The name of the registry resource, in quotes.
-    pub registry: String,
+    pub registry: Term,
     /// The subject, in quotes.
     pub subject: String,
     /// The number of the latest version.
@@ -16,13 +20,13 @@ pub struct MessageNames {
     /// The level that the engine checks.
     pub engine_level: String,
     /// The resource that requires `engine_level`.
-    pub declarer: String,
+    pub declarer: Sentence,
 }
 
 impl MessageNames {
     pub fn of(observed: &Observed) -> MessageNames {
         MessageNames {
-            registry: format!("{:?}", observed.registry_name),
+            registry: Term::registry(&observed.registry_name),
             subject: observed
                 .spec
                 .subject
@@ -36,7 +40,10 @@ impl MessageNames {
                 .unwrap_or_default(),
             level: observed.known_level().map_or_else(|| "the subject's level".to_owned(), |level| level.to_string()),
             engine_level: observed.judged_level().map(|level| level.to_string()).unwrap_or_default(),
-            declarer: observed.settings.required_by.as_ref().map(ToString::to_string).unwrap_or_default(),
+            declarer: match &observed.settings.required_by {
+                Some(Declarer::Schema) => Field::Compatibility.to_sentence(),
+                other => other.as_ref().map(Phrase::to_sentence).unwrap_or_default(),
+            },
         }
     }
 }

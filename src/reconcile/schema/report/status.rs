@@ -8,10 +8,14 @@ use crate::api::{
     BrokenDependent, CompatibilityStatus, ConsumersStatus, DriftPolicy, EarlierSchema, EarlierVersion, LastApplied,
     Management, OverrideStatus, Reason, Schema, SchemaStatus, condition, find_condition,
 };
+use crate::findings::Warning;
+use crate::findings::render;
+use crate::findings::sentence;
 use crate::reconcile::common::deadline;
 use crate::reconcile::schema::observed::{Provenance, SubjectSnapshot};
 use crate::reconcile::schema::plan::earlier_version::{LevelResult, level_result};
 use crate::reconcile::schema::{Applied, Blocked, InSync, Observed, Plan, Refused, RegistryView, Wait};
+use crate::reconcile::settings::describe_planned;
 use crate::reconcile::{ConditionStatus, Progress, Verdict, conditions, frozen, has_reason, one_line};
 use crate::schema::{Fingerprint, SchemaId, Version};
 
@@ -90,7 +94,20 @@ fn progressing(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> Schem
     status
 }
 
-fn new_status(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> SchemaStatus {
+/// The versions and the text that a new status describes.
+struct Described {
+    applied: Option<Applied>,
+    last_applied: Option<LastApplied>,
+    is_same_applied: bool,
+    is_spec_applied: bool,
+    candidate: Option<String>,
+    latest_version: Option<i64>,
+    id: Option<i64>,
+    /// Whether the results in the previous status still apply.
+    is_same_change: bool,
+}
+
+fn described(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> Described {
     let applied = last_applied(observed, plan);
     let last_applied = applied.as_ref().map(|applied| applied_status(applied, &observed.provenance));
     let is_same_applied = records_version(before, last_applied.as_ref());
@@ -115,6 +132,28 @@ fn new_status(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> Schema
         && (fingerprint.is_some() || before.last_applied.is_none())
         && is_same_applied
         && (is_spec_applied || before.latest_version == latest_version);
+    Described { applied, last_applied, is_same_applied, is_spec_applied, candidate, latest_version, id, is_same_change }
+}
+
+/// What `status.advice` lists, if [`status`] gives one.
+pub fn warnings(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> Vec<Warning> {
+    if matches!(plan, Plan::Paused | Plan::Wait(Wait::NewText | Wait::FollowedEdit { .. })) {
+        return Warning::recorded(&before.advice).collect();
+    }
+    advice::advice(observed, plan, before, described(observed, plan, before).is_same_change.then_some(before))
+}
+
+fn new_status(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> SchemaStatus {
+    let Described {
+        applied,
+        last_applied,
+        is_same_applied,
+        is_spec_applied,
+        candidate,
+        latest_version,
+        id,
+        is_same_change,
+    } = described(observed, plan, before);
     let previous = if is_same_change { Some(before) } else { None };
 
     let compatibility = compatibility(observed, plan, before.compatibility.as_ref(), is_same_change);
@@ -170,14 +209,14 @@ fn new_status(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> Schema
         candidate,
         compatibility,
         plan: match plan {
-            Plan::PlannedLevel(level) => Some(format!("would set the level to {level}")),
+            Plan::PlannedLevel(level) => Some(describe_planned(*level, observed.settings.levels.change, "")),
             Plan::Planned(step) => Some(one_line(&messages::planned(observed, *step), MAX_PLAN)),
             _ => None,
         },
         owned_elsewhere: observed.claim.is_owned_elsewhere(),
         violated_rules: policies::violated_rules(observed),
         reverts: observed.reverts.clone(),
-        advice: advice::advice(observed, plan, before, previous),
+        advice: advice::advice(observed, plan, before, previous).iter().map(render::advice).collect(),
         conditions: match observed.deadline {
             Some(deadline) => deadline.record(conditions),
             None => conditions,
@@ -215,7 +254,7 @@ fn verdict_at_current_level(observed: &Observed, plan: &Plan, compatibility: Opt
     if matches!(plan, Plan::InSync(why) if *why != InSync::EarlierVersion)
         && let Some(CompatibilityStatus { compatible: Some(false), level: Some(level), .. }) = compatibility
     {
-        let message = format!("this schema is registered, but violates {level}, which applies to the next version");
+        let message = sentence!("this schema is registered, but violates {level}, which applies to the next version");
         verdict.compatible = Some((ConditionStatus::False, Reason::Incompatible, message));
     }
     verdict
@@ -465,7 +504,8 @@ pub fn verdict(observed: &Observed, plan: &Plan) -> Verdict {
     };
     let drifted = match plan {
         Plan::InSync(InSync::EarlierVersion) => {
-            observed.has_external_version() && observed.spec.drift_policy != DriftPolicy::Ignore
+            (observed.has_external_version() || observed.has_version_since_adoption())
+                && observed.spec.drift_policy != DriftPolicy::Ignore
         }
         _ => matches!(plan, Plan::Blocked(Blocked::Drifted { .. }) | Plan::InSync(InSync::Drifted(_))),
     };
@@ -515,6 +555,7 @@ fn refused_reason(refused: &Refused) -> Reason {
         Refused::LosesData => Reason::LosesData,
         Refused::Subject(_) => Reason::InvalidSubject,
         Refused::Text(_)
+        | Refused::Unusable(_)
         | Refused::Undefined(_)
         | Refused::TypeClash(_)
         | Refused::Invalid(_)

@@ -7,7 +7,7 @@ use std::process::{ChildStdin, ChildStdout};
 
 use super::process::{GitProcess, execute, git_command};
 use crate::repository::paths;
-use crate::repository::tree::unread::{self, Cause, Unread};
+use crate::repository::tree::unread::{Cause, Unread};
 
 /// Whether these bytes only stand for a text that LFS has.
 pub fn is_pointer(bytes: &[u8]) -> bool {
@@ -15,16 +15,16 @@ pub fn is_pointer(bytes: &[u8]) -> bool {
 }
 
 /// What a checkout would write for a file of the repository at `top`. Without an `id`, that is the file in the index.
-pub fn filtered_text(top: &Path, file: &Path, id: Option<&str>) -> io::Result<Vec<u8>> {
+pub fn filtered_text(top: &Path, file: &Path, id: Option<&str>) -> Result<Vec<u8>, Unread> {
     let name = paths::with_slashes(file.strip_prefix(top).unwrap_or(file));
     let (path, in_index) = (format!("--path={name}"), format!(":0:{name}"));
     let arguments = ["cat-file", "--filters", &path, id.unwrap_or(&in_index)];
-    let why = match unread::may_fail(|| execute(top, &arguments, |code| code == 0)) {
+    let why = match execute(top, &arguments, |code| code == 0) {
         Ok(output) if !is_pointer(&output.stdout) => return Ok(output.stdout),
         Ok(_) => "it is a pointer to LFS".to_owned(),
         Err(error) => error.to_string(),
     };
-    Err(Unread::of_file(file, Cause::Filter(why)).record())
+    Err(Unread::of_file(file, Cause::Filter(why)))
 }
 
 /// Says which files of one repository have a filter. Like git, it takes the attributes from the working tree.

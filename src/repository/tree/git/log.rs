@@ -4,7 +4,7 @@ use std::io::{self, BufRead, BufReader, Split, Write};
 use std::path::{Path, PathBuf};
 use std::process::{ChildStdin, ChildStdout};
 
-use super::process::{GitProcess, git_command, git_error, recorded};
+use super::process::{GitProcess, failure, git_command, git_error};
 use crate::repository::error::CommandError;
 
 /// A commit, with what it changed against its first parent.
@@ -56,7 +56,7 @@ impl Log {
         let Some(header) = self.fields.next() else {
             let status = self.process.0.wait().map_err(git_error)?;
             if !status.success() {
-                return Err(recorded("cannot read the history; in a partial clone, give the job access to the remote; otherwise run git fsck".into()));
+                return Err(failure("cannot read the history; in a partial clone, give the job access to the remote; otherwise run git fsck".into()));
             }
             return Ok(None);
         };

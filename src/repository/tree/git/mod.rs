@@ -4,6 +4,8 @@ mod blobs;
 pub mod filters;
 mod log;
 mod process;
+pub mod remote;
+pub mod uncommitted;
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::path::{Path, PathBuf};
@@ -12,7 +14,7 @@ use std::process::Output;
 pub use self::blobs::BlobReader;
 pub use self::log::{ChangedPath, Log, LogEntry};
 pub use self::process::{MODULES, REFUSED_BY_HOST, is_kept_submodule};
-use self::process::{execute, recorded, too_old};
+use self::process::{execute, failure, too_old};
 use crate::repository::error::CommandError;
 use crate::repository::paths;
 
@@ -61,16 +63,16 @@ pub fn ask(directory: &Path, arguments: &[&str]) -> Result<Option<String>, Comma
     Ok(output.status.success().then(|| text_of(&output)))
 }
 
-/// Like [`ask`], for a caller that leaves a failure to the record.
-pub fn affirms(directory: &Path, arguments: &[&str]) -> bool {
-    matches!(ask(directory, arguments), Ok(Some(_)))
+/// Like [`ask`], for a command that prints nothing of interest.
+pub fn affirms(directory: &Path, arguments: &[&str]) -> Result<bool, CommandError> {
+    Ok(ask(directory, arguments)?.is_some())
 }
 
 /// The top directory of the repository that holds a path. A submodule of the current repository counts as part of it.
 pub fn repository_root(path: &Path) -> Result<PathBuf, CommandError> {
     let directory = path.ancestors().find(|directory| directory.is_dir()).unwrap_or(path);
     let top = PathBuf::from(run(directory, &["rev-parse", "--show-toplevel"])?);
-    let superproject = run(&top, &["rev-parse", "--show-superproject-working-tree"]).unwrap_or_default();
+    let superproject = run(&top, &["rev-parse", "--show-superproject-working-tree"])?;
     if superproject.is_empty() || paths::current_directory().starts_with(&top) {
         return Ok(top);
     }
@@ -82,23 +84,39 @@ pub fn resolve_revision(top: &Path, revision: &str) -> Result<Option<String>, Co
     match ask(top, &["rev-parse", "--verify", "--quiet", "--end-of-options", &format!("{revision}^{{commit}}")])? {
         Some(hash) => Ok(Some(hash)),
         None if let Some(message) = too_old() => Err(CommandError::Git(message)),
-        None if revision == "HEAD" && affirms(top, &["symbolic-ref", "--quiet", "HEAD"]) => Ok(None),
-        None if is_shallow(top) => Err(CommandError::Git(format!(
+        None if revision == "HEAD" && affirms(top, &["symbolic-ref", "--quiet", "HEAD"])? => Ok(None),
+        None if is_shallow(top)? => Err(CommandError::Git(format!(
             "this shallow clone has no revision {revision:?}; run git fetch --unshallow, or check out with depth 0"
         ))),
         None => Err(CommandError::Git(format!("unknown revision {revision:?}; check its name, or fetch it"))),
     }
 }
 
+/// Whether `commit` is `tip` or one of its ancestors.
+pub fn contains(top: &Path, tip: &str, commit: &str) -> Result<bool, CommandError> {
+    affirms(top, &["merge-base", "--is-ancestor", commit, tip])
+}
+
+/// Whether a directory above an absolute path has `.git`. Git is not started.
+pub fn is_in_repository(path: &Path) -> bool {
+    path.ancestors().any(|directory| directory.join(".git").exists())
+}
+
+/// Whether an absolute path lies in a repository that does not ignore it.
+pub fn has_history(path: &Path) -> bool {
+    // Whatever keeps git from answering shows when the history is read.
+    is_in_repository(path) && !is_ignored(path).unwrap_or(false)
+}
+
 /// Whether a repository has a commit. A partial clone does not try to fetch it.
-pub fn has_commit(top: &Path, hash: &str) -> bool {
+pub fn has_commit(top: &Path, hash: &str) -> Result<bool, CommandError> {
     let arguments = ["rev-list", "--missing=allow-any", "--ignore-missing", "--max-count=1", hash, "--"];
-    run(top, &arguments).is_ok_and(|found| !found.is_empty())
+    Ok(!run(top, &arguments)?.is_empty())
 }
 
 /// Merges two edits of the text `common`. Where they conflict, the lines are ours.
 pub fn merge_text(ours: &str, common: &str, theirs: &str) -> Result<String, CommandError> {
-    let cannot_merge = |why: &dyn std::fmt::Display| recorded(format!("cannot merge the two branches: {why}"));
+    let cannot_merge = |why: &dyn std::fmt::Display| failure(format!("cannot merge the two branches: {why}"));
     let directory = tempfile::tempdir().map_err(|error| cannot_merge(&error))?;
     for (name, text) in [("ours", ours), ("common", common), ("theirs", theirs)] {
         std::fs::write(directory.path().join(name), text).map_err(|error| cannot_merge(&error))?;
@@ -128,35 +146,40 @@ pub fn changed_paths(top: &Path, hash: Option<&str>) -> Result<Vec<PathBuf>, Com
 }
 
 /// Whether a file is again as it was before its last change in the history of a commit.
-pub fn is_reverted(top: &Path, hash: &str, file: &Path) -> bool {
+pub fn is_reverted(top: &Path, hash: &str, file: &Path) -> Result<bool, CommandError> {
     if !file.is_file() || !file.starts_with(top) {
-        return false;
+        return Ok(false);
     }
     let file = file.to_string_lossy();
-    let last_change = run(top, &["log", "-1", "--format=", "--raw", "--no-abbrev", hash, "--", &file]);
-    let (Ok(last_change), Ok(current)) = (last_change, run(top, &["hash-object", "--", &file])) else { return false };
+    let last_change = run(top, &["log", "-1", "--format=", "--raw", "--no-abbrev", hash, "--", &file])?;
     // The line is `:<old mode> <new mode> <old id> <new id> <letter>`.
-    last_change.split(' ').nth(2) == Some(&current)
+    Ok(last_change.split(' ').nth(2) == Some(&run(top, &["hash-object", "--", &file])?))
 }
 
-pub fn is_ignored(path: &Path) -> bool {
+pub fn is_ignored(path: &Path) -> Result<bool, CommandError> {
     // A repository has its own history, even inside a directory that another one ignores.
-    let is_repository = path.join(".git").exists();
-    !is_repository && affirms(paths::parent(path), &["check-ignore", "--", paths::file_name(path)])
+    if path.join(".git").exists() {
+        return Ok(false);
+    }
+    match affirms(paths::parent(path), &["check-ignore", "--", paths::file_name(path)]) {
+        // The directory is in no repository, or is gone.
+        Err(CommandError::Git(_)) => Ok(false),
+        answer => answer,
+    }
 }
 
 /// The URLs that the repository is fetched from.
-pub fn remote_urls(top: &Path) -> Vec<String> {
-    let settings = ask(top, &["config", "--get-regexp", r"^remote\..*\.url$"]).ok().flatten().unwrap_or_default();
-    settings.lines().filter_map(|line| Some(line.split_once(' ')?.1.to_owned())).collect()
+pub fn remote_urls(top: &Path) -> Result<Vec<String>, CommandError> {
+    let settings = ask(top, &["config", "--get-regexp", r"^remote\..*\.url$"])?.unwrap_or_default();
+    Ok(settings.lines().filter_map(|line| Some(line.split_once(' ')?.1.to_owned())).collect())
 }
 
-/// Whether the history may be incomplete. That includes a repository for which git cannot tell.
-pub fn is_shallow(top: &Path) -> bool {
-    !run(top, &["rev-parse", "--is-shallow-repository"]).is_ok_and(|answer| answer == "false")
+/// Whether the history may be incomplete.
+pub fn is_shallow(top: &Path) -> Result<bool, CommandError> {
+    Ok(run(top, &["rev-parse", "--is-shallow-repository"])? != "false")
 }
 
 /// Whether the clone fetches objects only when they are read, as after `git clone --filter`.
-pub fn is_partial(top: &Path) -> bool {
+pub fn is_partial(top: &Path) -> Result<bool, CommandError> {
     affirms(top, &["config", "--get-regexp", r"^remote\..*\.partialclonefilter$"])
 }

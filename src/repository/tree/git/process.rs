@@ -1,11 +1,10 @@
-//! Starts git. Each failure is also [recorded](crate::repository::tree::unread), so that it cannot pass for an answer.
+//! Starts git, and turns its failures into errors.
 
 use std::io::{self, BufReader};
 use std::path::Path;
 use std::process::{Child, ChildStdin, ChildStdout, Command, Output, Stdio};
 
 use crate::repository::error::CommandError;
-use crate::repository::tree::unread::{Cause, Unread};
 
 /// The first release in which `rev-parse` has `--end-of-options`.
 const OLDEST_VERSION: [u32; 2] = [2, 30];
@@ -52,17 +51,14 @@ pub fn git_command(directory: &Path) -> Command {
     git
 }
 
-/// Each command says by itself what it cannot do without git, so that is not recorded.
+/// Each command says by itself what it cannot do without git, so that is no failure of git.
 pub fn git_error(error: io::Error) -> CommandError {
     let message = format!("{error}; check that git is installed");
-    if error.kind() == io::ErrorKind::NotFound { CommandError::Git(message) } else { recorded(message) }
+    if error.kind() == io::ErrorKind::NotFound { CommandError::Git(message) } else { failure(message) }
 }
 
-pub fn recorded(message: String) -> CommandError {
-    let unread = Unread { file: None, cause: Cause::Command(too_old().unwrap_or(message)) };
-    let error = unread.error();
-    unread.record();
-    error
+pub fn failure(message: String) -> CommandError {
+    CommandError::GitFailed(too_old().unwrap_or(message))
 }
 
 /// Says so if git is too old, which then explains any failure.
@@ -85,7 +81,7 @@ pub fn execute(directory: &Path, arguments: &[&str], is_answer: fn(i32) -> bool)
     // Outside a repository, git has nothing to deliver.
     let is_in_repository = dunce::canonicalize(directory)
         .is_ok_and(|real| real.is_dir() && real.ancestors().any(|above| above.join(".git").exists()));
-    Err(if is_in_repository { recorded(message) } else { CommandError::Git(message) })
+    Err(if is_in_repository { failure(message) } else { CommandError::Git(message) })
 }
 
 /// Marks a ref that the host has refused in a push, before the host's reason.

@@ -4,16 +4,15 @@ use rstest::rstest;
 use serde_json::Value;
 
 use super::*;
-use crate::cli::cases::script_in;
 use crate::fixture::shell::bash;
 
-const REF: &str = "refs/applied/production";
+pub const REF: &str = "refs/applied/production";
 const USERS: &str = "users/users-value.avsc";
 const UNPROVEN: &str = "the registry lacks that commit's text of";
 
 impl Setting {
     /// A repository with a remote, whose first commit is applied and recorded.
-    async fn with_ref(flavour: Flavour) -> Setting {
+    pub(super) async fn with_ref(flavour: Flavour) -> Setting {
         let setting = Setting::on(flavour).await;
         setting.workspace.git("init --quiet --bare --initial-branch=master .git/origin");
         setting.workspace.git("remote add origin .git/origin");
@@ -23,20 +22,20 @@ impl Setting {
         setting
     }
 
-    fn push_orders(&self, fields: &str) {
+    pub(super) fn push_orders(&self, fields: &str) {
         self.commit_orders(fields);
         self.workspace.git("push --quiet origin HEAD");
     }
 
     /// Runs the pipeline's command. `variables` are assignments for the shell.
-    async fn job(&self, variables: &str, more: &str, code: i32, part: &str) -> String {
+    pub(super) async fn job(&self, variables: &str, more: &str, code: i32, part: &str) -> String {
         let command = format!("{variables} schema-registrar {}", self.line(&format!("--applied-ref {REF} {more}")));
         let output = bash(&self.workspace, &command, &[]).await;
         assert!(output.code == code && output.stdout.contains(part), "{command}: {}\n{}", output.code, output.stdout);
         output.stdout
     }
 
-    async fn assert_recorded(&self, revision: &str) {
+    pub(super) async fn assert_recorded(&self, revision: &str) {
         let script = format!(r#"test "$(git -C .git/origin rev-parse {REF})" = "$(git rev-parse {revision})""#);
         bash(&self.workspace, &script, &[]).await.ok();
     }
@@ -112,16 +111,6 @@ async fn soft_deleted_text_is_no_loss(#[case] path: &str) {
     assert!(!output.contains("was deleted in the registry"), "{output}");
 }
 
-#[tokio::test]
-async fn unrelated_commit_warns_that_it_undoes_a_deletion() {
-    let setting = Setting::with_ref(Flavour::Confluent).await;
-    assert_eq!(setting.fake.behind("DELETE", "/subjects/orders-value", Value::Null).status, 200);
-    setting.workspace.write("README.md", "An unrelated edit.");
-    setting.push_orders(A);
-
-    setting.job("", "", 0, r#"subject "orders-value" was deleted in the registry"#).await;
-}
-
 /// Each pair is a file of the recorded commit, and its next text.
 #[rstest]
 #[case::wider_include("registrar.yaml", "include: [schemas]", "include: [schemas, more]")]
@@ -180,85 +169,6 @@ async fn failed_push_says_that_the_schemas_were_applied() {
 }
 
 #[rstest]
-#[case::text(ORDERS, &record("Order", B))]
-#[case::subject("registrar.yaml", "include: [schemas]\nsubject: '{record}'")]
-#[tokio::test]
-async fn uncommitted_edit_is_not_recorded(#[case] file: &str, #[case] text: &str) {
-    let setting = Setting::with_ref(Flavour::Confluent).await;
-    setting.workspace.write(file, text);
-    setting.fake.clear_log();
-    setting.job("", "", 2, "uncommitted edit").await;
-    assert_eq!(writes(&setting.fake), [""; 0]);
-}
-
-#[rstest]
-#[case::github("GITHUB_REF=refs/heads/draft", "", false)]
-#[case::gitlab("CI_COMMIT_BRANCH=draft", "", false)]
-#[case::protected("GITHUB_REF=refs/heads/draft GITHUB_REF_PROTECTED=true", "", true)]
-#[case::azure("BUILD_REASON=PullRequest", "", false)]
-#[case::merge_queue("GITHUB_REF=refs/heads/gh-readonly-queue/master/pr-1 GITHUB_REF_PROTECTED=true", "", false)]
-#[case::other_checkout("GITHUB_REF=refs/heads/master GITHUB_EVENT_NAME=workflow_run", "", false)]
-#[case::other_checkout_that_is_named("GITHUB_REF=refs/heads/master", "--branch draft", true)]
-#[case::tag("GITHUB_REF=refs/tags/v1", "", true)]
-#[case::named("GITHUB_REF=refs/heads/draft", "--branch 'dra*'", true)]
-#[tokio::test]
-async fn feature_branch_is_only_checked(#[case] variables: &str, #[case] flag: &str, #[case] is_written: bool) {
-    let setting = Setting::with_ref(Flavour::Confluent).await;
-    setting.workspace.git("checkout --quiet -b draft");
-    setting.push_orders(B);
-
-    let output = setting.job(variables, flag, 0, "1 changed").await;
-
-    assert_eq!(output.contains("only checks"), !is_written, "{output}");
-    assert_eq!(output.contains("GitHub calls it protected"), is_written && variables.contains("PROTECTED"), "{output}");
-    assert_eq!(setting.sizes("orders-value").len() == 2, is_written);
-    setting.assert_recorded(if is_written { "draft" } else { "master" }).await;
-}
-
-#[tokio::test]
-async fn only_the_branch_that_the_registry_already_follows_still_writes() {
-    let setting = Setting::with_ref(Flavour::Confluent).await;
-    setting.workspace.git("checkout --quiet -b develop");
-    setting.push_orders(B);
-    setting.job("", "", 0, "registered").await;
-    setting.push_orders(C);
-    setting.job("GITHUB_REF=refs/heads/develop", "", 0, "registered: version 3").await;
-
-    // That run has recorded its branch, so one that is cut from it does not write.
-    setting.workspace.git("checkout --quiet -b feature/draft");
-    setting.push_orders(&format!("{C} draft:int=0"));
-    setting.job("GITHUB_REF=refs/heads/feature/draft", "", 0, "only checks").await;
-    setting.workspace.git("push --quiet origin HEAD:develop");
-    setting.job("GITHUB_REF=refs/heads/develop", "", 0, "registered: version 4").await;
-}
-
-#[rstest]
-#[case::by_default("", "input \"branches\"")]
-#[case::named("release/*\ndraft\n", "registered: version 2")]
-#[tokio::test]
-async fn action_writes_only_from_a_named_branch(#[case] branches: &str, #[case] part: &str) {
-    let setting = Setting::with_ref(Flavour::Confluent).await;
-    setting.workspace.git("checkout --quiet -b draft");
-    setting.push_orders(B);
-    let variables = [
-        ("REGISTRY", &*setting.fake.url()),
-        ("APPLIED_REF", REF),
-        ("BRANCHES", branches),
-        ("DEFAULT_BRANCH", "master"),
-        ("GITHUB_REF", "refs/heads/draft"),
-        ("GITHUB_EVENT_NAME", "push"),
-        ("GITHUB_ACTION_PATH", test_support::ROOT),
-        ("PATHS", "."),
-        ("FAIL_ON", "error"),
-    ];
-
-    let output = bash(&setting.workspace, &script_in("action.yml", "/runs/steps/4/run"), &variables).await.ok();
-
-    assert!(output.contains(part), "{output}");
-    assert_eq!(setting.sizes("orders-value").len() == 2, !branches.is_empty());
-}
-
-#[rstest]
 #[case::short_name("production", "expected the full name of a ref")]
 #[case::default_branch("refs/heads/master", "that is the default branch")]
 #[tokio::test]
@@ -284,7 +194,6 @@ async fn reused_workspace_with_a_deleted_branch_and_a_hook_still_applies() {
 #[tokio::test]
 async fn host_that_accepts_only_branches_is_quoted_and_the_advice_works() {
     let setting = Setting::with_ref(Flavour::Confluent).await;
-    setting.workspace.git("checkout --quiet -b develop");
     setting.push_orders(B);
     let hook = "#!/bin/sh\ngrep -qv refs/heads/ || exit 0\nprintf '\\n=====\\nDenied:\\nonly branches\\n'\nexit 1\n";
     setting.workspace.write(".git/origin/hooks/pre-receive", hook);
@@ -293,8 +202,7 @@ async fn host_that_accepts_only_branches_is_quoted_and_the_advice_works() {
 
     let flag = "--applied-ref refs/heads/applied/production";
     assert!(output.contains(flag), "{output}");
-    let command = format!("GITHUB_REF=refs/heads/develop schema-registrar {} --branch develop", setting.line(flag));
-    bash(&setting.workspace, &command, &[]).await.ok();
+    setting.apply(flag, 0, "2 unchanged").await;
     setting.workspace.git("-C .git/origin show-ref --quiet refs/heads/applied/production");
 }
 
@@ -332,83 +240,40 @@ async fn job_passes_if_another_has_moved_the_ref_to_its_commit() {
     setting.assert_recorded("HEAD").await;
 }
 
-#[rstest]
-#[case::github("GITHUB_EVENT_NAME=pull_request", "", false)]
-#[case::circle("CIRCLE_PULL_REQUEST=url CIRCLE_BRANCH=feature", "", false)]
-#[case::circle_on_the_default_branch("CIRCLE_PULL_REQUEST=url CIRCLE_BRANCH=master", "", true)]
-#[case::circle_on_a_named_branch("CIRCLE_PULL_REQUEST=url CIRCLE_BRANCH=develop", " --branch develop", true)]
 #[tokio::test]
-async fn pull_request_only_checks_in_either_kind_of_pipeline(
-    #[case] variables: &str,
-    #[case] branch: &str,
-    #[case] is_written: bool,
-    #[values("--catch-up", "--applied-ref refs/applied/production")] flag: &str,
-) {
+async fn apply_without_a_flag_prints_the_command_that_notices_a_rollback() {
     let setting = Setting::with_ref(Flavour::Confluent).await;
+    let backup = setting.fake.backup();
     setting.push_orders(B);
-    let command = format!("{variables} schema-registrar {}{branch}", setting.line(flag));
-
-    let output = bash(&setting.workspace, &command, &[]).await;
-
-    assert_eq!((output.code, output.stdout.contains("only checks")), (0, !is_written), "{}", output.stdout);
-    assert_eq!(setting.sizes("orders-value").len(), 1 + usize::from(is_written));
-}
-
-#[rstest]
-#[case::draft("GITHUB_EVENT_NAME=pull_request GITHUB_BASE_REF=master", "", 2)]
-#[case::target_is_not_in_the_clone("CI_MERGE_REQUEST_IID=7 CI_MERGE_REQUEST_TARGET_BRANCH_NAME=develop", "", 2)]
-#[case::after_the_merge("git branch --force master; GITHUB_EVENT_NAME=pull_request GITHUB_BASE_REF=master", "", 0)]
-#[case::files_of_the_draft(
-    "git checkout --quiet master; git checkout draft -- schemas; GITHUB_EVENT_NAME=pull_request_target GITHUB_BASE_REF=master GITHUB_REF=refs/heads/master GITHUB_SHA=$(git rev-parse HEAD)",
-    "",
-    2
-)]
-#[case::disposable("GITHUB_EVENT_NAME=pull_request", "--disposable", 0)]
-#[case::circle("CIRCLE_PULL_REQUEST=url CIRCLE_BRANCH=draft", "", 2)]
-#[case::circle_on_a_named_branch("CIRCLE_PULL_REQUEST=url CIRCLE_BRANCH=draft", "--branch draft", 0)]
-#[tokio::test]
-async fn pull_request_without_a_flag_writes_only_after_its_merge(
-    #[case] start: &str,
-    #[case] flags: &str,
-    #[case] code: i32,
-) {
-    let setting = Setting::with_history(&[A]).await;
-    setting.workspace.git("checkout --quiet -b draft");
-    setting.commit_orders(B);
-
-    let output = bash(&setting.workspace, &format!("{start} schema-registrar {}", setting.line(flags)), &[]).await;
-
-    assert_eq!((output.code, output.stdout.contains("add --disposable")), (code, code == 2), "{}", output.stdout);
-    assert_eq!(setting.sizes("orders-value").len(), if code == 0 { 2 } else { 1 });
-}
-
-#[tokio::test]
-async fn pull_request_with_catch_up_keeps_its_base_and_fills_a_disposable_registry() {
-    let setting = Setting::new().await;
-    setting.commit_orders(A);
-    setting.commit_orders("id:int");
-    let run = async |flags: &str| {
-        let command = format!("GITHUB_EVENT_NAME=pull_request schema-registrar {} --catch-up", setting.line(flags));
-        bash(&setting.workspace, &command, &[]).await.code
-    };
-    assert_eq!((run("--against-git HEAD~1").await, setting.sizes("orders-value")), (1, vec![]));
-    assert_eq!((run("--disposable").await, setting.sizes("orders-value")), (0, vec![1]));
-}
-
-#[tokio::test]
-async fn circle_does_not_take_a_feature_branch_for_the_one_that_it_is_cut_from() {
-    let setting = Setting::with_ref(Flavour::Confluent).await;
-    setting.workspace.git("checkout --quiet -b develop");
-    setting.push_orders(B);
-    setting.job("", "", 0, "version 2").await;
-    setting.workspace.git("checkout --quiet -b feature");
+    setting.job("", "", 0, "1 changed").await;
+    setting.fake.restore(backup);
     setting.push_orders(C);
-    setting.job("CIRCLE_PULL_REQUEST=url CIRCLE_BRANCH=feature", "", 0, "only checks").await;
+
+    for flags in ["", "--against-git=", "--against-git=0000000000000000000000000000000000000000"] {
+        let output = setting.workspace.expect(&setting.exact_line(flags), 2, "what was applied before").await;
+        let advised = bash(&setting.workspace, output.split_once("run: ").unwrap().1, &[]).await;
+        assert!(advised.code == 2 && advised.stdout.contains(UNPROVEN), "{}", advised.stdout);
+    }
+
+    assert_eq!(setting.sizes("orders-value"), [1]);
 }
 
 #[tokio::test]
-async fn branch_without_a_ref_is_refused_where_it_would_restrict_nothing() {
+async fn new_ref_needs_the_texts_of_head_or_the_last_applied_commit() {
+    let setting = Setting::with_ref(Flavour::Confluent).await;
+    setting.apply_without_writes("--applied-ref refs/applied/same", 0, "2 unchanged").await;
+    setting.workspace.git("-C .git/origin show-ref --quiet refs/applied/same");
+    setting.push_orders(B);
+
+    setting.apply_without_writes("--applied-ref refs/applied/other", 2, "--against-git").await;
+
+    setting.apply("--applied-ref refs/applied/other --against-git HEAD~1", 0, "version 2").await;
+}
+
+#[rstest]
+#[tokio::test]
+async fn job_that_cannot_push_is_told_what_it_misses(#[values("--catch-up", "--against-git HEAD~1")] flag: &str) {
     let setting = Setting::with_history(&[A]).await;
     setting.commit_orders(B);
-    setting.apply_without_writes("--branch master", 2, "--branch has no effect here").await;
+    setting.apply(flag, 0, "cannot notice that the registry was rolled back").await;
 }

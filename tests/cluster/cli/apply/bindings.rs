@@ -13,6 +13,7 @@ async fn shared_registry_rejects(#[case] rules: &str, #[case] field: &str, #[cas
     let setting = tenant().await;
     share(&setting, rules);
     setting.workspace.write("app/orders.yaml", manifest("orders", field, &record("Order", "id:long")));
+    setting.workspace.commit();
 
     setting.apply_without_writes(more, 1, part).await;
 }
@@ -23,6 +24,7 @@ async fn global_level_of_an_undeployed_resource_is_not_written() {
     share(&setting, "}], global: {compatibility: NONE}");
     setting.workspace.write("app/kustomization.yaml", "resources: [orders.yaml, registry.yaml]\n");
     setting.workspace.write("app/orders.yaml", manifest("orders", "schemaType: AVRO", &record("Order", "id:string")));
+    setting.workspace.commit();
 
     setting.apply_without_writes("--global", 1, "not BACKWARD").await;
 }

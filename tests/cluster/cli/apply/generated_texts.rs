@@ -56,6 +56,8 @@ async fn override_under_a_transitive_level_names_the_ways_out() {
     setting.workspace.write("registrar.yaml", format!("include: [schemas]\n{LEVEL}\noverrides: [{{subject{entry}}}]"));
 
     setting.workspace.expect(CHECK, 0, "declare BACKWARD for that subject").await;
+    setting.workspace.git("checkout --quiet -b draft");
+    setting.workspace.commit();
     let pull_request = format!("GITHUB_EVENT_NAME=pull_request schema-registrar {}", setting.line("--catch-up"));
     let checked = crate::fixture::shell::bash(&setting.workspace, &pull_request, &[]).await.stdout;
     assert!(checked.contains("only checks") && checked.contains("declare BACKWARD for that subject"), "{checked}");

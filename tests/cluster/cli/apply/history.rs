@@ -124,9 +124,10 @@ async fn earlier_manifests_stand_in_for_history() {
     let setting = Setting::new().await;
     let [old, new] = [A, B].map(|fields| manifest("orders-value", "schemaType: AVRO", &record("Order", fields)));
     setting.workspace.write("old.yaml", old);
+    setting.workspace.commit();
     setting.apply("old.yaml --new-registry", 0, "version 1").await;
 
-    let without = setting.workspace.pipe(&setting.line("-"), &new).await;
+    let without = setting.workspace.pipe(&setting.exact_line("-"), &new).await;
     let with = setting.workspace.pipe(&setting.line("- --against old.yaml"), &new).await;
 
     assert_eq!((without.code, with.code, setting.sizes("orders-value")), (1, 0, vec![1, 2]), "{}", with.stderr);
@@ -193,14 +194,14 @@ async fn commit_behind_the_default_branch_loosens_no_level() {
     }
     setting.workspace.git("checkout --quiet HEAD~");
 
-    setting.apply_without_writes("", 1, "from FULL to NONE").await;
+    setting.apply_without_writes("", 0, "stays FULL").await;
 }
 
 #[tokio::test]
 async fn advice_leads_back_from_an_edit_that_was_applied_and_discarded() {
     let setting = Setting::with_history(&[A]).await;
     setting.workspace.write(ORDERS, record("Order", B));
-    setting.apply("", 0, "version 2").await;
+    setting.apply("--disposable", 0, "version 2").await;
     setting.workspace.git("checkout --quiet .");
     setting.apply_without_writes("", 1, "commit the registry's text, apply that, and revert the commit").await;
 
@@ -304,7 +305,7 @@ async fn return_to_a_text_with_its_pin_lifted_is_our_own() {
         commit("fee", format!("schema: {:?}", record("Fee", fields)));
         setting.apply("--new-registry", 0, "registered").await;
     }
-    for (version, fields) in [("1", "fee:Fee"), ("1", "fee:Fee b:int=0"), ("latest", "fee:Fee")] {
+    for (version, fields) in [("1", "fee:Fee"), ("1", "fee:Fee d:int=0"), ("latest", "fee:Fee")] {
         commit_order(version, fields);
         setting.apply("", 0, "registered").await;
     }

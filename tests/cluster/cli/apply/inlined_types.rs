@@ -64,7 +64,7 @@ async fn subject_keeps_its_form_without_the_key(#[case] steps: &[(&str, bool)]) 
         setting.apply("--new-registry", 0, "orders-value").await;
 
         assert_eq!(setting.has_in_latest_orders("Money.avsc"), *is_referenced, "step {number}");
-        setting.workspace.expect(&setting.line("").replacen("apply", "lookup", 1), 0, "orders-value").await;
+        setting.workspace.expect(&setting.exact_line("").replacen("apply", "lookup", 1), 0, "orders-value").await;
     }
 }
 

@@ -56,6 +56,7 @@ fn registry_with(field: &str) -> (&'static str, String) {
 async fn unplaceable_input_is_refused(#[case] files: &[(&str, String)], #[case] message: &str) {
     let setting = Setting::new().await;
     files.iter().for_each(|(name, text)| setting.workspace.write(name, text));
+    setting.workspace.commit();
 
     setting.apply_without_writes("--new-registry", 2, message).await;
 }
@@ -76,6 +77,7 @@ async fn unplaceable_input_is_refused(#[case] files: &[(&str, String)], #[case] 
 async fn only_the_selected_subject_is_written(#[case] files: &[(&str, String)], #[case] more: &str) {
     let setting = Setting::new().await;
     files.iter().for_each(|(name, text)| setting.workspace.write(name, text));
+    setting.workspace.commit();
 
     setting.apply(&format!("--new-registry {more}"), 0, "1 new").await;
 
@@ -88,6 +90,7 @@ async fn reference_outside_the_named_paths_is_not_written() {
     setting.workspace.write("registrar.yaml", REFERENCES);
     setting.workspace.write("schemas/Money.avsc", record("Money", "cents:long"));
     setting.workspace.write(ORDERS, record("Order", "total:Money"));
+    setting.workspace.commit();
 
     setting.apply_without_writes(&format!("{ORDERS} --new-registry"), 2, "Money.avsc is needed and differs").await;
 }
@@ -101,6 +104,7 @@ async fn invalid_setting_outside_the_named_paths_is_refused(#[case] kind: &str, 
     setting.workspace.write("registrar.yaml", "include: [.]\n");
     setting.workspace.write("own/orders.yaml", orders().1);
     setting.workspace.write("other/setting.yaml", resource(kind, "orders-value", spec));
+    setting.workspace.commit();
 
     setting.apply_without_writes("own --new-registry", 2, "may concern the applied subjects, but is invalid").await;
 }
@@ -111,8 +115,10 @@ async fn outdated_generated_file_is_refused() {
     setting.workspace.write("registrar.yaml", "include: [schemas]\noutput: manifests\n");
     setting.workspace.write(ORDERS, record("Order", A));
     setting.workspace.expect("generate", 0, "").await;
+    setting.workspace.commit();
     setting.apply("manifests --new-registry", 0, "1 new").await;
     setting.workspace.write(ORDERS, record("Order", B));
+    setting.workspace.commit();
 
     setting.apply_without_writes("", 2, "run schema-registrar generate").await;
 }
@@ -156,6 +162,7 @@ async fn file_name_that_init_left_as_a_subject_is_pointed_out() {
     setting.workspace.write("schemas/Money.avsc", record("Money", "cents:long"));
     setting.workspace.write("schemas/Order.avsc", record("Order", "total:Money"));
     setting.workspace.expect("init", 0, "The subject of 1 file is only its file name").await;
+    setting.workspace.commit();
 
     let output =
         setting.apply("--new-registry", 0, r#"serializers do not look for the subject "Order.avsc" by default;"#).await;
@@ -205,5 +212,16 @@ async fn consumer_does_not_hide_that_every_schema_is_skipped() {
     setting.apply_without_writes("", 2, "list its directory under include in registrar.yaml").await;
     let project = setting.workspace.read("registrar.yaml");
     setting.workspace.write("registrar.yaml", format!("include: [schemas]\n{project}"));
+    setting.workspace.commit();
     setting.apply("", 0, "registered: version 2").await;
+}
+
+#[tokio::test]
+async fn file_that_is_added_after_init_does_not_get_its_path_as_its_subject() {
+    let setting = Setting::with_history(&[A]).await;
+    setting.workspace.expect(&format!("init {}", flags(&setting.fake.url())), 0, "").await;
+    setting.workspace.write("schemas/Clicks.avsc", record("Click", A));
+    setting.workspace.commit();
+
+    setting.apply_without_writes("", 2, "Clicks.avsc").await;
 }

@@ -55,6 +55,7 @@ async fn level_that_is_not_written_still_binds_a_change() {
     assert_eq!(setting.level("cdc.orders"), None);
 
     write_orders(&setting, "id:long");
+    setting.workspace.commit();
 
     setting.apply_without_writes("", 1, "not FULL").await;
 }

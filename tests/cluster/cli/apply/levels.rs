@@ -28,7 +28,7 @@ impl Setting {
     }
 
     async fn check(&self, more: &str, code: i32, part: &str) -> String {
-        self.workspace.expect(&self.line(more).replacen("apply", "check", 1), code, part).await
+        self.workspace.expect(&self.exact_line(more).replacen("apply", "check", 1), code, part).await
     }
 }
 
@@ -144,6 +144,7 @@ async fn new_schema_that_lowers_the_level_of_its_subject_gets_a_warning() {
     setting.write_schema("compatibility: BACKWARD");
 
     setting.check("--against-git HEAD --fail-on LevelLoosened", 1, "from FULL_TRANSITIVE to BACKWARD").await;
+    setting.workspace.commit();
     setting.apply_without_writes("--fail-on LevelLoosened", 1, "from FULL_TRANSITIVE to BACKWARD").await;
 }
 
@@ -213,7 +214,7 @@ async fn job_of_an_old_commit_does_not_loosen_again(#[values("schema", "config",
 
     setting.workspace.git("checkout --quiet --detach HEAD~2");
 
-    setting.apply_without_writes("--global", 1, "from FULL to NONE; apply the newest commit").await;
+    setting.apply_without_writes("--global", 0, "stays FULL").await;
 }
 
 #[tokio::test]
@@ -286,7 +287,7 @@ async fn revert_that_a_run_has_missed_is_still_reset(#[values("schema", "config"
     setting.workspace.commit();
     setting.workspace.commit();
 
-    setting.workspace.expect(&setting.line("").replacen("apply", "plan", 1), 3, "-> BACKWARD").await;
+    setting.workspace.expect(&setting.exact_line("").replacen("apply", "plan", 1), 3, "-> BACKWARD").await;
     if ["entry", "global"].contains(&place) {
         setting.apply_without_writes("", 0, "or run apply with --global").await;
     }
@@ -375,6 +376,7 @@ async fn rejected_run_lifts_no_freeze() {
 async fn declared_global_none_is_not_called_undeclared() {
     let setting = registered("global: {compatibility: NONE}").await;
     setting.workspace.write("app/orders.yaml", manifest(SUBJECT, "", &record("Order", "id:long")));
+    setting.workspace.commit();
 
     let output = setting.apply("--global", 0, "version 2").await;
 

@@ -38,7 +38,7 @@ async fn loss_is_rejected_on_each_registry_until_it_is_acknowledged(
     setting.commit_orders(RENAMED);
 
     setting.plan("", 1, "error[RenameWithoutAlias]").await;
-    let output = setting.apply_without_writes("", 1, r#"path: "Order.user_id""#).await;
+    let output = setting.apply_without_writes("", 1, r#"path: "Order.user_id@"#).await;
     assert!(!output.contains("warning[RenameWithoutAlias]"), "{output}");
 
     setting.workspace.write("registrar.yaml", format!("include: [schemas]\n{ACKNOWLEDGED}"));

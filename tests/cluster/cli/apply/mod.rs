@@ -3,6 +3,10 @@
 mod applied_ref;
 mod bad_days;
 mod bindings;
+mod declared_levels;
+mod deleted_texts;
+pub mod drafts;
+mod findings;
 mod generated_texts;
 mod history;
 mod inlined_types;
@@ -26,6 +30,7 @@ mod same_plan;
 mod skipped_runs;
 mod unread;
 mod upgrade;
+mod values;
 mod writes;
 
 use serde_json::Value;
@@ -41,6 +46,7 @@ const REFERENCES: &str = "include: [schemas]\navroTypes: References\n";
 const A: &str = "id:string";
 const B: &str = "id:string b:int=0";
 const C: &str = "id:string b:int=0 c:int=0";
+const EARLIER_RUN_FLAGS: [&str; 5] = ["--applied-ref", "--catch-up", "--against", "--new-registry", "--disposable"];
 
 /// A repository and a registry.
 struct Setting {
@@ -79,7 +85,13 @@ impl Setting {
         self.workspace.git("branch --quiet --delete --force master");
     }
 
+    /// Unless `more` says what was applied before, it is the line of a job that cannot push.
     fn line(&self, more: &str) -> String {
+        let is_told = EARLIER_RUN_FLAGS.iter().any(|flag| more.contains(flag));
+        self.exact_line(&format!("{}{more}", if is_told { "" } else { "--catch-up " }))
+    }
+
+    fn exact_line(&self, more: &str) -> String {
         format!("apply {} {more}", flags(&self.fake.url())).trim_end().to_owned()
     }
 
@@ -88,7 +100,7 @@ impl Setting {
     }
 
     async fn plan(&self, more: &str, code: i32, part: &str) -> String {
-        self.workspace.expect(&self.line(more).replacen("apply", "plan", 1), code, part).await
+        self.workspace.expect(&self.exact_line(more).replacen("apply", "plan", 1), code, part).await
     }
 
     /// The dry run of [`apply`](Self::apply).

@@ -17,12 +17,11 @@ async fn empty_registry_needs_the_flag_which_is_harmless_later() {
     setting.apply_without_writes("--new-registry", 0, "unchanged").await;
 }
 
-#[rstest]
 #[tokio::test]
-async fn wipe_is_noticed_after_a_producer_has_registered_again(#[values(true, false)] is_committed: bool) {
+async fn wipe_is_noticed_after_a_producer_has_registered_again() {
     let mut setting = Setting::with_history(&[A]).await;
     setting.workspace.write(USERS, record("User", A));
-    is_committed.then(|| setting.workspace.commit());
+    setting.workspace.commit();
     setting.fake = registry(Flavour::Confluent).await;
     setting.register("other-value", "Other", A);
 
@@ -46,7 +45,7 @@ async fn subject_is_new_since_the_named_release() {
     setting.workspace.commit();
     setting.commit_orders(B);
 
-    setting.apply_without_writes("", 2, "were never applied here, continue with --against-git").await;
+    setting.apply_without_writes("--against-git HEAD~1", 2, "only if it never was, continue with --against-git").await;
 
     setting.apply("--against-git released", 0, "1 new, 1 changed").await;
 }
@@ -67,6 +66,7 @@ async fn shallow_clone_cannot_show_that_a_subject_is_new() {
 async fn empty_context_counts_as_an_empty_registry() {
     let setting = Setting::with_history(&[A]).await;
     setting.workspace.write("registrar.yaml", "include: [schemas]\nsubject: ':.eu:{stem}'\n");
+    setting.workspace.commit();
 
     setting.apply_without_writes("", 2, r#"context ":.eu:" is empty"#).await;
 }

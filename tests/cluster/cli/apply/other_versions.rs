@@ -53,6 +53,7 @@ async fn with_variant(keys: &str) -> Setting {
 async fn ignore_leaves_an_untouched_file_alone_and_writes_the_rest() {
     let setting = with_variant("driftPolicy: Ignore").await;
     setting.workspace.write("schemas/users-value.avsc", record("User", A));
+    setting.workspace.commit();
     setting.apply("", 0, "1 new, 1 unchanged").await;
 }
 
@@ -81,4 +82,19 @@ async fn neither_key_lets_an_old_job_loosen_a_level(#[case] key: &str, #[case] t
     setting.commit_orders(text);
     setting.fake.behind("PUT", "/config/orders-value", serde_json::json!({"compatibility": "FULL"}));
     setting.apply_without_writes("", 1, "would loosen its level from FULL to BACKWARD").await;
+}
+
+#[rstest::rstest]
+#[case::never_adopted(false, "NotAdopted")]
+#[case::after_another_clients_version(true, "version 2")]
+#[tokio::test]
+async fn plan_promises_no_version_that_the_operator_would_refuse(#[case] was_applied: bool, #[case] cause: &str) {
+    let setting = Setting::with_history(if was_applied { &[A] } else { &[] }).await;
+    setting.register("orders-value", "Order", "id:string theirs:int=0");
+    setting.commit_orders(B);
+    setting.workspace.commit();
+
+    let output = setting.plan("--against-git HEAD", 1, cause).await;
+
+    assert!(!output.contains("would register"), "{output}");
 }

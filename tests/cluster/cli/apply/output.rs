@@ -6,12 +6,12 @@ use super::*;
 async fn old_warning_is_only_counted() {
     let setting = Setting::with_history(&[A]).await;
     setting.workspace.write("registrar.yaml", "include: [schemas]\nrules: [{files: gone.avsc, subject: gone}]\n");
-    let commands = ["check --against-git HEAD".to_owned(), setting.line("")];
+    setting.workspace.commit();
+    let commands = ["check --against-git HEAD~1".to_owned(), setting.line("--against-git HEAD~1")];
     for command in &commands {
         setting.workspace.expect(command, 0, "warning[UnusedRule]").await;
     }
-    setting.workspace.commit();
-    setting.workspace.write(ORDERS, record("Order", B));
+    setting.commit_orders(B);
 
     for command in &commands {
         let output = setting.workspace.expect(command, 0, "from before this change: 1 UnusedRule").await;

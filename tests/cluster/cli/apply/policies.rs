@@ -22,7 +22,7 @@ async fn only_a_new_violation_is_rejected(#[case] file: &str, #[case] text: Stri
 
     setting.commit_orders("userId:int total:int=0 zipCode:int=0");
     let line = "orders-value.avsc:4:3: error[PolicyViolation]";
-    setting.workspace.expect(&setting.line("").replace("apply", "plan"), 1, line).await;
+    setting.workspace.expect(&setting.exact_line("").replace("apply", "plan"), 1, line).await;
     setting.apply_without_writes("", 1, line).await;
 }
 
@@ -33,7 +33,8 @@ async fn new_registry_gets_the_old_violations_but_no_new_one() {
     setting.workspace.write("registrar.yaml", format!("include: [schemas]\n{POLICIES}"));
     setting.workspace.commit();
     setting.workspace.write("schemas/users-value.avsc", record("User", "lastName:int"));
-    let plan = setting.line("--against-git HEAD").replace("apply", "plan");
+    setting.workspace.commit();
+    let plan = setting.exact_line("--against-git HEAD~1").replace("apply", "plan");
 
     for line in [plan, setting.line("--new-registry")] {
         let output = setting.workspace.expect(&line, 1, "User.lastName").await;
@@ -42,6 +43,7 @@ async fn new_registry_gets_the_old_violations_but_no_new_one() {
     assert_eq!(writes(&setting.fake), [""; 0]);
 
     setting.workspace.remove("schemas/users-value.avsc");
+    setting.workspace.commit();
     let output = setting.apply("--new-registry", 0, "1 new").await;
     assert!(output.contains("warning[PolicyViolation]") && output.contains("Order.userId"), "{output}");
 }
@@ -57,7 +59,7 @@ async fn rejected_schema_is_not_registered_by_the_next_commit() {
         setting.apply_without_writes("--new-registry", 1, "error[PolicyViolation]").await;
     }
 
-    let plan = setting.line("--against-git HEAD").replace("apply", "plan");
+    let plan = setting.exact_line("--against-git HEAD").replace("apply", "plan");
     setting.workspace.expect(&plan, 3, "an operator with this policy would reject it").await;
     setting.apply("--new-registry --against-git HEAD", 0, "1 new").await;
 }

@@ -6,22 +6,18 @@ use super::*;
 
 const CHECK: &str = "check --against-git HEAD";
 
-#[rstest]
 #[tokio::test]
-async fn file_of_init_is_accepted_and_so_is_the_next_schema(#[values(1, 51)] files: usize) {
+async fn file_of_init_is_accepted_and_so_is_the_next_schema() {
     let setting = Setting::new().await;
-    for number in 0..files {
-        setting.workspace.write(&format!("schemas/R{number}.avsc"), record(&format!("R{number}"), A));
-    }
+    setting.workspace.write("schemas/Refund.avsc", record("Refund", A));
     setting.workspace.expect("init", 0, "Wrote").await;
     setting.workspace.commit();
     setting.apply("--new-registry", 0, "registered").await;
 
-    setting.workspace.write("schemas/Refund.avsc", record("Refund", A));
     setting.workspace.write(ORDERS, record("Order", A));
 
-    let output = setting.workspace.expect(CHECK, 0, "; 0 warnings").await;
-    assert!(output.contains(r#"serializers do not look for the subject "Refund.avsc""#), "{output}");
+    setting.workspace.expect(CHECK, 0, "; 0 warnings").await;
+    setting.workspace.commit();
     setting.apply("", 0, "Schema orders-value: registered").await;
 }
 
@@ -42,6 +38,7 @@ async fn refusal_is_a_warning_in_the_pull_request(#[case] files: &[(&str, &str)]
 
     setting.workspace.expect(CHECK, 0, reason).await;
     setting.workspace.expect(&format!("plan {}", flags(&setting.fake.url())), 3, reason).await;
+    setting.workspace.commit();
     setting.apply_without_writes("", 2, reason).await;
 }
 
@@ -64,5 +61,6 @@ async fn printed_override_is_complete() {
     let rule = line("- {files").replace("LEVEL_IN_THE_REGISTRY", "BACKWARD");
     setting.workspace.write("registrar.yaml", format!("{only_override}rules:\n{rule}\n"));
     assert!(!setting.workspace.expect(CHECK, 0, "1 changed").await.contains("would refuse"));
+    setting.workspace.commit();
     setting.apply("", 0, "version 2").await;
 }

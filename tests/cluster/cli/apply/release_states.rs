@@ -148,11 +148,11 @@ async fn new_topic_inherits_no_release() {
 #[tokio::test]
 async fn tag_that_the_remote_lacks_is_not_passed_over() {
     let setting = Setting::with_releases(Flavour::Confluent, KEYS).await;
-    setting.workspace.git("init --quiet --bare .git/origin");
+    setting.workspace.git("init --quiet --bare --initial-branch=master .git/origin");
     setting.workspace.git("remote add origin .git/origin");
     setting.release("v1", B);
     setting.release("v2", C);
-    setting.workspace.git("push --quiet origin v0");
+    setting.workspace.git("push --quiet origin v0 master");
 
     setting.plan("--applied-ref refs/applied/none", 2, "only this clone has v1;").await;
     setting.apply_without_writes("", 2, "only this clone has v1;").await;
@@ -251,6 +251,7 @@ async fn java_variant_of_the_new_text_names_the_setting_that_adopts_it() {
     setting.apply_without_writes("", 1, "set adoption: IfAdditive").await;
 
     setting.workspace.write("registrar.yaml", format!("{KEYS}adoption: IfAdditive"));
+    setting.workspace.commit();
 
     setting.apply("", 0, "registered: version 3").await;
 }
@@ -287,6 +288,7 @@ async fn run_without_writes_looks_each_distinct_text_up_once() {
 
     for key in ["releases", "#"] {
         setting.workspace.write("registrar.yaml", setting.workspace.read("registrar.yaml").replace("releases", key));
+        setting.workspace.commit();
         setting.apply_without_writes("", 0, "4 unchanged").await;
         lookups.push(setting.fake.count(LOOKUP));
     }

@@ -143,7 +143,7 @@ async fn squashed_hotfix_is_named_in_a_clone_that_lacks_it() {
 }
 
 #[rstest]
-#[case::pre_release("v1.3.0-rc1", "", "only checks")]
+#[case::pre_release("v1.3.0-rc1", "", "is not on origin/master")]
 #[case::on_a_named_branch("v1.3.0-rc1", " --branch next", "registered")]
 #[case::release("v1.0.1", "", "registered")]
 #[tokio::test]
@@ -153,7 +153,9 @@ async fn unmerged_tag_writes_only_if_it_is_a_release(#[case] tag: &str, #[case] 
     setting.publish(tag, B);
     setting.workspace.git("push --quiet origin next");
 
-    setting.in_clone(tag, "", &format!("{}{flag}", command_of_guide()), 0, part).await;
+    setting
+        .in_clone(tag, "", &format!("{}{flag}", command_of_guide()), if part == "registered" { 0 } else { 2 }, part)
+        .await;
 
     assert_eq!(setting.sizes("orders-value").len(), if part == "registered" { 2 } else { 1 });
 }
@@ -205,6 +207,18 @@ async fn job_of_a_deleted_tag_writes_no_unmerged_draft() {
     setting.workspace.git("checkout --quiet -b draft");
     setting.publish("v1.1.0", B);
     let command = format!("git push --quiet origin :v1.1.0 && {}", command_of_guide());
-    setting.in_clone("v1.1.0", "", &command, 0, "only checks").await;
+    setting.in_clone("v1.1.0", "", &command, 2, "is not on origin/master").await;
+    assert_eq!(setting.sizes("orders-value"), [1]);
+}
+
+#[tokio::test]
+async fn draft_cannot_make_its_own_tag_a_release() {
+    let setting = Setting::with_workflow().await;
+    setting.workspace.git("checkout --quiet -b draft");
+    setting.workspace.write("registrar.yaml", "include: [schemas]\nreleases: '*'");
+    setting.publish("try-1", B);
+
+    setting.promote("try-1", 2, "is not on origin/master").await;
+
     assert_eq!(setting.sizes("orders-value"), [1]);
 }

@@ -127,7 +127,7 @@ async fn hotfix_and_an_override_between_tags_skip_nothing(
         setting.fake = registry(flavour).await;
         setting.apply_without_writes("", 2, "the registry is empty").await;
     } else {
-        setting.at(start, "apply").await;
+        setting.at(start, "apply --catch-up").await;
     }
 
     setting.apply("--new-registry", 0, "(for an override)").await;
@@ -173,7 +173,7 @@ async fn without_the_key_the_commit_to_apply_first_is_named(#[values(true, false
     let output = setting.apply_without_writes("", 1, "so apply commit").await;
 
     assert_eq!(output.contains("which has an override"), has_override, "{output}");
-    setting.at(&output.split_once("apply commit ").expect("a commit").1[..8], "apply").await;
+    setting.at(&output.split_once("apply commit ").expect("a commit").1[..8], "apply --catch-up").await;
     setting.apply("", 0, "version 3").await;
 }
 
@@ -261,6 +261,7 @@ async fn clone_without_tags_and_history_fetches_them_or_writes_nothing() {
     setting.workspace.git(&format!("pull --quiet --depth=1 --no-tags {url}"));
     setting.apply_without_writes("", 2, "releases may be skipped, because this clone is shallow").await;
     setting.workspace.git("remote add --no-tags origin absent");
+    setting.workspace.git("update-ref refs/remotes/origin/master HEAD");
     setting.apply_without_writes("", 2, "the remote's tags cannot be read").await;
 
     setting.workspace.git(&format!("remote set-url origin {url}"));
@@ -376,7 +377,7 @@ async fn hotfix_from_before_an_override_is_registered(#[values("v0", "v0.1")] st
     setting.commit_with_override("id:int b:int=0").await;
     setting.release("v2", "id:int b:int=0");
     setting.hotfix("id:string h:int=0", "id:int b:int=0 h:int=0");
-    setting.at(start, "apply").await;
+    setting.at(start, "apply --catch-up").await;
 
     setting.apply("--fail-on ReleaseSkipped", 0, "v2 (with its override): version 4").await;
 }
@@ -405,7 +406,7 @@ async fn release_whose_import_has_moved_is_named() {
         setting.workspace.write("schemas/bills-value.proto", user);
         setting.release(tag, A);
     }
-    setting.at("v1", "apply").await;
+    setting.at("v1", "apply --catch-up").await;
     setting.apply("--against-git v1", 0, r#"shared type "old/money.proto" is not registered"#).await;
 }
 

@@ -112,10 +112,11 @@ async fn dry_run_of_a_hotfix_does_not_claim_to_loosen_the_level() {
     setting.workspace.git("checkout --quiet -b hotfix HEAD~1");
     setting.commit_manifest("compatibility: BACKWARD", B);
 
-    let planned = setting.dry_run("--against-git master", 1, "NotLatest").await;
+    let planned = setting.dry_run("--against-git master", 3, "stays FULL").await;
 
     assert!(!planned.contains("LevelLoosened"), "{planned}");
-    setting.apply_without_writes("--against-git master", 1, "NotLatest").await;
+    setting.apply("--against-git master", 0, "stays FULL").await;
+    assert_eq!(setting.level("orders").as_deref(), Some("FULL"));
 }
 
 #[tokio::test]
@@ -137,6 +138,7 @@ async fn removal_that_hands_a_subject_to_a_loosening_entry_is_announced() {
     setting.workspace.remove("orders.yaml");
 
     setting.workspace.expect("check --against-git HEAD", 0, "from FULL to NONE").await;
+    setting.workspace.commit();
     setting.apply("--global", 0, "FULL -> NONE").await;
 }
 

@@ -19,7 +19,7 @@ async fn behind() -> Setting {
 #[tokio::test]
 async fn message_names_the_commit_to_continue_from() {
     let setting = behind().await;
-    let output = setting.workspace.pipe(&setting.line(""), "").await;
+    let output = setting.workspace.pipe(&setting.line("--against-git HEAD~1"), "").await;
     let advice = output.stderr.split("continue with ").nth(1).expect(&output.stderr).lines().next().unwrap();
     setting.apply(advice, 0, "1 new, 1 changed").await;
 }
@@ -51,7 +51,7 @@ async fn first_run_beside_other_subjects_is_named_first(#[values("", "--catch-up
 async fn empty_revision_means_none(#[values("", "0000000000000000000000000000000000000000")] revision: &str) {
     let setting = Setting::with_history(&[A]).await;
     setting.commit_orders(B);
-    setting.apply(&format!("--against-git={revision}"), 0, "1 changed").await;
+    setting.apply(&format!("--against-git={revision} --catch-up"), 0, "1 changed").await;
 }
 
 #[tokio::test]
@@ -182,7 +182,7 @@ async fn level_of_a_hotfix_is_loosened_only_by_an_edit() {
     setting.apply("", 0, "1 changed").await;
     setting.workspace.git("checkout --quiet master");
     setting.workspace.commit();
-    setting.apply_without_writes("--against-git hotfix", 1, "cherry-pick").await;
+    setting.apply_without_writes("--against-git hotfix", 0, "stays FULL").await;
 
     commit_level("FORWARD");
 

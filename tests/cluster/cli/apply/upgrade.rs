@@ -31,7 +31,7 @@ async fn upgrade(name: &str, url: &str) {
         let [method, path] = [0, 1].map(|at| write[at].as_str().expect("a text"));
         registry.send(method.parse().expect("a method"), path, Some(write[2].clone())).await.ok();
     }
-    let apply = format!("apply {}", flags(url));
+    let apply = format!("apply {} --catch-up", flags(url));
     let mut expected = state(&registry).await;
 
     workspace.expect("check --against-git HEAD~1", 0, "").await;

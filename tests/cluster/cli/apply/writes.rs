@@ -19,6 +19,7 @@ async fn references_and_levels_are_written_once(
     setting.workspace.write(ORDERS, record("Order", "total:Money"));
     setting.workspace.write("users.yaml", manifest("users-value", "schemaType: AVRO", &record("User", A)));
     setting.workspace.write("level.yaml", resource("SubjectConfig", "users-value", "compatibility: FORWARD"));
+    setting.workspace.commit();
 
     setting.apply("--new-registry", 0, "Schema orders-value: registered: version 1, id ").await;
 
@@ -32,6 +33,7 @@ async fn references_and_levels_are_written_once(
 async fn json_has_the_version_and_id_of_every_subject() {
     let setting = Setting::with_history(&[A]).await;
     setting.workspace.write("schemas/users-value.avsc", record("User", A));
+    setting.workspace.commit();
 
     let report = setting.workspace.report(&setting.line("")).await;
 
@@ -85,8 +87,9 @@ async fn removed_file_deletes_nothing() {
     setting.workspace.commit();
     setting.apply("--new-registry", 0, "2 new").await;
     setting.workspace.remove("users.yaml");
+    setting.workspace.commit();
 
-    setting.apply_without_writes("--against-git HEAD", 0, "1 unchanged").await;
+    setting.apply_without_writes("--against-git HEAD~1", 0, "1 unchanged").await;
 }
 
 #[rstest]
@@ -101,6 +104,7 @@ async fn only_a_blocking_consumer_holds_a_change(#[case] field: &str, #[case] co
     setting.workspace.commit();
     setting.apply("--new-registry", 0, "").await;
     setting.workspace.write("orders.yaml", manifest("orders-value", "schemaType: AVRO", &new));
+    setting.workspace.commit();
 
     setting.apply("", code, "billing").await;
 
@@ -167,9 +171,11 @@ async fn global_level_binds_always_and_is_written_only_when_asked(
     assert_ne!(setting.level("").as_deref(), Some("FULL"));
 
     write(A);
+    setting.workspace.commit();
     setting.apply_without_writes("", 1, "FULL").await;
 
     write("id:string total:int");
+    setting.workspace.commit();
     setting.apply("--global", 0, "applied the global settings").await;
     assert_eq!(setting.level("").as_deref(), Some("FULL"));
     setting.apply_without_writes("--global", 0, "").await;
@@ -182,6 +188,7 @@ async fn large_plan_lists_the_subjects_and_still_finds_a_foreign_one() {
         setting.workspace.write(&format!("schemas/{number:03}-value.avsc"), record("Order", B));
     }
     setting.register("199-value", "Order", A);
+    setting.workspace.commit();
 
     setting.apply_without_writes("--new-registry", 1, "199 new, 1 rejected").await;
 
@@ -203,6 +210,7 @@ async fn version_that_serializers_would_miss_is_reported_and_normalize_cures_it(
     setting.apply_without_writes("--verbose", 0, "set normalize: [PROTOBUF] in registrar.yaml").await;
 
     setting.workspace.write("registrar.yaml", format!("{PROJECT}normalize: [PROTOBUF]\n"));
+    setting.workspace.commit();
     let output = setting.apply("", 0, "registered: version 2").await;
     assert!(output.contains("0 warnings"), "{output}");
 

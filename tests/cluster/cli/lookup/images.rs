@@ -126,3 +126,16 @@ async fn next_step_is_one_that_this_user_can_take(#[case] key: &str, #[case] is_
         assert_eq!(output.contains(command), named.contains(&command), "{command}: {output}");
     }
 }
+
+#[tokio::test]
+async fn invalid_input_leaves_no_id_of_an_earlier_run() {
+    let (setting, _fake) = Setting::with_orders(Flavour::Confluent, &[A], A).await;
+    setting.workspace.write("ids/README", "These are ids.");
+    setting.expect("schemas --ids-to ids", 0, "").await;
+    setting.workspace.write(ORDERS, "{");
+
+    setting.expect("schemas --ids-to ids", 2, "orders-value.avsc").await;
+
+    assert!(!setting.workspace.0.join("ids/orders-value").exists());
+    assert_eq!(setting.workspace.read("ids/README"), "These are ids.");
+}

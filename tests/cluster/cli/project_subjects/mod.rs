@@ -43,6 +43,8 @@ async fn apply_generate_and_lookup_agree(#[values(0, 1, 2, 3)] case: u64) {
     let workspace = Workspace::new();
     project.write(&workspace, |file| !file.is_added_later);
     let of_init = workspace.expect("init", 0, "").await;
+    // The files that are added later get no rule.
+    workspace.write("registrar.yaml", workspace.read("registrar.yaml") + "subject: '{default}'\n");
     project.write(&workspace, |file| file.is_added_later);
     workspace.commit();
     let context = format!("PROPERTY_SEED={seed}\n{of_init}\n{}", workspace.read("registrar.yaml"));

@@ -7,6 +7,7 @@ mod respelled;
 
 use kube::api::{Patch, PatchParams};
 use serde_json::{Value, json};
+use test_support::changes::new_kinds_of_loss;
 use test_support::fake::{Fake, Flavour};
 use test_support::harness::{TIMEOUT, until};
 
@@ -134,6 +135,43 @@ async fn registered_losses_stay_ready_and_do_not_stop_the_next_edit() {
         stage.patch("Schema", names(old).1, json!({"spec": {"schema": edited}})).await;
         stage.until_version(names(old).1, old["status"]["latestVersion"].as_i64().unwrap() + 1).await;
     }
+    stage.end_without_vetting().await;
+}
+
+/// That release has registered each kind of loss that only later ones reject.
+#[tokio::test]
+async fn newer_kinds_of_loss_stay_ready_and_do_not_stop_the_next_edit() {
+    let (world, fake) = (World::lease("upgrade").await, Fake::start(Flavour::Confluent).await);
+    let (stage, _) = upgrade(&world, &fake, "595eb239-losses", include_str!("595eb239-losses.json")).await;
+    fake.judge(engine(Flavour::Confluent));
+    let all = new_kinds_of_loss();
+    for history in &all {
+        assert_eq!(stage.recheck(history.name).await.reason(), "InSync");
+    }
+    assert_eq!(fake.log().iter().find(|it| it.request.is_write()).map(|it| &it.request.path), None);
+
+    for history in &all {
+        stage.patch("Schema", history.name, json!({"spec": {"schema": history.harmless_edit()}})).await;
+    }
+    for history in &all {
+        stage.until_version(history.name, history.texts.len() as i64 + 1).await;
+    }
+    stage.end_without_vetting().await;
+}
+
+/// That release has registered breaks under a global NONE and a subject's own, which nothing declares.
+#[tokio::test]
+async fn fleet_with_undeclared_nones_stays_ready() {
+    let (world, fake) = (World::lease("upgrade").await, Fake::start(Flavour::Confluent).await);
+    let (stage, resources) = upgrade(&world, &fake, "595eb239-nones", include_str!("595eb239-nones.json")).await;
+    fake.judge(engine(Flavour::Confluent));
+
+    for old in resources.iter().filter(|old| old["kind"] == "Schema") {
+        let now = stage.recheck(names(old).1).await;
+        assert!(now.is("Ready") && now.reason() == old["status"]["conditions"][0]["reason"], "{now}");
+    }
+
+    assert_eq!(fake.log().iter().find(|it| it.request.is_write()).map(|it| &it.request.path), None);
     stage.end_without_vetting().await;
 }
 

@@ -106,7 +106,7 @@ impl Pipeline {
     /// Runs the job of an earlier commit again, whatever its result is.
     pub async fn run_old_job(&self, age: usize) {
         self.repository.git(&format!("checkout --quiet --detach master~{age}"));
-        let _ = self.run("apply --global").await;
+        let _ = self.run("apply --catch-up --global").await;
         self.repository.git("checkout --quiet master");
     }
 }

@@ -85,7 +85,7 @@ impl History {
         let mut outputs = Vec::new();
         if let Some(pipeline) = &self.pipeline {
             pipeline.commit(commit);
-            for line in ["check --against-git HEAD~1", "apply --global"] {
+            for line in ["check --against-git HEAD~1", "apply --catch-up --global"] {
                 outputs.push(pipeline.run(line).await.unwrap_or_else(|output| panic!("{output}{}", self.log)));
             }
         } else {
@@ -142,22 +142,27 @@ impl History {
             (Event::Drift, pipeline) if current.own_level().is_some() => {
                 self.stage.registry.set_level(&self.stage.subject(NAME), "NONE").await;
                 if let Some(pipeline) = pipeline {
-                    pipeline.run("apply --global").await.unwrap_or_else(|output| panic!("{output}{}", self.log));
+                    pipeline
+                        .run("apply --catch-up --global")
+                        .await
+                        .unwrap_or_else(|output| panic!("{output}{}", self.log));
                 }
                 return self.until_declared_level().await;
             }
             // The API server keeps a typo from the operator.
             (Event::Typo, Some(pipeline)) if current.config.is_some() => {
                 pipeline.commit_typo(current, self.random.bool());
-                assert!(pipeline.run("apply --global").await.is_err(), "{}", self.log);
-                let _ = pipeline.run("apply --global platform").await;
+                assert!(pipeline.run("apply --catch-up --global").await.is_err(), "{}", self.log);
+                let _ = pipeline.run("apply --catch-up --global platform").await;
                 self.until_level(|level| level >= before).await;
                 pipeline.commit(current);
                 self.commits += 2;
                 return self.deploy(current).await;
             }
             (Event::NamedPath, Some(pipeline)) => {
-                let _ = pipeline.run(["apply --global platform", "apply app"][self.random.usize(..2)]).await;
+                let _ = pipeline
+                    .run(["apply --catch-up --global platform", "apply --catch-up app"][self.random.usize(..2)])
+                    .await;
                 self.until_level(|level| level >= before).await;
                 return self.deploy(current).await;
             }

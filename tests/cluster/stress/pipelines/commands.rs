@@ -2,7 +2,7 @@
 //!
 //! - `apply` does what `plan` has shown, and a refused run writes nothing.
 //! - The report has every write, also if a later one is denied. The next run then reaches the same state.
-//! - No draft is written.
+//! - No draft is written, also not from a working tree, or from a branch or tag that is neither merged nor named.
 //! - With a ref, only a commit with a break is rejected, and each release is registered or reported.
 //!
 //! The oracles know the texts of the tags, and compare them with the registry's as JSON.
@@ -12,8 +12,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde_json::{Value, json};
 use test_support::fake::{Answer, Fault, Flavour, Store};
 
-use super::events::Event;
-use super::repository::{is_valid, parsed};
+use super::events::{DraftPlace, Event};
+use super::repository::{Texts, is_valid, parsed};
 use super::{APPLIED_REF, History, Pipeline};
 use crate::backup::support::flags;
 use crate::cli::apply::{registry, writes};
@@ -51,7 +51,7 @@ impl History {
 
     fn apply_command(&self) -> String {
         match self.pipeline {
-            Pipeline::WithoutRef => "apply".to_owned(),
+            Pipeline::WithoutRef => "apply --catch-up".to_owned(),
             Pipeline::WithRef | Pipeline::Jobs => format!("apply --applied-ref {APPLIED_REF}"),
         }
     }
@@ -78,7 +78,8 @@ impl History {
 
     /// Only the flag makes `plan` the dry run of `apply`. For a pipeline without a ref, it names one that never exists.
     async fn plan(&self) -> Run {
-        self.run(&format!("plan --applied-ref {APPLIED_REF}")).await
+        let flag = if self.pipeline == Pipeline::WithoutRef { " --catch-up" } else { "" };
+        self.run(&format!("plan --applied-ref {APPLIED_REF}{flag}")).await
     }
 
     pub async fn deploy(&mut self, commit: usize) {
@@ -121,6 +122,32 @@ impl History {
             }
         }
         self.repository.git("checkout --quiet main");
+    }
+
+    /// Runs `apply` in each form on a text that is not deployed. No variable says what kind of job that is.
+    pub async fn try_to_apply_a_draft(&mut self, texts: &Texts, start: usize, place: DraftPlace) {
+        let (repository, name) = (&self.repository, format!("draft-{}", self.names));
+        repository.check_out(start);
+        match place {
+            DraftPlace::WorkingTree => repository.write(texts, start),
+            DraftPlace::Commit | DraftPlace::Branch | DraftPlace::Tag => repository.commit(texts),
+        }
+        match place {
+            DraftPlace::Branch => repository.git(&format!("push --quiet origin HEAD:refs/heads/{name}")),
+            DraftPlace::Tag => repository.git(&format!("push --quiet origin HEAD:refs/tags/{name}")),
+            DraftPlace::WorkingTree | DraftPlace::Commit => {}
+        }
+        self.fake.clear_log();
+
+        for flags in
+            [&format!("--applied-ref {APPLIED_REF}"), "--catch-up", "--against-git HEAD", "--new-registry --adopt"]
+        {
+            let run = self.run(&format!("apply --branch release/* {flags}")).await;
+            assert!(run.code == 2 && run.stderr.contains("only a deployed commit"), "{flags}: {run}");
+        }
+
+        assert_eq!(writes(&self.fake), [""; 0]);
+        ["checkout --quiet --force main", "clean --quiet --force -d"].into_iter().for_each(|line| repository.git(line));
     }
 
     /// The other oracles would accept an `apply` that reports every skipped release as missing.

@@ -31,10 +31,21 @@ pub enum Event {
     Level,
     /// Another client registers a version, and git gets its field and a further one.
     ForeignVersion,
+    /// Somebody runs `apply` on an edit of any commit, which is not deployed.
+    Draft(DraftPlace),
     ApplyMain,
     PromoteTag,
     /// A pull request is merged, and this follows.
     PullRequest(Incident),
+}
+
+/// How far a draft has got.
+#[derive(Clone, Copy, Debug)]
+pub enum DraftPlace {
+    WorkingTree,
+    Commit,
+    Branch,
+    Tag,
 }
 
 /// After these, a run may be refused until a person takes over.
@@ -54,6 +65,8 @@ pub const CONFLICTS: &[Event] = {
         Level,
         Level,
         ForeignVersion,
+        Draft(DraftPlace::WorkingTree),
+        Draft(DraftPlace::Branch),
         ApplyMain,
         ApplyMain,
         ApplyMain,
@@ -81,6 +94,8 @@ pub const TAG_ACCIDENTS: &[Event] = {
         UnmergedTag,
         SquashedHotfix,
         NewTopic,
+        Draft(DraftPlace::Commit),
+        Draft(DraftPlace::Tag),
         ApplyMain,
         ApplyMain,
         PromoteTag,
@@ -203,6 +218,10 @@ impl History {
                 self.fake.behind("POST", &format!("/subjects/{subject}/versions"), body);
                 let own = with_field(edited, &subject, &self.optional_field());
                 self.commit_and_mostly_release(own);
+            }
+            Event::Draft(place) => {
+                let draft = self.edited(any_commit);
+                self.try_to_apply_a_draft(&draft, any_commit, place).await;
             }
             Event::ApplyMain => self.deploy(head).await,
             Event::PromoteTag => {

@@ -1,7 +1,7 @@
 //! Deploys green pull requests with the jobs of the pipeline guide and with the Action, and requires:
 //!
 //! - The newest commit is applied without a person, whichever runs were dropped, cancelled, repeated or late.
-//! - No job writes from a feature branch.
+//! - No job writes from a feature branch. Only the Action has the variables of a CI service.
 //! - A job stops after a wipe, after a rollback that loses a subject or a version, and if another job moves its ref.
 
 use std::sync::LazyLock;
@@ -12,6 +12,7 @@ use test_support::harness::Output;
 
 use super::repository::{Texts, parsed, with_field};
 use super::{APPLIED_REF, History};
+use crate::cli::apply::drafts::shallow_checkout;
 use crate::cli::cases::script_in;
 use crate::fixture::shell::bash;
 
@@ -21,7 +22,9 @@ const EMPTY_COMMIT: &str = "git -c user.name=ci -c user.email=ci@example.com com
 static ACTION: LazyLock<String> = LazyLock::new(|| script_in("action.yml", "/runs/steps/4/run"));
 static JOBS: LazyLock<[String; 3]> = LazyLock::new(|| {
     let github = job_in_guide(".github/workflows/schemas.yaml", "/jobs/apply/steps/1/run");
-    [github, job_in_guide(".gitlab-ci.yml", "/apply-schemas/script/0"), ACTION.clone()]
+    let gitlab = job_in_guide(".gitlab-ci.yml", "/apply-schemas/script/0");
+    let [github, gitlab] = [github, gitlab].map(|job| format!("unset GITHUB_EVENT_NAME GITHUB_REF\n{job} $HOTFIXES"));
+    [github, gitlab, ACTION.clone()]
 });
 
 /// What follows the merge of a pull request.
@@ -76,16 +79,18 @@ impl History {
             ("GITHUB_ACTION_PATH", test_support::ROOT),
             ("GITHUB_EVENT_NAME", "push"),
             ("GITHUB_REF", "refs/heads/main"),
+            ("DEFAULT_BRANCH", "main"),
+            ("BRANCHES", "hotfix-*"),
+            ("HOTFIXES", "--branch=hotfix-*"),
             ("PATHS", "."),
             ("FAIL_ON", "error"),
         ];
         bash(&self.repository.workspace, script, &variables).await
     }
 
-    /// Runs a script in a fresh checkout, as a runner does.
+    /// Runs a script in a shallow and detached checkout, as a runner does.
     async fn run_in_clone(&self, revision: &str, script: &str) -> Output {
-        let clone =
-            format!("rm -rf .git/job; git clone -q .git/origin .git/job; cd .git/job; git checkout -q {revision}");
+        let clone = shallow_checkout(&self.repository.hash_of(".git/origin", revision));
         self.shell(&format!("{clone}\n{script}")).await
     }
 
@@ -216,7 +221,8 @@ impl History {
         self.shell("git push -qf origin draft; git checkout -q main").await.ok();
 
         for output in self.run_every_job("draft", "GITHUB_REF=refs/heads/draft").await {
-            assert!(output.stdout.contains("only checks"), "{}", output.stdout);
+            let is_refused = output.code == 2 && output.stdout.contains("is not on origin/main");
+            assert!(is_refused || (output.code == 0 && output.stdout.contains("only checked")), "{}", output.stdout);
         }
 
         assert_eq!((self.recorded(), self.registry.versions(&subject).await), before);
@@ -297,7 +303,12 @@ impl History {
         let newest_subject = self.apply_new_subject().await;
 
         // A hotfix of the release before must not make the record forget that subject.
-        self.run_job("main~1", EMPTY_COMMIT).await.ok();
+        self.run_job(
+            "main~1",
+            &format!("git fetch -q --unshallow origin; {EMPTY_COMMIT}; git push -q origin HEAD:refs/tags/hotfix-0"),
+        )
+        .await
+        .ok();
         self.run_in_clone("main", &format!("{EMPTY_COMMIT}\nGITHUB_EVENT_NAME=pull_request\n{}", *ACTION)).await.ok();
         assert_eq!(self.recorded(), self.newest());
 

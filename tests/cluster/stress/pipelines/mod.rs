@@ -30,7 +30,7 @@ const APPLIED_REF: &str = "refs/applied/production";
 /// How the commits reach the registry.
 #[derive(Clone, Copy, PartialEq)]
 enum Pipeline {
-    /// `apply`, which learns from the registry what it has applied.
+    /// `apply --catch-up`, which learns from the registry what it has applied.
     WithoutRef,
     /// `apply --applied-ref`.
     WithRef,
@@ -143,6 +143,6 @@ async fn each_release_is_registered_or_reported(
 #[tokio::test]
 async fn newest_job_succeeds_unless_its_record_is_false() {
     let preset = Preset::alternating(number("HISTORY_SEED", 0));
-    let project = Project { preset, level: Some("FULL_TRANSITIVE"), ..Project::default() };
+    let project = Project { preset, level: Some("FULL_TRANSITIVE"), replaces_fields: true, ..Project::default() };
     play_histories(8, Pipeline::Jobs, Flavour::Confluent, project, &jobs::INCIDENTS.map(Event::PullRequest)).await;
 }

@@ -19,6 +19,8 @@ pub struct Project {
     pub releases_from: Option<usize>,
     /// By subject.
     pub overrides: BTreeMap<String, String>,
+    /// Whether a pull request may remove one field and add another, which `check` would ask about.
+    pub replaces_fields: bool,
 }
 
 impl Project {
@@ -33,6 +35,9 @@ impl Project {
         }
         if let Some(level) = self.level {
             lines += &format!("compatibility: {level}\n");
+        }
+        if self.replaces_fields {
+            lines += "acknowledge: [{subject: '*', code: FieldReplaced, path: '*', reason: generated}]\n";
         }
         if !self.overrides.is_empty() {
             lines += &format!("overrides: [{}]\n", Vec::from_iter(self.overrides.values().cloned()).join(", "));

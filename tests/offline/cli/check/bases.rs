@@ -1,7 +1,5 @@
 //! A Schema is compared with its subject's earlier versions, wherever they are in the base.
 
-use std::process::Command;
-
 use rstest::rstest;
 use serde_json::Value;
 use test_support::harness::tools;
@@ -185,7 +183,7 @@ async fn github_action_fetches_the_base_of_a_push(#[case] is_new_branch: bool) {
     let action: Value = serde_saphyr::from_str(include_str!("../../../../action.yml")).unwrap();
     let base = if is_new_branch { "0".repeat(40) } else { origin.read(".git/refs/heads/trunk").trim().to_owned() };
     let directory = std::path::Path::new(env!("CARGO_BIN_EXE_schema-registrar")).parent().unwrap();
-    let mut shell = Command::new("bash");
+    let mut shell = tools::outside_ci("bash");
     shell.current_dir(it.0.path()).env("PATH", format!("{}:{}", directory.display(), std::env::var("PATH").unwrap()));
     shell.envs([("PATHS", "."), ("BASE", &base), ("REGISTRY", ""), ("FAIL_ON", "error"), ("DEFAULT_BRANCH", "trunk")]);
     shell.args(["-eo", "pipefail", "-c", action["runs"]["steps"][4]["run"].as_str().unwrap()]);
@@ -239,56 +237,4 @@ async fn different_event_with_mostly_the_same_fields_counts_as_new() {
     it.remove("created-value.avsc");
     it.write("viewed-value.avsc", event("Viewed", "page:string"));
     it.expect(CHECK, 0, "1 new, 1 removed").await;
-}
-
-/// `master` has an int, and the checked-out branch has made it a string.
-#[rstest]
-#[case::pull_request(&[("GITHUB_EVENT_NAME", "pull_request"), ("GITHUB_BASE_REF", "master")], 1, "not BACKWARD")]
-#[case::default_branch(&[("CIRCLE_PR_NUMBER", "7")], 1, "not BACKWARD")]
-#[case::target_is_missing(&[("BITBUCKET_PR_ID", "7"), ("BITBUCKET_PR_DESTINATION_BRANCH", "next")], 2, "git fetch origin")]
-#[case::without_git(&[("BITBUCKET_PR_ID", "7"), ("PATH", "/nowhere")], 2, "check that git is installed")]
-#[case::elsewhere(&[], 0, "1 valid")]
-#[case::elsewhere_without_git(&[("PATH", "/nowhere")], 0, "1 valid")]
-#[tokio::test]
-async fn pull_request_is_compared_with_its_target_without_a_flag(
-    #[case] variables: &[(&str, &str)],
-    #[case] code: i32,
-    #[case] part: &str,
-) {
-    let workspace = committed(&[("orders-value.avsc", &avro("id:int"))]);
-    workspace.git("checkout --quiet -b draft");
-    workspace.write("orders-value.avsc", avro("id:string"));
-    workspace.commit();
-    let mut command = workspace.command("check");
-    command.envs(variables.iter().copied());
-
-    let ran = test_support::harness::tools::run("schema-registrar", command, "").await;
-
-    let output = ran.stdout + &ran.stderr;
-    assert!(ran.code == code && output.contains(part), "{}: {output}", ran.code);
-}
-
-#[tokio::test]
-async fn uncommitted_edit_is_compared_with_head_and_hides_no_invalid_file() {
-    let workspace = committed(&[("orders-value.avsc", &avro("id:int"))]);
-    workspace.write("orders-value.avsc", avro("id:string"));
-    workspace.expect("check", 1, "not BACKWARD").await;
-
-    workspace.write("users-value.avsc", avro("id:strng"));
-    workspace.commit();
-    workspace.write("orders-value.avsc", avro("id:string a:int=0"));
-    workspace.expect("check", 1, "strng").await;
-}
-
-#[tokio::test]
-async fn uncommitted_edit_outside_the_paths_counts_if_it_breaks_them() {
-    let workspace = committed(&[
-        ("registrar.yaml", "include: [schemas]"),
-        ("schemas/orders/orders-value.avsc", &avro("total:Money")),
-        ("schemas/types/Money.avsc", &record("Money", "cents:int")),
-    ]);
-    workspace.write("notes.txt", "");
-    workspace.expect("check schemas/orders", 0, "1 valid").await;
-    workspace.write("schemas/types/Money.avsc", record("Money", "cents:string"));
-    workspace.expect("check schemas/orders", 1, "not BACKWARD").await;
 }

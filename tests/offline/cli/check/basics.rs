@@ -14,8 +14,8 @@ fn orders(field: &str, fields: &str) -> String {
 #[case("", "id:string n:int", "", 1, r#"example: {"id":"abc"}, written with"#)]
 #[case("compatibility: FORWARD", "id:string n:int", "", 0, "FORWARD compatible")]
 #[case("", "id:string n:int", " --level NONE", 0, "1 changed")]
-#[case("", r#"key:string="""#, "", 0, r#"without id = "abc""#)]
-#[case("", r#"key:string="""#, " --fail-on advice", 1, "RenameWithoutAlias")]
+#[case("", r#"key:string="""#, "", 1, r#"without id = "abc""#)]
+#[case("", "n:int=0", " --fail-on advice", 1, "warning[")]
 #[case("", "id:strng", "", 1, "InvalidSchema")]
 #[case("subject: other", "id:string", "", 1, "immutable")]
 #[case(

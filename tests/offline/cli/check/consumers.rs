@@ -7,7 +7,8 @@ use test_support::harness::workspace::{Workspace, consumer, manifest, record};
 use crate::cli::repository::{CHECK, VERBOSE, avro, committed, resource};
 
 const ORIGINAL: &str = r#"id:string user_id:string="" note:int=0"#;
-const RENAMED: &str = r#"id:string buyerId:string="" note:int=0"#;
+/// The new field cannot hold the old values, so only a consumer minds this.
+const RENAMED: &str = "id:string buyerId:long=0 note:int=0";
 const READS_USER_ID: &str = r#"user_id:string="""#;
 const BLOCK: &str = r##"enforcement: Block, contact: "#team-billing""##;
 
@@ -177,7 +178,7 @@ async fn consumer_keeps_each_reference_that_does_not_follow(#[values("OnOwnChang
     ]);
     repository.write("invoicing.yaml", invoicing("OnOwnChange"));
 
-    repository.write("address.yaml", manifest("address", "", &record("Address", "code:int=0")));
+    repository.write("address.yaml", manifest("address", "", &record("Address", r#"code:string="""#)));
     repository.expect(CHECK, 0, "").await;
 
     repository.write("money.yaml", manifest("money", "", &record("Money", "units:long=0")));

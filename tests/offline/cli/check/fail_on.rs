@@ -5,10 +5,10 @@ use test_support::harness::workspace::{Workspace, manifest, record};
 
 use crate::cli::repository::{CHECK, avro, committed};
 
-/// Each folder is a project whose change gets the warning RenameWithoutAlias.
-fn renamed_field(projects: &[(&str, &str)]) -> Workspace {
+/// Each folder is a project whose change gets the warning DefaultChanged.
+fn changed_default(projects: &[(&str, &str)]) -> Workspace {
     let workspace = Workspace::new();
-    for fields in ["id:int note:int=0", "id:int remark:int=0"] {
+    for fields in ["id:int note:int=0", "id:int note:int=1"] {
         workspace.commit();
         for (folder, fail_on) in projects {
             workspace.write(&format!("{folder}/registrar.yaml"), format!("include: [.]\nfailOn: {fail_on}\n"));
@@ -19,9 +19,9 @@ fn renamed_field(projects: &[(&str, &str)]) -> Workspace {
 }
 
 #[rstest]
-#[case::code("[RenameWithoutAlias]", "", 1, "warning[RenameWithoutAlias]")]
-#[case::empty_flag("[RenameWithoutAlias]", " --fail-on=", 1, "")]
-#[case::flag_adds_to_it("[RenameWithoutAlias]", " --fail-on FileSkipped", 1, "")]
+#[case::code("[DefaultChanged]", "", 1, "warning[DefaultChanged]")]
+#[case::empty_flag("[DefaultChanged]", " --fail-on=", 1, "")]
+#[case::flag_adds_to_it("[DefaultChanged]", " --fail-on FileSkipped", 1, "")]
 #[case::typing_error("[StaleOutptu]", "", 2, r#"registrar.yaml:2:10: failOn has "StaleOutptu"; expected error, advice, or the code of a warning; did you mean StaleOutput?"#)]
 #[tokio::test]
 async fn key_selects_the_warnings_that_fail(
@@ -30,15 +30,15 @@ async fn key_selects_the_warnings_that_fail(
     #[case] code: i32,
     #[case] part: &str,
 ) {
-    renamed_field(&[("a", fail_on)]).expect(&format!("{CHECK}{flag}"), code, part).await;
+    changed_default(&[("a", fail_on)]).expect(&format!("{CHECK}{flag}"), code, part).await;
 }
 
 #[tokio::test]
 async fn key_holds_only_for_the_files_of_its_project() {
-    let workspace = renamed_field(&[("a", "[]"), ("b", "[RenameWithoutAlias]")]);
+    let workspace = changed_default(&[("a", "[]"), ("b", "[DefaultChanged]")]);
     workspace.expect(CHECK, 1, "").await;
     workspace.git("checkout --quiet -- b");
-    workspace.expect(CHECK, 0, "warning[RenameWithoutAlias]").await;
+    workspace.expect(CHECK, 0, "warning[DefaultChanged]").await;
 }
 
 #[tokio::test]
@@ -164,18 +164,18 @@ async fn revert_is_no_break_at_an_overlay_or_in_a_values_file() {
 }
 
 #[rstest]
-#[case("compatibility: FORWARD", 0)]
-#[case("compatibility: NONE", 0)]
-#[case("compatibility: FULL", 1)]
-#[case("acks: NONE", 1)]
+#[case("compatibility: FORWARD", "it is FORWARD compatible")]
+#[case("compatibility: NONE", "its level may be NONE")]
+#[case("compatibility: FULL", "added without a default")]
+#[case("acks: NONE", "added without a default")]
 #[tokio::test]
-async fn text_in_a_values_file_fails_only_if_it_breaks_each_level_there(#[case] line: &str, #[case] code: i32) {
+async fn text_in_a_values_file_fails_and_is_judged_at_each_level_there(#[case] line: &str, #[case] verdict: &str) {
     let values = |fields| format!("{line}\norders: |\n  {}\n", avro(fields).replace('\n', ""));
     let workspace = committed(&[("a-value.avsc", &avro("id:int")), ("values.yaml", &values("id:int"))]);
 
     workspace.write("values.yaml", values("id:int a:int"));
 
-    workspace.expect(CHECK, code, "warning[FileSkipped]").await;
+    assert!(workspace.expect(CHECK, 1, verdict).await.contains("warning[FileSkipped]"));
 }
 
 #[tokio::test]

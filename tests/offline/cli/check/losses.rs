@@ -34,7 +34,7 @@ fn history(file: &str, texts: &[String]) -> Workspace {
 }
 
 /// The entries that the output offers.
-fn offered(output: &str) -> Vec<&str> {
+pub(super) fn offered(output: &str) -> Vec<&str> {
     let rests = output.split(" add {").skip(1);
     rests.filter_map(|rest| Some(rest.split_once("} to the list")?.0)).collect()
 }
@@ -54,7 +54,7 @@ async fn printed_line_passes_its_loss_and_no_later_one() {
     it.commit();
 
     it.write(ORDERS, order("shopId userId"));
-    it.expect(CHECK, 1, r#"path: "shop.Order.shop_id""#).await;
+    it.expect(CHECK, 1, r#"path: "shop.Order.shop_id@"#).await;
 }
 
 #[rstest]

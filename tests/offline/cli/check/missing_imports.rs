@@ -1,7 +1,12 @@
-//! The error for a Protobuf import names the file that it probably means, and a remedy that works.
+//! The error for a Protobuf import or an Avro name says which file it probably means, and a remedy that works.
+
+use std::os::unix::fs::PermissionsExt;
 
 use rstest::rstest;
-use test_support::harness::workspace::Workspace;
+use test_support::harness::tools;
+use test_support::harness::workspace::{Workspace, record};
+
+use crate::cli::repository::{avro, committed};
 
 const ORDERS: &str = "proto/orders-value.proto";
 
@@ -58,4 +63,38 @@ async fn too_many_imports_are_named_as_the_cause() {
     let output = it.expect("check", 2, "it needs 101 references").await;
 
     assert!(!output.contains("a rule's"), "{output}");
+}
+
+#[tokio::test]
+async fn unknown_avro_type_names_the_file_beside_it() {
+    let (order, money) = (avro("total:Money"), record("Money", "cents:int"));
+    let it = committed(&[("avro/orders-value.avsc", &order), ("avro/Money.avsc", &money)]);
+
+    it.expect("check avro/orders-value.avsc", 1, "avro/Money.avsc defines it").await;
+
+    it.expect("check avro", 0, "").await;
+}
+
+/// Appends each request for an object to a log.
+const COUNTING_GIT: &str = r#"#!/bin/sh
+PATH=${PATH#*:}
+case "$*" in
+*cat-file*) tee -a "$REQUESTS" | git "$@" ;;
+*) exec git "$@" ;;
+esac
+"#;
+
+#[tokio::test]
+async fn files_that_lack_no_type_do_not_search_each_other() {
+    let it = Workspace::with_history(40, 1, 1);
+    it.write(".git/bin/git", COUNTING_GIT);
+    std::fs::set_permissions(it.0.join(".git/bin/git"), PermissionsExt::from_mode(0o755)).unwrap();
+    let mut command = it.command("check --against-git HEAD");
+    let path = format!("{}:{}", it.0.join(".git/bin").display(), std::env::var("PATH").unwrap());
+    command.env("PATH", path).env("REQUESTS", it.0.join(".git/requests"));
+
+    assert_eq!(tools::run("check", command, "").await.code, 0);
+
+    let requests = it.read(".git/requests").lines().count();
+    assert!((40..200).contains(&requests), "{requests} requests for 40 files");
 }

@@ -1,7 +1,5 @@
 //! What the report says, and in which order.
 
-use std::process::Command;
-
 use rstest::rstest;
 use serde_json::Value;
 use test_support::harness::workspace::{Workspace, manifest};
@@ -92,7 +90,7 @@ fn broken_in_a_subdirectory() -> Workspace {
 async fn code_hosts_get_paths_from_the_repository_root(#[case] directory: &str, #[case] path: &str) {
     let it = broken_in_a_subdirectory();
     let output = async |format| {
-        let mut command = Command::new(operator::binary());
+        let mut command = tools::outside_ci(operator::binary());
         command.current_dir(it.0.join(directory)).args(CHECK.split(' ')).args([path, "-o", format]);
         tools::run("schema-registrar", command, "").await.stdout
     };

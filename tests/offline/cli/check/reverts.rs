@@ -48,7 +48,7 @@ fn order(fields: &str) -> String {
     BACKWARD, [order("id:string"), order("id:int"), order("id:long"), order("id:int")], 0, PASSES
 )]
 #[case::reverted_text_was_held(
-    READS_A, [order("id:int a:int"), order("id:int b:int=0"), order("id:int a:int"), order("id:int a:int b:string=\"\"")], 0, "0 warnings"
+    READS_A, [order("id:int a:int"), order("id:int b:int=0"), order("id:int a:int"), order("id:int a:int b:string=\"\"")], 0, "BACKWARD compatible"
 )]
 #[case::latest_cannot_read_its_data(
     "compatibility: FORWARD", [order("id:int"), order("id:int a:int"), order("id:int")], 1, "not FORWARD"
@@ -223,4 +223,25 @@ async fn revert_is_found_in_a_manifest_that_was_deleted_before_its_file_was_adde
         &[("orders-value.avsc", &a)],
     ];
     check_last_commit(&commits, PASSES).await;
+}
+
+#[tokio::test]
+async fn line_for_a_break_of_a_reverted_version_accepts_no_later_one() {
+    let workspace = Workspace::new();
+    let break_reverted = async |kept: &str, name: &str| {
+        for added in ["", &format!("{name}:string=\"\""), ""] {
+            workspace.write("schemas/orders-value.avsc", order(format!("{kept} {added}").trim_end()));
+            workspace.commit();
+        }
+        workspace.write("schemas/orders-value.avsc", order(&format!("{kept} {name}:int=0")));
+        workspace.expect("check --against-git HEAD", 1, "warning[BreaksRevertedVersion]").await
+    };
+    workspace.write("registrar.yaml", "include: [schemas]\n");
+    let output = break_reverted("id:int", "a").await;
+
+    let line = super::losses::offered(&output)[0];
+    workspace.write("registrar.yaml", format!("include: [schemas]\nacknowledge: [{{{line}}}]\n"));
+
+    workspace.expect("check --against-git HEAD", 0, "").await;
+    break_reverted("id:int a:int=0", "b").await;
 }

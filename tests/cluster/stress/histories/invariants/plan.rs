@@ -99,8 +99,9 @@ impl Prediction {
                     let has_text =
                         fleet.state.of(subject).latest().map(|it| it.text) == fleet.model.last(resource).text();
                     // A Schema that has drifted keeps its settings up to date, and its text stays unregistered.
-                    let is_of_settings =
-                        entry["summary"].as_str().is_some_and(|it| it.starts_with("would set the level"));
+                    let is_of_settings = entry["summary"].as_str().is_some_and(|it| {
+                        ["would set the level", "would pin the level"].iter().any(|start| it.starts_with(start))
+                    });
                     (has_text || (is_of_settings && !registers))
                         && (registers || configures || lagging.contains(&scope))
                 }

@@ -9,7 +9,7 @@ use crate::stress::histories::gateway::Write;
 use crate::stress::histories::journal::Journal;
 use crate::stress::histories::model::Declaration;
 use crate::stress::histories::registry::{MODE, Version};
-use crate::stress::histories::subjects::{Resource, Role, Scope, Subject};
+use crate::stress::histories::subjects::{Context, Resource, Role, Scope, Subject};
 use crate::stress::histories::texts::Text;
 
 #[derive(Default)]
@@ -225,11 +225,14 @@ impl Case<'_> {
     fn rejected(&self, subject: Subject, latest: &Version) -> Result<(), String> {
         let (fleet, text) = (self.fleet, self.declared.text().expect("a Schema has a text"));
         self.schema_level(subject)?;
-        let levels = [
-            Some(fleet.state.of(subject).level()),
-            self.declared.level(),
-            fleet.model.level(Resource::Config(subject)),
-        ];
+        let in_force = fleet.state.of(subject).level();
+        let mut levels = vec![Some(in_force), self.declared.level(), fleet.model.level(Resource::Config(subject))];
+        if self.status.text("/status/compatibility/levelSource") == "Assumed" {
+            let global =
+                |context| fleet.model.current(Resource::Registry(context))?.spec["global"]["compatibility"].as_str();
+            levels.extend(Context::ALL.map(global));
+            levels.push((in_force == "NONE").then_some("BACKWARD"));
+        }
         // A rejection reports the level that it failed, which may only be declared.
         let reported = self.status.text("/status/compatibility/level");
         require!(levels.contains(&Some(reported)), "it reports the level {reported:?}, which is none of {levels:?}");

@@ -1,9 +1,11 @@
 //! The one path from a candidate and its history to verdicts, findings, hints and advice, for the operator and the CLI.
 
+mod losses;
+
 use std::collections::HashSet;
 use std::sync::Arc;
 
-use super::advice::{self, Advice, Advised, Change, Code, Loss, Misread};
+use super::advice::{self, Advice, Advised, Change, Loss, Misread};
 use super::decoding::breaks::Breaks;
 use super::formats::{self, Parsed, Unreadable};
 use super::hint;
@@ -16,16 +18,13 @@ use super::model::levels::{Verdict, Violation, compared, directions, evaluate};
 use super::model::profile::{Profile, TOLERANT_PROFILE};
 use super::verdicts::{Answer, Past, evaluate_lazily};
 use crate::api::{Level, SchemaType};
+use crate::codes::Code;
+use crate::findings::Remedy;
+use crate::findings::Sentence;
 use crate::schema::{CanonicalForm, Reading, Version};
 
 /// The limit on bytes parsed to verify hints. Each hint needs another parse, so large schemas get fewer hints.
 const MAX_HINTED_BYTES: usize = 16 << 20;
-
-/// The limit on the bytes of the versions before the latest that are searched for losses.
-const MAX_SEARCHED_BYTES: usize = 4 << 20;
-
-/// The number of those versions that a transitive level compares with the candidate. Each has a work limit of its own.
-const MAX_SEARCHED_VERSIONS: usize = 100;
 
 /// The versions to compare with. They are parsed on demand, because parsed schemas are large.
 pub trait Versions {
@@ -69,13 +68,15 @@ pub struct Assessment {
     pub advice: Vec<Advice>,
     /// The findings for which the change is rejected, unless they are acknowledged. Most are among `advice` too.
     pub losses: Vec<Loss>,
+    /// The removed fields that an added one may replace. Only a check against the change's own base can ask about them.
+    pub questions: Vec<Loss>,
 }
 
 /// One difference, with its message and a verified fix.
 pub struct Assessed {
     pub violation: Violation,
-    pub message: String,
-    pub hint: Option<String>,
+    pub message: Sentence,
+    pub hint: Option<Remedy>,
     /// The candidate after following the hint.
     pub fixed_text: Option<Arc<str>>,
 }
@@ -97,9 +98,10 @@ pub fn assess_parsed(request: &Request<'_>, schema: &Result<Parsed, Unreadable>)
     let in_detail =
         newest.filter(|_| request.detail == Detail::Everything).and_then(|it| request.compare_one(schema, it));
     let (mut assessment, differences, budget) = in_detail.unwrap_or_else(|| request.compare_all(schema));
-    let Advised { mut advice, order } = request.advice(schema, newest);
-    request.name_the_key(newest, &mut advice);
-    assessment.losses = request.losses(schema, &advice, &assessment.verdict);
+    let mut advised = request.advice(schema, newest);
+    request.name_the_key(newest, &mut advised.advice);
+    (assessment.losses, assessment.questions) = request.losses(schema, &advised, &assessment.verdict);
+    let Advised { advice, order, .. } = advised;
     let mut known = HashSet::new();
     for one in differences {
         // If all data is proven readable in this direction, mark the difference as harmless.
@@ -111,7 +113,7 @@ pub fn assess_parsed(request: &Request<'_>, schema: &Result<Parsed, Unreadable>)
         if known.insert((FindingId::of_violation(&difference, one.direction), difference.path.clone(), old)) {
             assessment.findings.push(Assessed {
                 violation: Violation { difference, ..one },
-                message,
+                message: message.into(),
                 hint: None,
                 fixed_text: None,
             });
@@ -124,7 +126,8 @@ pub fn assess_parsed(request: &Request<'_>, schema: &Result<Parsed, Unreadable>)
 type Compared = (Assessment, Vec<Violation>, Budget);
 
 fn unexplained(verdict: Verdict, levels: [Answer; 7], failure: Option<String>) -> Assessment {
-    Assessment { verdict, levels, failure, findings: Vec::new(), order: None, advice: Vec::new(), losses: Vec::new() }
+    let (findings, advice, losses, questions) = Default::default();
+    Assessment { verdict, levels, failure, findings, order: None, advice, losses, questions }
 }
 
 impl Request<'_> {
@@ -235,7 +238,7 @@ impl Request<'_> {
     }
 
     /// Returns a hint if the newest version already has the same violation, so that this change did not cause it.
-    fn breaks_before(&self, violation: &Violation, newest: Version) -> Option<String> {
+    fn breaks_before(&self, violation: &Violation, newest: Version) -> Option<Remedy> {
         let of_latest = self.terms.level.of_latest();
         if violation.version == newest {
             return None;
@@ -249,7 +252,9 @@ impl Request<'_> {
         let (rule, operands) = (violation.difference.rule, &violation.difference.facts);
         let is_known = all.iter().any(|one| one.breaks && one.rule == rule && one.facts == *operands);
         is_known.then(|| {
-            format!("version {newest} already has this violation; fix it too, or set {of_latest} for the subject")
+            Remedy::edit(format!(
+                "version {newest} already has this violation; fix it too, or set {of_latest} for the subject"
+            ))
         })
     }
 
@@ -263,7 +268,7 @@ impl Request<'_> {
         let newest = newest.and_then(|newest| self.history.parse(newest, TOLERANT_PROFILE));
         let mut advised = self.advice_on(&schema, newest.as_ref());
         // Drop "the registry does not compare this": this registry's rules are unknown.
-        advised.advice.retain(|advice| advice.code != Code::NotCompared || advice.misread.is_some());
+        advised.advice.retain(|advice| advice.code != Code::NotCompared || advice.misreads());
         if let (Ok(new), Some(Past { version, schema: Ok(old) })) = (&schema, &newest) {
             let is_reported = |one: &Advice| advised.advice.iter().any(|known| known.path == one.path);
             let unread: Vec<Advice> =
@@ -283,8 +288,7 @@ impl Request<'_> {
         let lost = all.into_iter().filter(|one| one.breaks && !one.is_duplicate()).map(|one| one.with_coverage(taken));
         lost.filter(|one| one.harm != Impact::None)
             .map(|one| {
-                let (fields, readers) = (vec![one.facts.subject.dotted()], Direction::Backward.into());
-                let misread = (one.harm == Impact::Certain).then_some(Misread { fields, readers, effect: None });
+                let misread = (one.harm == Impact::Certain).then(|| Misread::of_finding(&one, Direction::Backward));
                 let message = formats::render(&one, Direction::Backward, version);
                 Advice::new(Code::ValuesMayNotFit, one.path, message, None).misreading(misread)
             })
@@ -301,65 +305,37 @@ impl Request<'_> {
         let Some(newest) = newest.filter(|_| self.is_key) else { return };
         let Candidate { schema_type, text, references } = self.candidate;
         let Some(content) = CanonicalForm::content_fingerprint(schema_type, text, references) else { return };
-        let misread = Misread { fields: vec![content.as_str().to_owned()], readers: Breaks::BOTH, effect: None };
+        let misread = Misread::of(content.as_str().to_owned(), "", Breaks::BOTH);
         match all.iter_mut().find(|advice| advice.code == Code::KeySchemaChanged) {
             Some(advice) => advice.misread = Some(misread),
             None => all.push(advice::key_schema_changed(&self.history.name(newest)).misreading(misread)),
         }
     }
 
-    /// The losses among the advice on the newest version, and those against the older ones that the level covers.
-    fn losses(&self, schema: &Result<Parsed, Unreadable>, advice: &[Advice], verdict: &Verdict) -> Vec<Loss> {
-        let level = self.terms.level;
-        // A stored text writes no version.
-        if self.reading == Reading::Stored {
-            return Vec::new();
-        }
-        let mut all: Vec<_> = advice.iter().filter_map(|advice| Loss::of(advice, level)).collect();
-        let mut lines = HashSet::new();
-        all.retain(|loss| lines.insert((loss.code, loss.path.clone())));
-        let mut older = self.before_newest().take(MAX_SEARCHED_VERSIONS).peekable();
-        if !level.is_transitive() || matches!(verdict, Verdict::Incompatible(_)) || older.peek().is_none() {
-            return all;
-        }
-        let profile =
-            if self.terms.profile.judges(self.candidate.schema_type) { self.terms.profile } else { TOLERANT_PROFILE };
-        let parse = |version| self.history.parse(version, profile)?.schema.ok();
-        let parsed_again = schema.is_err().then(|| self.parse(profile).ok()).flatten();
-        let (Some(new), Some(latest)) =
-            (schema.as_ref().ok().or(parsed_again.as_ref()), self.history.numbers().pop().and_then(parse))
-        else {
-            return all;
-        };
-        for (version, old) in older.filter_map(|(version, _)| Some((version, parse(version)?))) {
-            advice::add_losses_since(&self.change(new, &old, &self.history.name(version), profile), &latest, &mut all);
-        }
-        all
-    }
-
-    /// The versions before the newest with their texts, newest first.
-    fn before_newest(&self) -> impl Iterator<Item = (Version, &str)> {
-        let mut bytes = 0;
-        let within_limit = self.history.numbers().into_iter().rev().skip(1).take_while(move |version| {
-            bytes += self.history.text(*version).map_or(0, str::len);
-            bytes <= MAX_SEARCHED_BYTES
-        });
-        within_limit.filter_map(|version| Some((version, self.history.text(version)?)))
-    }
-
     fn advice_on(&self, schema: &Result<Parsed, Unreadable>, newest: Option<&Past>) -> Advised {
-        let Ok(new) = schema else { return Advised::default() };
-        let Some(newest) = newest else { return Advised { advice: advice::of_schema(new), order: None } };
-        let Ok(old) = &newest.schema else { return Advised::default() };
-        let name = self.history.name(newest.version);
+        let (new, old, version) = match (schema, newest) {
+            (Ok(new), Some(Past { version, schema: Ok(old) })) => (new, old, *version),
+            (Ok(new), None) => return Advised { advice: advice::of_schema(new), ..Advised::default() },
+            (_, None) => return Advised::default(),
+            (_, Some(newest)) => {
+                // A caller that lacks the registry's rules asks again with others.
+                let has_rules = self.terms.profile.judges(self.candidate.schema_type)
+                    || self.candidate.schema_type == SchemaType::Protobuf;
+                let is_cut = has_rules && (is_beyond_limits(schema) || is_beyond_limits(&newest.schema));
+                return Advised { is_cut, ..Advised::default() };
+            }
+        };
+        let name = self.history.name(version);
         let change = self.change(new, old, &name, self.terms.profile);
         let mut advised = advice::of_change(&change);
-        let read =
-            |version| Some((self.history.name(version), self.history.parse(version, TOLERANT_PROFILE)?.schema.ok()?));
-        advice::review_added_numbers((new, old), self.before_newest(), read, &mut advised.advice);
+        self.review_history(&change, &mut advised);
         if self.detail == Detail::Everything {
             advised.advice.extend(advice::standing(&change));
         }
         advised
     }
+}
+
+fn is_beyond_limits(schema: &Result<Parsed, Unreadable>) -> bool {
+    matches!(schema, Err(Unreadable::Unsupported(_)))
 }
