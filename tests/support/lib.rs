@@ -4,6 +4,7 @@
 
 pub mod changes;
 pub mod fake;
+pub mod generated_changes;
 pub mod harness;
 pub mod tables;
 pub mod workloads;

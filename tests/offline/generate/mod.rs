@@ -7,7 +7,6 @@
 pub mod avro;
 pub mod json;
 pub mod protobuf;
-pub mod values;
 
 use std::fmt::Debug;
 

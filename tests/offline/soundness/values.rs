@@ -13,7 +13,7 @@ use test_support::harness::workspace::Workspace;
 use super::avro::{Side, decoded, written};
 use super::protobuf::compiled;
 use super::verdict::text;
-use crate::generate::values::{self, Change, Edit, Field, Kind, leaves};
+use test_support::generated_changes::{self as values, Change, Edit, Field, Kind, leaves};
 
 const CHANGES: u64 = 200;
 
