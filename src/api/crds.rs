@@ -8,6 +8,7 @@ use serde::ser::Error as _;
 use serde_json::Value;
 use serde_saphyr::ser::Error;
 
+use super::cluster_registry;
 use super::consumer::SchemaConsumer;
 use super::schema::Schema;
 use super::schema_registry::SchemaRegistry;
@@ -15,23 +16,26 @@ use super::subject_config::SubjectConfig;
 
 type Derive = fn() -> CustomResourceDefinition;
 
-/// Each kind, and the definition that its type derives.
-const KINDS: [(&str, Derive); 5] = [
-    ("SchemaRegistry", SchemaRegistry::crd),
-    ("ClusterSchemaRegistry", crate::api::cluster_registry::crd),
-    ("Schema", Schema::crd),
-    ("SubjectConfig", SubjectConfig::crd),
-    ("SchemaConsumer", SchemaConsumer::crd),
+/// Each kind, the definition that its type derives, and the generated schema of its spec.
+const KINDS: [(&str, Derive, &str); 5] = [
+    ("SchemaRegistry", SchemaRegistry::crd, include_str!("spec_schemas/SchemaRegistry.json")),
+    ("ClusterSchemaRegistry", cluster_registry::crd, include_str!("spec_schemas/ClusterSchemaRegistry.json")),
+    ("Schema", Schema::crd, include_str!("spec_schemas/Schema.json")),
+    ("SubjectConfig", SubjectConfig::crd, include_str!("spec_schemas/SubjectConfig.json")),
+    ("SchemaConsumer", SchemaConsumer::crd, include_str!("spec_schemas/SchemaConsumer.json")),
 ];
 
 pub(crate) fn kind_names() -> impl Iterator<Item = &'static str> {
-    KINDS.into_iter().map(|(name, _)| name)
+    KINDS.into_iter().map(|(name, ..)| name)
 }
 
-/// The CustomResourceDefinition of one kind.
-pub(crate) fn crd_of(kind: &str) -> Option<CustomResourceDefinition> {
-    let (_, derive) = KINDS.into_iter().find(|(name, _)| *name == kind)?;
-    let mut crd = derive();
+/// The OpenAPI schema of a kind's spec. Deriving it would take almost half of a small command's time.
+pub(crate) fn spec_schema(kind: &str) -> Option<Value> {
+    let (.., text) = KINDS.into_iter().find(|(name, ..)| *name == kind)?;
+    text.parse().ok()
+}
+
+fn as_installed(mut crd: CustomResourceDefinition) -> CustomResourceDefinition {
     for schema in crd.spec.versions.iter_mut().filter_map(|version| version.schema.as_mut()) {
         if let Some(root) = &mut schema.open_api_v3_schema {
             default_the_status(root);
@@ -47,12 +51,12 @@ pub(crate) fn crd_of(kind: &str) -> Option<CustomResourceDefinition> {
         ("kustomize.toolkit.fluxcd.io/prune", "disabled"),
     ];
     crd.metadata.annotations = Some(protection.map(|(key, value)| (key.into(), value.into())).into());
-    Some(crd)
+    crd
 }
 
 /// Every CustomResourceDefinition, in the order of their names.
 pub fn crds() -> Vec<CustomResourceDefinition> {
-    let mut all: Vec<_> = kind_names().filter_map(crd_of).collect();
+    let mut all: Vec<_> = KINDS.into_iter().map(|(_, derive, _)| as_installed(derive())).collect();
     all.sort_by(|a, b| a.metadata.name.cmp(&b.metadata.name));
     all
 }

@@ -39,8 +39,8 @@ pub use consumer::{
     ImportedSchema, ReadProblemStatus, SchemaConsumer, SchemaConsumerSpec, SchemaConsumerStatus, WaitingChange,
 };
 pub use contract::{ContractRule, Metadata, RuleSet};
-pub(crate) use crds::{crd_of, kind_names};
 pub use crds::{crds, to_yaml};
+pub(crate) use crds::{kind_names, spec_schema};
 pub use credentials::{
     Auth, BasicAuth, BearerAuth, CaRef, ClientAuthentication, ClientCertificateRef, DataKind, Header, OAuth2, Tls,
 };

@@ -4,10 +4,10 @@ use std::collections::{HashMap, HashSet};
 
 use kube_cel::CompiledSchema;
 use regex::Regex;
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use super::document::Document;
-use crate::api::{crd_of, kind_names};
+use crate::api::{kind_names, spec_schema};
 use crate::repository::error::CommandError;
 
 pub const API_VERSION: &str = "schemaregistrar.dev/v1alpha1";
@@ -115,8 +115,7 @@ impl Validator {
 }
 
 fn compile_spec(kind: &str) -> Option<(Value, CompiledSchema)> {
-    let version = crd_of(kind)?.spec.versions.into_iter().next()?;
-    let schema = json!(version.schema?.open_api_v3_schema?.properties?.get("spec")?);
+    let schema = spec_schema(kind)?;
     let rules = kube_cel::compile_schema(&schema);
     Some((schema, rules))
 }

@@ -7,6 +7,7 @@ use std::fs;
 use std::path::Path;
 
 use schema_registrar::api::{crds, to_yaml};
+use serde_json::Value;
 
 const NOTICE: &str = "# Generated from src/api by: UPDATE_CRDS=1 cargo test --test offline pure::\n";
 
@@ -20,6 +21,29 @@ fn crd_files_match_the_rust_types() {
 fn chart_crd_templates_match_the_rust_types() {
     let files = definitions().into_iter().map(|(name, yaml)| (name, as_template(&yaml)));
     the_folder_holds_exactly("charts/schema-registrar/templates/crds", files.collect());
+}
+
+#[test]
+fn schemas_that_the_command_line_validates_with_match_the_rust_types() {
+    let files = definitions().into_values().map(|yaml| {
+        let mut crd: Value = serde_saphyr::from_str(&yaml).expect("YAML");
+        let mut spec = crd["spec"]["versions"][0]["schema"]["openAPIV3Schema"]["properties"]["spec"].take();
+        remove_descriptions(&mut spec);
+        (format!("{}.json", crd["spec"]["names"]["kind"].as_str().expect("a kind")), format!("{spec:#}\n"))
+    });
+    the_folder_holds_exactly("src/api/spec_schemas", files.collect());
+}
+
+fn remove_descriptions(schema: &mut Value) {
+    let Some(keywords) = schema.as_object_mut() else { return };
+    keywords.remove("description");
+    for (keyword, value) in keywords {
+        match (keyword.as_str(), value) {
+            ("properties", Value::Object(fields)) => fields.values_mut().for_each(remove_descriptions),
+            ("items" | "additionalProperties", inner) => remove_descriptions(inner),
+            _ => {}
+        }
+    }
 }
 
 /// Text of each definition, by file name.
