@@ -59,8 +59,9 @@ extra-binary: servers
 	cargo test --locked --test extra
 
 # Outages, crashes, interrupted writes, random histories, generated repositories, chart upgrades and large fleets.
+# Each runs many cases at once. More of them side by side would make requests time out on two slow cores.
 test-stress: servers
-	cargo test --locked --test cluster stress::
+	cargo test --locked --test cluster -- --test-threads=6 stress::
 
 # The engine on generated schemas, against laws and against real decoders, and `check` on generated changes.
 test-generated:
@@ -86,10 +87,9 @@ test-oauth:
 test-release: servers
 	$(OPTIMISED) cargo test --locked --no-fail-fast --test bombs --test release
 
-# The stress tests at their full sizes, and the export and adoption of 2,000 subjects.
+# The stress tests at their full sizes and with all their cases, and the export and adoption of 2,000 subjects.
 test-long: servers
-	FULL_SIZE=1 cargo test --locked --test cluster stress::
-	cargo test --locked --test cluster -- --ignored two_thousand_subjects
+	FULL_SIZE=1 cargo test --locked --test cluster -- --test-threads=6 --include-ignored --skip memory_stays_flat stress::
 
 # 20 minutes of random changes and faults, with flat memory.
 test-soak:
@@ -100,14 +100,14 @@ test-random: export FULL_SIZE = 1
 test-random:
 	PROPERTY_SEED=$(or $(SEED),$(shell date +%s)) cargo test --locked --test offline -- properties:: soundness:: hidden_breaks::
 	PROPERTY_SEED=$(or $(SEED),$(shell date +%s)) cargo test --locked --test cluster random_losses
-	PROPERTY_SEED=$(or $(SEED),$(shell date +%s)) cargo test --locked --test cluster -- stress::gate stress::bindings stress::apply_histories stress::layouts project_subjects
+	PROPERTY_SEED=$(or $(SEED),$(shell date +%s)) cargo test --locked --test cluster -- --include-ignored stress::gate stress::bindings stress::apply_histories stress::layouts project_subjects
 	HISTORY_SEED=$(or $(SEED),$(shell date +%s)) HISTORY_SECONDS=$(or $(HISTORY_SECONDS),1200) HISTORY_REGISTRY="$$REGISTRY_URL" \
 		cargo test --locked --test cluster random_histories -- --nocapture
 	HISTORY_SEED=$(or $(SEED),$(shell date +%s)) HISTORY_SECONDS=$(or $(HISTORY_SECONDS),600) \
 		cargo test --locked --test cluster random_id_histories -- --nocapture
-	HISTORY_SEED=$(or $(SEED),$(shell date +%s)) cargo test --locked --test cluster -- random_releases correction_histories level_histories late_histories
+	HISTORY_SEED=$(or $(SEED),$(shell date +%s)) cargo test --locked --test cluster -- --include-ignored random_releases correction_histories level_histories late_histories
 	HISTORY_SEED=$(or $(SEED),$(shell date +%s)) HISTORY_SECONDS=$(or $(HISTORY_SECONDS),120) \
-		cargo test --locked --test cluster stress::pipelines
+		cargo test --locked --test cluster -- --include-ignored stress::pipelines
 	HISTORY_SEED=$(or $(SEED),$(shell date +%s)) HISTORY_SECONDS=$(or $(HISTORY_SECONDS),300) \
 		cargo test --locked --test cluster random_rollouts -- --nocapture
 

@@ -7,6 +7,7 @@ use futures::future::{join, join_all};
 use test_support::harness::{TIMEOUT, until};
 use tokio::sync::{Mutex, MutexGuard, OnceCell};
 
+use super::size;
 use crate::fixture::growing_schema::{apply_all, held, registers, until_registers, version};
 use crate::fixture::registries::shared_registry;
 use crate::fixture::snapshot::Snapshot;
@@ -30,8 +31,8 @@ async fn stage(world: &'static World, namespace: &str) -> Stage<'static> {
 
 #[tokio::test]
 async fn each_edit_is_registered_exactly_once_across_twenty_random_kills() {
-    const SCHEMAS: usize = 100;
     const KILLS: usize = 20;
+    let schemas = size(30, 100);
     let (world, _turn) = world().await;
     let stage = stage(world, "crash").await;
     let seed = fastrand::u64(..);
@@ -50,7 +51,7 @@ async fn each_edit_is_registered_exactly_once_across_twenty_random_kills() {
         over.set(true);
     };
     // Edit each Schema as soon as its last edit is reported, until one edit after the last kill.
-    let changes = join_all((0..SCHEMAS).map(async |number| {
+    let changes = join_all((0..schemas).map(async |number| {
         let name = format!("grown-{number}");
         let mut made = 0;
         loop {
@@ -76,14 +77,14 @@ async fn each_edit_is_registered_exactly_once_across_twenty_random_kills() {
         let reported = stage.record.newest("Schema", name).and_then(|it| it.latest());
         assert_eq!(reported, i64::try_from(*made).ok(), "of {name}, seed {seed}");
     }
-    println!("{} versions of {SCHEMAS} schemas", changed.iter().map(|(_, made)| made).sum::<usize>());
+    println!("{} versions of {schemas} schemas", changed.iter().map(|(_, made)| made).sum::<usize>());
     stage.end().await;
 }
 
 #[tokio::test]
 async fn edit_after_a_crash_is_registered_or_reports_the_unrecorded_version_that_blocks_it() {
     const SCHEMAS: usize = 40;
-    const ROUNDS: usize = 4;
+    let rounds = size(2, 4);
     let (world, _turn) = world().await;
     let stage = stage(world, "edited").await;
     let seed = fastrand::u64(..);
@@ -91,7 +92,7 @@ async fn edit_after_a_crash_is_registered_or_reports_the_unrecorded_version_that
     let mut random = fastrand::Rng::with_seed(seed);
     let mut in_the_way = 0;
 
-    for round in 0..ROUNDS {
+    for round in 0..rounds {
         let names: Vec<String> = (0..SCHEMAS).map(|number| format!("edited-{round}-{number}")).collect();
         let (known, all) = (&names[..SCHEMAS / 2], &names);
         apply_all(&stage, known, 1).await;
@@ -118,7 +119,7 @@ async fn edit_after_a_crash_is_registered_or_reports_the_unrecorded_version_that
             assert_no_extra_version(&held(&stage, name).await, before, &it);
         }
     }
-    println!("{in_the_way} of {} had a version in their way", SCHEMAS * ROUNDS);
+    println!("{in_the_way} of {} had a version in their way", SCHEMAS * rounds);
     stage.end().await;
 }
 

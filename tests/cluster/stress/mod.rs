@@ -3,7 +3,8 @@
 //! `make test-stress` runs them.
 //!
 //! In CI, a large test runs just above the threshold that it exercises. Write such a number as `size(usual, full)`;
-//! `FULL_SIZE=1` selects the second. A random history has a fixed seed in CI, and ends once it has played every kind of
+//! `FULL_SIZE=1` selects the second. A case that repeats a test with other settings may be left to `make test-long`.
+//! A random history has a fixed seed in CI, and ends once it has played every kind of
 //! event. `make test-random` plays longer ones with a new seed.
 //!
 //! The histories play every second case with the optional keys of `Preset::OptionalKeys`. `PRESET=defaults` or

@@ -134,7 +134,7 @@ async fn play(namespace: &str, url: &str) {
     history.commit(&Text::default(), "first").await;
     history.released.push(Text::default());
 
-    let mut events = EVENTS.repeat(size(2, 3));
+    let mut events = EVENTS.repeat(size(1, 3));
     random.shuffle(&mut events);
     for (step, event) in events.into_iter().enumerate() {
         let text = history.next(event, &mut random);

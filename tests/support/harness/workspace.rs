@@ -71,6 +71,8 @@ impl Workspace {
             "user.name=test",
             "-c",
             "user.email=test@example.com",
+            "-c",
+            "maintenance.auto=false",
         ]);
         assert!(git.args(line.split(' ')).status().expect("git starts").success(), "git {line}");
     }

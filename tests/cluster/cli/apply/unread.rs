@@ -9,11 +9,12 @@ use test_support::harness::{Output, tools};
 use super::releases::KEYS;
 use super::*;
 
-/// Fails the call whose number is in `FAILING_CALL`. Creating a directory is atomic, so parallel calls get two numbers.
+/// Fails the call whose number is in `FAILING_CALL`. Creating a new file is atomic, so parallel calls get two numbers.
 const FAILING_GIT: &str = r#"#!/bin/sh
+set -C
 number=1
-until mkdir "$CALLS/$number" 2>/dev/null; do number=$((number + 1)); done
-if [ "$number" = "$FAILING_CALL" ]; then echo "$*" >"$CALLS/failed"; echo "fatal: this call fails" >&2; exit 128; fi
+until { true >"$CALLS/$number"; } 2>/dev/null; do number=$((number + 1)); done
+if [ "$number" = "$FAILING_CALL" ]; then echo "$*" >|"$CALLS/failed"; echo "fatal: this call fails" >&2; exit 128; fi
 PATH=${PATH#*:} exec git "$@"
 "#;
 

@@ -223,6 +223,7 @@ impl History<'_> {
 }
 
 #[rstest::rstest]
+#[ignore = "make test-long"]
 #[case::alone(1, false)]
 #[case::beside_the_operator(2, true)]
 #[tokio::test]

@@ -39,8 +39,11 @@ async fn levels_read(stage: &Stage<'_>) -> u64 {
 }
 
 #[rstest]
+#[case::confluent(Flavour::Confluent)]
+#[ignore = "make test-long"]
+#[case::karapace(Flavour::Karapace)]
 #[tokio::test]
-async fn every_state_keeps_every_duty(#[values(Flavour::Confluent, Flavour::Karapace)] flavour: Flavour) {
+async fn every_state_keeps_every_duty(#[case] flavour: Flavour) {
     let (world, fake) = (World::lease("duties").await, Fake::start(flavour).await);
     fake.judge(engine(flavour));
     let url = std::env::var("DUTIES_REGISTRY_URL").unwrap_or_else(|_| fake.url());

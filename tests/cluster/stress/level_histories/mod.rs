@@ -196,11 +196,17 @@ impl History {
 }
 
 #[rstest]
+#[case("operator", Kind::WithoutResets)]
+#[case("pipeline", Kind::WithResets)]
+#[case("pipeline", Kind::OnlyTightening)]
+#[ignore = "make test-long"]
+#[case("operator", Kind::WithResets)]
+#[ignore = "make test-long"]
+#[case("operator", Kind::OnlyTightening)]
+#[ignore = "make test-long"]
+#[case("pipeline", Kind::WithoutResets)]
 #[tokio::test]
-async fn random_levels(
-    #[values("operator", "pipeline")] deployer: &str,
-    #[values(Kind::WithResets, Kind::WithoutResets, Kind::OnlyTightening)] kind: Kind,
-) {
+async fn random_levels(#[case] deployer: &str, #[case] kind: Kind) {
     // The histories on a real registry share its global level.
     static REAL_REGISTRY: Mutex<()> = Mutex::const_new(());
     let real = variable("REGISTRY_URL");
