@@ -72,6 +72,11 @@ impl Code {
         matches!(self, Code::BreaksConsumer | Code::MayBreakConsumer | Code::ConsumerNotChecked)
     }
 
+    /// Whether it stands in for the verdicts on a subject's consumers, and so ends once one is declared.
+    pub(crate) fn asks_for_consumers(self) -> bool {
+        self == Code::OldReadersLoseField
+    }
+
     /// Whether it is a violation of a policy, or advice on a first version.
     pub(crate) fn is_from_policies(self) -> bool {
         matches!(self, Code::PolicyViolation | Code::EnumWithoutDefault | Code::ModelLeftOpen) || self.is_about_tables()

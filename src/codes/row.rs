@@ -33,7 +33,7 @@ pub enum Audience {
     Author,
     /// Its cause is in a file that the change does not touch.
     UntouchedFile,
-    /// It matters only for clients with `use.latest.version`, so it is not even counted.
+    /// It matters only for clients with `use.latest.version`.
     LatestVersionClients,
     /// It matters only where Protobuf messages are converted to JSON.
     JsonReaders,

@@ -58,6 +58,12 @@ codes! {
         example: r#"field "curr" matches "currency" in version 3 only by alias; C++, Rust and some Go libraries ignore aliases"#,
         remedy: r#"keep the name "currency", or test every reader's library first"#,
     }
+    /// Avro: a field was renamed with an alias, which old readers lack. A declared consumer is checked instead.
+    OldReadersLoseField {
+        reporter: Engine { in_policies: false }, audience: Author, weight: Tentative,
+        example: r#"field "currency" was renamed to field "curr"; readers using version 3 do not know the new name and use the default "EUR""#,
+        remedy: "upgrade the consumers before the producers, or declare them as SchemaConsumers",
+    }
     /// Avro: a type's full name changed, which affects generated classes and record-named subjects.
     FullNameChanged {
         reporter: Engine { in_policies: true }, audience: Author,
@@ -393,6 +399,11 @@ codes! {
         reporter: Both, audience: Author,
         remedy: "declare the level that the subject should have; see [what a removal undoes](../guides/levels.md#undo-it-with-git-revert)",
     }
+    /// The latest version fails a newly declared transitive level, so its next edit will too.
+    HistoryFailsLevel {
+        reporter: Both, audience: Author,
+        remedy: "declare the level that the message names for that subject, or soft-delete the versions that no record needs",
+    }
     /// A read-only mode is no longer declared, but the registry keeps it.
     ModeRetained {
         reporter: Both, audience: Author,
@@ -478,7 +489,7 @@ codes! {
         reporter: Operator, audience: Author,
         remedy: "test the application with that version",
     }
-    /// On a consumer: `enforcement: Block` acts as `Warn`, because the subject's Schema is in another namespace.
+    /// On a consumer: it only warns, because the subject's Schema is in another namespace.
     BlockNotAllowed {
         reporter: Operator, audience: Author,
         remedy: "ask for an [access rule](../guides/consumers.md#block-from-another-namespace)",
@@ -610,7 +621,7 @@ codes! {
     /// exist, and it may still be the registry's latest version.
     BreaksRevertedVersion {
         reporter: CommandLine, audience: Author, weight: Fails,
-        remedy: "make the change compatible with that text too",
+        remedy: "make the change compatible with that text too, or add the printed line",
     }
     /// An earlier text in git was probably never registered. Either the change keeps the break of the file's last edit, or it
     /// breaks an older text that the base breaks too.

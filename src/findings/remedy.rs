@@ -92,6 +92,10 @@ pub enum Remedy {
     },
     /// Settle a break that a possibly rejected commit has too. It has the fix for that break.
     SettleKeptBreak(Vec<Remedy>),
+    /// The remedies for the case that a possibly rejected commit is registered after all.
+    IfRegistered(Vec<Remedy>),
+    /// Keep producers from writing the latest version, by giving them this id.
+    PinProducers(Option<i64>),
     /// Put another client's version into git history, where `apply` looks for it.
     MergeForeignText,
     /// Make git history lead to the latest version of a subject that is not adopted.
@@ -265,6 +269,11 @@ impl Remedy {
         }
     }
 
+    /// Whether it is a line for a list `acknowledge`.
+    pub fn is_acknowledgement(&self) -> bool {
+        matches!(self, Remedy::Acknowledge(_) | Remedy::AcknowledgeInProject(_) | Remedy::AcknowledgeCommit { .. })
+    }
+
     fn has_acceptance(&self) -> bool {
         matches!(self, Remedy::EditOrAccept { .. })
     }
@@ -284,7 +293,7 @@ impl Remedy {
             Remedy::SetLenient(_) => true,
             Remedy::Edit(edit) => edit.advises(&Remedy::sets_lenient),
             Remedy::FixOrAskForException(fix) | Remedy::FixIfOneTopic(fix) => fix.sets_lenient(),
-            Remedy::SettleKeptBreak(fixes) => fixes.iter().any(Remedy::sets_lenient),
+            Remedy::SettleKeptBreak(fixes) | Remedy::IfRegistered(fixes) => fixes.iter().any(Remedy::sets_lenient),
             _ => false,
         }
     }

@@ -161,6 +161,7 @@ impl<T: Phrase> Add<T> for Sentence {
 /// Like `format!`, for a [`Sentence`]. An argument may be any [`Phrase`].
 ///
 /// The text can only capture what has `Display`. Name any other variable after it: `sentence!("{cause}; go on", cause)`.
+/// A width or a precision applies only to what the text captures.
 macro_rules! sentence {
     ($format:literal $(, $($arguments:tt)*)?) => {
         $crate::findings::sentence!(@ $format [] [] $($($arguments)*)?)

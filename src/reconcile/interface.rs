@@ -58,4 +58,5 @@ pub(crate) use super::consumer::advice;
 pub(crate) use super::consumer::status::block_not_allowed;
 pub(crate) use super::schema::overrides::{foreign_level, under_logical_policy};
 pub(crate) use super::schema::report::advice::{behind_effect, is_accepted};
+pub(crate) use super::schema::report::earlier_version::latest_producers;
 pub(crate) use super::schema::report::losses::MAX_ACKNOWLEDGED;

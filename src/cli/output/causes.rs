@@ -6,6 +6,7 @@ use crate::api::Reason;
 use crate::codes::Audience;
 use crate::codes::Code;
 use crate::compat::diff::listed;
+use crate::findings::Remedy;
 use crate::gate::decide::diagnostic::{Diagnostic, Severity};
 use crate::gate::decide::verdict::Action;
 use crate::gate::report::Report;
@@ -43,7 +44,7 @@ impl<'a> Causes<'a> {
                 continue;
             }
             match audience(report, entry, finding, &places_of_errors) {
-                Audience::RepeatsError | Audience::LatestVersionClients | Audience::Verbose => {}
+                Audience::RepeatsError | Audience::Verbose => {}
                 Audience::Author | Audience::Informational => {
                     printed.push(Cause { entry, finding, others: Vec::new() })
                 }
@@ -54,7 +55,7 @@ impl<'a> Causes<'a> {
     }
 
     pub fn warnings(&self) -> impl Iterator<Item = &Diagnostic> {
-        self.printed.iter().map(|cause| cause.finding).filter(|finding| finding.severity == Severity::Warning)
+        self.printed.iter().map(|cause| cause.finding).filter(|finding| !finding.is_failing())
     }
 
     /// The one line for all warnings that are not printed.
@@ -62,6 +63,7 @@ impl<'a> Causes<'a> {
         let describe = |(audience, counts): (&Audience, &BTreeMap<String, usize>)| {
             let counts: Vec<_> = counts.iter().map(|(code, count)| format!("{count} {code}")).collect();
             let group = match audience {
+                Audience::LatestVersionClients => "only for clients with use.latest.version",
                 Audience::JsonReaders => "for readers of Protobuf's JSON",
                 _ => "whose cause is shown above, or is from before this change",
             };
@@ -78,7 +80,7 @@ fn audience(
     finding: &Diagnostic,
     places_of_errors: &HashSet<String>,
 ) -> Audience {
-    if report.is_verbose || report.has_failing_findings(finding) {
+    if report.is_verbose || finding.is_failing() {
         return Audience::Author;
     }
     if finding.audience == Audience::UntouchedFile {
@@ -123,10 +125,11 @@ fn grouped<'a>(separate: Vec<Cause<'a>>, report: &Report) -> Vec<Cause<'a>> {
         let own_message = words::message(finding);
         // One setting of registrar.yaml gives each of its files the same message, apart from the subject.
         let message = match entry.filter(|entry| entry.is_plain).and_then(|entry| entry.subject.as_ref()) {
-            Some(subject) => own_message.replace(&format!("subject {subject:?}"), ""),
+            Some(subject) => own_message.replace(&format!("{subject:?}"), ""),
             None => own_message.clone(),
         };
-        let text = (finding.severity.as_str(), &finding.code, message, words::hint(finding), place);
+        let remedies = words::of_remedies(&finding.remedies, finding.reader);
+        let text = (finding.shown_severity().as_str(), &finding.code, message, remedies, place);
 
         let referenced = entry.iter().flat_map(|entry| &entry.referenced_subjects);
         let mut in_references: Vec<_> =
@@ -143,7 +146,9 @@ fn grouped<'a>(separate: Vec<Cause<'a>>, report: &Report) -> Vec<Cause<'a>> {
         let in_shared_file =
             by_place.get(&code_and_place).filter(|index| next.repeats_in_shared_file(&causes[**index].1));
         let known = by_text.get(&text).or(with_same_message).or(in_shared_file);
-        if let Some(index) = known.or(in_references.first().filter(|_| is_explained)) {
+        let known = known.or(in_references.first().filter(|_| is_explained));
+        // A warning must not stand for a finding that fails the command.
+        if let Some(index) = known.filter(|index| causes[**index].1.finding.is_failing() || !finding.is_failing()) {
             causes[*index].1.others.push((entry, finding));
             continue;
         }
@@ -163,7 +168,7 @@ fn is_edited(entry: &Entry) -> bool {
     entry.action != Action::Unchanged && !entry.has_same_text
 }
 
-impl Cause<'_> {
+impl<'a> Cause<'a> {
     fn is_about(&self, subject: &String) -> bool {
         self.entry.is_some_and(|entry| entry.subject.as_ref() == Some(subject))
     }
@@ -200,6 +205,25 @@ impl Cause<'_> {
             finding.code.is_violation() && other.code.is_violation() && entry.broken_level == other_entry.broken_level;
         let is_same_advice = finding.code == other.code && !finding.code.is_violation() && self.is_from_comparison();
         entry.has_same_text && (is_same_break || is_same_advice)
+    }
+
+    /// The other resources that fail for this cause.
+    pub fn other_entries(&self) -> impl Iterator<Item = &'a Entry> {
+        self.others.iter().filter(|(_, finding)| finding.is_failing()).filter_map(|(entry, _)| *entry)
+    }
+
+    /// The acknowledgements that the other resources need, as far as that of this finding does not cover them.
+    pub fn lines_for_others(&self) -> Vec<String> {
+        let line = |entry: Option<&Entry>, finding: &Diagnostic| {
+            let lines = || finding.offered_remedies().iter().filter(|remedy| remedy.is_acknowledgement());
+            let words = words::of_remedies(lines(), finding.reader)?;
+            let is_in_spec = lines().any(|remedy| matches!(remedy, Remedy::Acknowledge(_)));
+            let manifest = entry.filter(|entry| is_in_spec && !entry.is_plain);
+            Some(manifest.map(|entry| entry.place() + ": ").unwrap_or_default() + &words)
+        };
+        let mut known = HashSet::<_>::from_iter(line(self.entry, self.finding));
+        let lines = self.others.iter().filter_map(|(entry, finding)| line(*entry, finding));
+        lines.filter(|line| known.insert(line.clone())).collect()
     }
 
     /// Counts and names what else has this cause.

@@ -16,7 +16,7 @@ use super::summary::{file_lines, notes, summary_line};
 use super::{Terminal, message_line};
 use crate::api::Reason;
 use crate::gate::decide::diagnostic::{Diagnostic, Severity};
-use crate::gate::decide::verdict::{Action, OverrideOffer};
+use crate::gate::decide::verdict::Action;
 use crate::gate::report::Report;
 use crate::gate::report::entry::Entry;
 use crate::gate::report::words;
@@ -71,16 +71,19 @@ impl Page<'_> {
         }
         let heading_end = self.lines.len();
 
-        block.causes.iter().for_each(|cause| self.add_finding(cause, block));
+        for cause in &block.causes {
+            self.add_finding(cause, block);
+            cause.lines_for_others().iter().for_each(|line| self.add_text(line, "  "));
+        }
         block.examples().iter().for_each(|example| self.add_text(&format!("example: {example}"), "  "));
         match block.entry {
             Some(entry) if self.report.is_verbose => self.add_details(entry, !block.causes.is_empty()),
             _ => self.add_changes(block.planned_settings()),
         }
-        for edit in block.entry.iter().flat_map(|entry| &entry.offer).flat_map(OverrideOffer::edits) {
-            self.add_text(&edit.instruction, "  ");
-            // It stays one line, so that it can be pasted.
-            self.lines.push(format!("    {}", message_line(&edit.block)));
+        for (instruction, lines) in block.overrides() {
+            self.add_text(&instruction, "  ");
+            // Each stays one line, so that it can be pasted.
+            self.lines.extend(lines.iter().map(|line| format!("    {}", message_line(line))));
         }
         if self.lines.len() > heading_end {
             self.end_section();
@@ -102,14 +105,13 @@ impl Page<'_> {
 
     fn add_finding(&mut self, cause: &Cause<'_>, block: &Block<'_>) {
         let Cause { entry, finding, .. } = *cause;
-        let Diagnostic { severity, location, .. } = finding;
+        let (severity, location) = (finding.shown_severity(), &finding.location);
         let code = &finding.code.to_string();
         let message = message_line(&words::message(finding)) + &message_line(&block.environments_of(cause));
         let source = entry.and_then(|entry| self.source_of(finding, entry));
         let excerpt = source.as_ref().and_then(|source| source.excerpt_at(location.position, self.terminal.width));
-        let level = if *severity == Severity::Error { Level::ERROR } else { Level::WARNING };
-        let acknowledgement = words::acknowledgement(finding).filter(|_| self.report.has_failing_findings(finding));
-        let hint = words::hint(finding).or(acknowledgement);
+        let level = if severity == Severity::Error { Level::ERROR } else { Level::WARNING };
+        let hint = words::hint(finding);
         let shown = DisplayedDiagnostic {
             location: Some(location),
             excerpts: Vec::from_iter(excerpt),

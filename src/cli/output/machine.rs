@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use super::root::RepositoryRoot;
 use super::{escape_controls_in_json, message_line};
 use crate::cli::commands::explain::Explanation;
-use crate::gate::decide::diagnostic::{Diagnostic, Severity};
+use crate::gate::decide::diagnostic::Diagnostic;
 use crate::gate::decide::files::entry::FileEntry;
 use crate::gate::decide::verdict::Action;
 use crate::gate::report::entry::Entry;
@@ -88,7 +88,7 @@ fn sarif_result(entry: Option<&Entry>, finding: &Diagnostic, root: &RepositoryRo
     });
     json!({
         "ruleId": finding.code.to_string(),
-        "level": if finding.severity == Severity::Error { "error" } else { "warning" },
+        "level": finding.shown_severity().as_str(),
         "message": sarif_message(&finding_with_resource_name(entry, finding)),
         "locations": [{"physicalLocation": physical_location}],
     })
@@ -105,7 +105,7 @@ pub fn render_junit(report: &Report) -> std::io::Result<String> {
             })
             .collect();
         let mut status = TestCaseStatus::success();
-        if let Some(first) = findings.iter().find(|finding| report.has_failing_findings(finding)) {
+        if let Some(first) = findings.iter().find(|finding| finding.is_failing()) {
             status = TestCaseStatus::non_success(kind);
             status
                 .set_type(message_line(&first.code.to_string()))

@@ -73,13 +73,14 @@ fn folded(title: &str, paragraphs: Vec<String>) -> Option<String> {
 
 fn finding(cause: &Cause<'_>, environments: &str) -> Vec<String> {
     let finding = cause.finding;
-    let Diagnostic { severity, code, location, .. } = finding;
+    let Diagnostic { code, location, .. } = finding;
     let message = words::message(finding);
     let described = text(&format!("{code} at {location}: {message}")) + &text(environments);
-    let mut blocks = vec![format!("- **{}** {described}", severity.as_str())];
+    let mut blocks = vec![format!("- **{}** {described}", finding.shown_severity().as_str())];
     blocks.extend(cause.note_on_others().map(|note| format!("  Note: {}", text(&note))));
     blocks.extend(words::hint(finding).iter().map(|hint| format!("  **Fix:** {}", text(hint))));
     blocks.extend(diff(&finding.fix, "  "));
+    blocks.extend(cause.lines_for_others().iter().map(|line| format!("  **Fix:** {}", text(line))));
     blocks
 }
 

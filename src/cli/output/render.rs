@@ -4,7 +4,6 @@ use super::causes::Causes;
 use super::root::RepositoryRoot;
 use super::summary::{file_lines, notes, totals_line};
 use super::{Terminal, human, machine, markdown, message_line};
-use crate::gate::decide::diagnostic::Severity;
 use crate::gate::decide::verdict::OverrideOffer;
 use crate::gate::report::entry::Entry;
 use crate::gate::report::{Report, finding_with_resource_name};
@@ -46,10 +45,11 @@ fn github_annotations(report: &Report, root: &RepositoryRoot) -> Vec<String> {
     let property = |text: &str| data(text).replace(':', "%3A").replace(',', "%2C");
     let causes = Causes::of(report);
     let mut errors_last: Vec<_> = causes.printed.iter().collect();
-    errors_last.sort_by_key(|cause| cause.finding.severity == Severity::Error);
+    errors_last.sort_by_key(|cause| cause.finding.is_failing());
     let annotations = errors_last.into_iter().map(|cause| {
         let finding = cause.finding;
-        let others = cause.note_on_others().map(|note| format!("; {note}")).unwrap_or_default();
+        let others = cause.note_on_others().into_iter().chain(cause.lines_for_others());
+        let others: String = others.map(|note| format!("; {note}")).collect();
         let (file, at, message) = (
             property(&root.path_from_root(&finding.location.file)),
             &finding.location.position,
@@ -57,7 +57,7 @@ fn github_annotations(report: &Report, root: &RepositoryRoot) -> Vec<String> {
         );
         format!(
             "::{} file={file},line={},col={},title={}::{message}",
-            finding.severity.as_str(),
+            finding.shown_severity().as_str(),
             at.line,
             at.column,
             property(&finding.code.to_string())

@@ -2,8 +2,8 @@
 
 use super::causes::{Cause, Causes};
 use crate::compat::diff::listed;
-use crate::gate::decide::diagnostic::Severity;
-use crate::gate::decide::verdict::Action;
+use crate::gate::decide::diagnostic::Diagnostic;
+use crate::gate::decide::verdict::{Action, Edit, OverrideOffer};
 use crate::gate::report::Report;
 use crate::gate::report::entry::Entry;
 
@@ -32,12 +32,13 @@ impl<'a> Sections<'a> {
             let is_own = |cause: &&Cause<'_>| cause.entry.is_some_and(|own| std::ptr::eq(own, entry));
             let (errors, warnings): (Vec<_>, Vec<_>) =
                 std::iter::from_fn(|| remaining.next_if(is_own)).partition(is_error);
-            let has_failed = entry.has_error() || matches!(entry.action, Action::Rejected | Action::Unknown);
+            let has_error = entry.has_error() || entry.findings.iter().any(Diagnostic::is_failing);
+            let has_failed = has_error || matches!(entry.action, Action::Rejected | Action::Unknown);
             let is_changed = !matches!(entry.action, Action::Unchanged | Action::Valid) || !entry.writes.is_empty();
             if has_failed {
                 sections.warnings.extend(Block::without_heading(warnings));
                 // If its errors have their cause in another Schema, that one names it.
-                if !errors.is_empty() || !entry.has_error() || !entry.writes.is_empty() {
+                if !errors.is_empty() || !has_error || !entry.writes.is_empty() {
                     sections.errors.push(Block::of(entry, errors));
                 }
             } else if !warnings.is_empty() {
@@ -82,7 +83,7 @@ impl<'a> Sections<'a> {
 }
 
 fn is_error(cause: &&Cause<'_>) -> bool {
-    cause.finding.severity == Severity::Error
+    cause.finding.is_failing()
 }
 
 impl<'a> Block<'a> {
@@ -97,6 +98,24 @@ impl<'a> Block<'a> {
     /// The environments of a finding, unless the heading names the same.
     pub fn environments_of(&self, cause: &Cause<'_>) -> String {
         cause.finding.environments_unless(self.entry.map_or(&[], |entry| &entry.environments))
+    }
+
+    /// The lines of the overrides, each under its instruction. Each Schema that a finding stands for needs its own.
+    pub fn overrides(&self) -> Vec<(String, Vec<String>)> {
+        let Some(own) = self.entry else { return Vec::new() };
+        let others = self.causes.iter().flat_map(|cause| cause.other_entries());
+        let mut all = Vec::<(String, Vec<String>)>::new();
+        for entry in [own].into_iter().chain(others) {
+            for Edit { instruction, block } in entry.offer.iter().flat_map(OverrideOffer::edits) {
+                let is_clear = entry.is_plain || std::ptr::eq(entry, own);
+                let instruction = if is_clear { instruction } else { format!("{}: {instruction}", entry.place()) };
+                match all.iter_mut().find(|(known, _)| *known == instruction) {
+                    Some((_, lines)) => lines.extend((!lines.contains(&block)).then_some(block)),
+                    None => all.push((instruction, vec![block])),
+                }
+            }
+        }
+        all
     }
 
     /// The settings that the resource would write.

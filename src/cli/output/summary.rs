@@ -1,7 +1,7 @@
 //! The totals and notes that the line-based formats share.
 
 use super::causes::Causes;
-use crate::gate::decide::diagnostic::Severity;
+use crate::gate::decide::diagnostic::Diagnostic;
 use crate::gate::decide::files::entry::{FileEntry, Status};
 use crate::gate::decide::notes::BASE_IS_ASSUMED;
 use crate::gate::release_table::ReleaseTable;
@@ -23,12 +23,15 @@ fn nonzero_counts(totals: &[(&str, usize)]) -> String {
 
 /// Counts the resources, and the warnings that are printed.
 pub fn totals_line(report: &Report, causes: &Causes<'_>) -> String {
-    let failing = causes.warnings().filter(|warning| report.has_failing_findings(warning)).count();
-    let failing = if failing == 0 { String::new() } else { format!(" ({failing} failing)") };
+    // A failing warning rejects no resource, so the totals would look clean without this count.
+    let errors =
+        Vec::from_iter(causes.printed.iter().map(|cause| cause.finding).filter(|finding| finding.is_failing()));
+    let is_counted = errors.iter().any(|finding| !finding.is_error());
+    let errors = if is_counted { count_with_noun(errors.len(), "error") + ", " } else { String::new() };
     let (resources, parts) =
         (count_with_noun(report.all_entries().count(), "resource"), nonzero_counts(&report.action_totals()));
     format!(
-        "{resources}{}{parts}; {}{failing}.",
+        "{resources}{}{parts}; {errors}{}.",
         if parts.is_empty() { "" } else { ": " },
         count_with_noun(causes.warnings().count() + report.warnings.len(), "warning")
     )
@@ -37,7 +40,7 @@ pub fn totals_line(report: &Report, causes: &Causes<'_>) -> String {
 /// The totals for a person. They include the files that gave no resource, so that a damaged one does not look clean.
 pub fn summary_line(report: &Report, causes: &Causes<'_>) -> String {
     let mut line = totals_line(report, causes);
-    let has_error = |file: &&FileEntry| file.findings.iter().any(|finding| finding.severity == Severity::Error);
+    let has_error = |file: &&FileEntry| file.findings.iter().any(Diagnostic::is_error);
     if let count @ 1.. = report.files.iter().filter(has_error).count() {
         line += &format!(" {} with errors.", count_with_noun(count, "file"));
     }

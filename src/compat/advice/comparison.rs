@@ -3,7 +3,7 @@
 use super::messages;
 use super::model::{Advice, Change};
 use crate::api::Level;
-use crate::codes::Code;
+use crate::codes::{Audience, Code};
 use crate::compat::decoding::breaks::Breaks;
 use crate::compat::explain::json;
 use crate::compat::formats::{self, Parsed};
@@ -206,7 +206,10 @@ pub(super) fn latest_clients(change: &Change<'_>, compared: &Compared) -> Option
         ),
         _ => return None,
     };
-    Some(messages::advice(Code::LatestClients, "", message, remedy))
+    let advice = messages::advice(Code::LatestClients, "", message, remedy);
+    // The manual recommends that setting for producers of JSON.
+    let is_recommended = matches!(change.new, Parsed::Json(_)) && !old_reads_new;
+    Some(if is_recommended { Advice { audience: Audience::Author, ..advice } } else { advice })
 }
 
 /// Warns that a new key schema changes the bytes of every key.

@@ -34,6 +34,15 @@ pub fn of_history(level: Level, history: &[Past], profile: &Profile, policy: Pol
     collected
 }
 
+/// Describes the first violation of the latest version against an older one.
+pub(crate) fn breach_by_latest(level: Level, history: &[Past], profile: &Profile, policy: Policy) -> Option<String> {
+    let mut pairs = Pairs::new(profile, policy);
+    let latest = history.iter().max_by_key(|past| past.version)?;
+    let mut older = history.iter().filter(|past| past.version < latest.version);
+    let Breach { newer, why, .. } = older.find_map(|past| breach(level, &mut pairs, latest, past))?;
+    Some(format!("version {newer} already fails it: {why}"))
+}
+
 /// A violation between two versions.
 struct Breach {
     newer: Version,

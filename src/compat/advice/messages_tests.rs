@@ -69,6 +69,10 @@ fn example(code: Code) -> Vec<Advice> {
             let new = r#"{"name":"curr","type":"string","aliases":["currency"]}"#;
             avro(r#"{"name":"currency","type":"string"}"#, new).standing()
         }
+        Code::OldReadersLoseField => {
+            let new = r#"{"name":"curr","type":"string","default":"EUR","aliases":["currency"]}"#;
+            avro(r#"{"name":"currency","type":"string","default":"EUR"}"#, new).collected()
+        }
         Code::FullNameChanged => {
             let of = |space: &str| format!(r#"{{"type":"record","namespace":"{space}","name":"Order","fields":[]}}"#);
             Case::of(SchemaType::Avro, &of("shop"), &of("store")).collected()
@@ -466,6 +470,7 @@ fn expected_path(code: Code) -> &'static str {
         Code::RenameWithoutAlias
         | Code::FieldReplaced
         | Code::NeedsAlias
+        | Code::OldReadersLoseField
         | Code::DefaultChanged
         | Code::DefaultRemoved
         | Code::InvalidElsewhere

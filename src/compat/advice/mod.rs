@@ -40,6 +40,7 @@ pub(crate) use collector::may_be_truncated;
 pub(crate) use comparison::key_schema_changed;
 pub use divergence::{Reply, divergence};
 pub use frozen::frozen;
+pub(crate) use history::breach_by_latest;
 pub use history::of_history;
 pub use level::of_level;
 pub use losses::Loss;

@@ -1,5 +1,6 @@
 //! Reports the outcome for a Schema in status, events and metrics, and schedules the next reconcile.
 
+use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -191,7 +192,7 @@ fn accepted_losses(SchemaOutcome { observed, registered, .. }: &SchemaOutcome) -
 
 /// One warning for each code of the serious advice that a registered schema did not have before.
 fn new_advice(SchemaOutcome { before, plan, .. }: &SchemaOutcome, next: &SchemaStatus) -> Vec<Transition> {
-    let mut events: Vec<Transition> = Vec::new();
+    let (mut events, mut codes) = (Vec::new(), HashSet::new());
     for advice in next.advice.iter().filter(|_| matches!(plan, Plan::InSync(_))) {
         let Some(code) = advice.code().filter(|code| deserves_event(*code)) else { continue };
         // The advice on a pending change has had no event.
@@ -202,9 +203,7 @@ fn new_advice(SchemaOutcome { before, plan, .. }: &SchemaOutcome, next: &SchemaS
                 || (advice.path.as_deref() == Some(LOOKUP_PATH)
                     && (&known.code, &known.path) == (&advice.code, &advice.path))
         };
-        if (was_pending || !before.advice.iter().any(is_same))
-            && events.iter().all(|event| event.reason != code.as_str())
-        {
+        if (was_pending || !before.advice.iter().any(is_same)) && codes.insert(code) {
             events.push(Transition { warning: true, reason: code.as_str(), note: advice.message.clone() });
         }
     }

@@ -96,6 +96,7 @@ fn next_status(
     backup::add(&mut next, registry, backups, before, &now);
 
     let last_sweep = connection.as_ref().and_then(|connection| lock(&connection.levels.last_sweep).clone());
+    let of_histories = last_sweep.iter().flatten().flat_map(|summary| summary.warnings.clone()).collect();
     levels::add(&mut next, registry, last_sweep, before, &now);
 
     let removed = connection.as_ref().and_then(|connection| lock(&connection.levels.removed_entries).clone());
@@ -104,7 +105,9 @@ fn next_status(
     // The advice stays as it is until everything has been read.
     if let (Observed::Connected { global: Some(global), .. }, Some(of_entries)) = (observed, of_entries) {
         retained.extend(global.retained.iter().cloned());
-        retained.extend(of_entries.into_iter().map(|advice| RetainedSetting { advice, is_warning: true }));
+        retained.extend(
+            [of_entries, of_histories].concat().into_iter().map(|advice| RetainedSetting { advice, is_warning: true }),
+        );
         let warnings = retained.iter().filter(|retained| retained.is_warning);
         next.advice = warnings.map(|retained| render::advice(&retained.advice)).take(MAX_ADVICE).collect();
     }

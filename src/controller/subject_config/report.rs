@@ -134,6 +134,7 @@ mod tests {
             applied: None,
             unanswered_writes: Vec::new(),
             obstacles: None,
+            new_level_advice: None,
         }
     }
 

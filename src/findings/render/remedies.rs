@@ -54,12 +54,6 @@ pub(super) fn describe(remedy: &Remedy, reader: Reader) -> Sentence {
         Remedy::Acknowledge(line) => {
             sentence!("if this is intended, add {} to the list {}", entry_of_spec(line), Field::Acknowledge)
         }
-        Remedy::AcknowledgeInProject(line) if line.code == Code::BreaksRevertedVersion && line.path.is_some() => {
-            sentence!(
-                "if the registry has that version, check with --registry, which may ask for an override; otherwise {}",
-                add_to_project(line)
-            )
-        }
         Remedy::AcknowledgeInProject(line) => sentence!("if this is intended, {}", add_to_project(line)),
         Remedy::AcknowledgeLosses { lines, has_list } => {
             let entries = Sentence::join(lines.iter().map(entry_of_spec), ", ");
@@ -90,6 +84,9 @@ pub(super) fn describe(remedy: &Remedy, reader: Reader) -> Sentence {
             if fixes.is_empty() { "revert that commit".into() } else { Sentence::join(fixes, "; ") },
             Code::DraftInHistory
         ),
+        Remedy::IfRegistered(fixes) => sentence!("if that commit is registered, {}", Sentence::join(fixes, "; ")),
+        Remedy::PinProducers(Some(id)) => sentence!("replace that setting with use.schema.id={id}"),
+        Remedy::PinProducers(None) => "replace that setting with use.schema.id and the id that lookup prints".into(),
         Remedy::MergeForeignText => "for apply, merge that version's text first, in a pull request of its own".into(),
         Remedy::Adopt(gap) => close_gap(
             gap,

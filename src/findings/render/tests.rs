@@ -67,7 +67,6 @@ fn remedies() -> Vec<Remedy> {
         })),
         Remedy::Acknowledge(line(Code::LogicalTypeChanged)),
         Remedy::AcknowledgeInProject(Line { path: None, ..line(Code::SubjectChanged) }),
-        Remedy::AcknowledgeInProject(line(Code::BreaksRevertedVersion)),
         Remedy::AcknowledgeLosses { lines: vec![line(Code::PrecisionLost); 2], has_list: false },
         Remedy::AcknowledgeLosses { lines: vec![line(Code::PrecisionLost)], has_list: true },
         Remedy::AcknowledgeCommit {
@@ -82,6 +81,9 @@ fn remedies() -> Vec<Remedy> {
         Remedy::SettleKeptBreak(Vec::new()),
         Remedy::MergeForeignText,
         Remedy::ReachLatest(HistoryGap::NotFound),
+        Remedy::IfRegistered(vec![Remedy::Undo]),
+        Remedy::PinProducers(Some(7)),
+        Remedy::PinProducers(None),
         Remedy::AddAfterJavaVariant,
     ];
     let gaps = [

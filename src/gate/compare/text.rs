@@ -64,7 +64,7 @@ pub struct ChangedText {
     pub fingerprints: Option<Fingerprints>,
     pub revert: Option<Revert>,
     /// How a passing change breaks a text that was reverted.
-    pub conflict_with_reverted: Option<(Sentence, FindingId)>,
+    pub conflict_with_reverted: Option<Conflict>,
     pub consumers: ConsumerImpact,
 }
 
@@ -73,6 +73,17 @@ pub struct Draft {
     pub violation: Sentence,
     /// Whether an override has permitted that break after a revert.
     pub is_overridden: bool,
+}
+
+/// A break of a text that was reverted. The registry may still have that text as its latest version.
+pub struct Conflict {
+    /// The first violation or loss.
+    pub message: Sentence,
+    /// It stands for all of them.
+    pub id: FindingId,
+    pub losses: Vec<Loss>,
+    /// The broken level, and what an override has to name.
+    pub override_for: Option<(Level, Fingerprints)>,
 }
 
 /// The return to a text that was accepted before.
@@ -276,7 +287,11 @@ impl SchemaReview<'_> {
             .filter(|advice| !is_accepted(advice, acknowledged) && !losses.iter().any(|loss| loss.is_from(advice)));
         let is_revert = losses.is_empty() && !evaluation.losses.is_empty() && self.is_in_history();
         let open = open.map(|advice| if is_revert { advice.clone().on_a_revert().warning() } else { advice.warning() });
-        open.filter(|advice| !advice.is_acknowledged_by(acknowledged)).collect()
+        let PlacedSchema { catalog, resource, subject, .. } = self.placed;
+        let is_settled = |advice: &Warning| {
+            advice.code.asks_for_consumers() && catalog.consumers_of(resource, subject).next().is_some()
+        };
+        open.filter(|advice| !advice.is_acknowledged_by(acknowledged) && !is_settled(advice)).collect()
     }
 
     fn consumer_impact(
@@ -330,21 +345,29 @@ impl SchemaReview<'_> {
         })
     }
 
-    /// The first violation against a reverted text, or the first loss that the revert did not have itself. The id
-    /// stands for all of them.
-    fn conflict_with_reverted(&self, reverted: &Version) -> Option<(Sentence, FindingId)> {
+    /// The violations against a reverted text, or the losses that the revert did not have itself.
+    fn conflict_with_reverted(&self, reverted: &Version) -> Option<Conflict> {
         let versions = std::slice::from_ref(reverted);
-        let evaluation = self.evaluate_levels(versions, self.levels_to_pass()).evaluation;
+        let EngineResult { work, evaluation, .. } = self.evaluate_levels(versions, self.levels_to_pass());
+        if self.override_effect(Some(reverted), &work) == OverrideEffect::Granted {
+            return None;
+        }
         if evaluation.answer == Answer::Incompatible {
-            let id = FindingId::of_all(evaluation.violations.iter().filter_map(|violation| violation.id));
-            return evaluation.violations.into_iter().next().map(|violation| (violation.message, id));
+            let can_be_overridden = self.logical_policy().is_none() && !self.lacks_fingerprints();
+            let fingerprints = fingerprints_of_change(&self.snapshot, &reverted.snapshot, &work);
+            return Some(Conflict {
+                id: FindingId::of_all(evaluation.violations.iter().filter_map(|violation| violation.id)),
+                message: evaluation.violations.first()?.message.clone(),
+                losses: Vec::new(),
+                override_for: fingerprints.filter(|_| can_be_overridden).map(|names| (work.level, names)),
+            });
         }
         let (_, of_revert) =
             compare(self.placed, &self.earlier_versions().last()?.snapshot, reverted, self.assumptions)?;
         let mut losses = self.losses_after(versions, &evaluation);
         losses.retain(|loss| !loss.is_among(of_revert.losses.iter()));
         let id = FindingId::of_all(losses.iter().map(|loss| &loss.path));
-        losses.into_iter().next().map(|loss| (loss.message, id))
+        Some(Conflict { message: losses.first()?.message.clone(), id, losses, override_for: None })
     }
 
     /// Finds the [drafts] that a rejected change breaks. Also returns the other versions.

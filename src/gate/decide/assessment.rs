@@ -25,6 +25,8 @@ pub struct Assessment {
     pub examples: Vec<WantedExample>,
     /// The change that an override would have to name, if one could help.
     pub override_for: Option<Fingerprints>,
+    /// The same for the break of a reverted text, with the level that it breaks.
+    pub override_of_reverted: Option<(Level, Fingerprints)>,
     pub broken_consumers: Vec<BrokenConsumer>,
     /// Whether its level, a loss or a consumer rejects it.
     pub is_incompatible: bool,

@@ -53,8 +53,8 @@ pub struct Diagnostic {
     pub(super) id: Option<FindingId>,
     /// The path by which an acknowledgement names it, if it is a break in a part of the input that got no verdict.
     pub found_break: Option<FindingId>,
-    /// Whether it fails `check` by default, or `failOn` in its registrar.yaml selects it.
-    pub(super) fails_project: bool,
+    /// Whether it fails the command as a warning: by default, by `failOn` or, in a report, by `--fail-on`.
+    pub(super) is_selected: bool,
 }
 
 impl Severity {
@@ -142,7 +142,7 @@ impl Diagnostic {
             loss: None,
             id: None,
             found_break: None,
-            fails_project: false,
+            is_selected: false,
         }
     }
 
@@ -185,7 +185,26 @@ impl Diagnostic {
             Selector::Advice => matches!(self.weight, Weight::Fails | Weight::Warns),
             Selector::Code(code) => self.code == *code && self.weight != Weight::NeverFails,
         };
-        self.is_error() || self.fails_project || fail_on.iter().any(selects)
+        self.is_failing() || fail_on.iter().any(selects)
+    }
+
+    /// Applies the values of `--fail-on`.
+    pub fn select(&mut self, fail_on: &[Selector]) {
+        self.is_selected = !self.is_error() && self.fails(fail_on);
+    }
+
+    pub fn is_failing(&self) -> bool {
+        self.is_error() || self.is_selected
+    }
+
+    /// Whatever fails the command is shown as an error.
+    pub fn shown_severity(&self) -> Severity {
+        if self.is_failing() { Severity::Error } else { Severity::Warning }
+    }
+
+    /// Its remedies, or else the line that keeps a warning from failing the command.
+    pub fn offered_remedies(&self) -> &[Remedy] {
+        if self.remedies.is_empty() && self.is_selected { self.acknowledgement.as_slice() } else { &self.remedies }
     }
 
     /// A suffix that names its environments, unless they are the `known` ones.
@@ -194,7 +213,7 @@ impl Diagnostic {
     }
 
     pub fn message_with_remedies(&self) -> Sentence {
-        self.remedies.iter().fold(self.message.clone(), |message, remedy| message + "; " + remedy)
+        self.offered_remedies().iter().fold(self.message.clone(), |message, remedy| message + "; " + remedy)
     }
 }
 

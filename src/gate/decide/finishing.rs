@@ -181,9 +181,9 @@ fn is_untouched(case: &Case<'_>) -> bool {
 pub fn with_effect(finding: Diagnostic, file: &str, subject: Option<&str>, fail_on: FailOn<'_>) -> Diagnostic {
     let Some(projects) = fail_on.projects else { return finding };
     if is_known_fault(&finding, projects) {
-        return Diagnostic { acknowledgement: acknowledgement(&finding, subject), fails_project: true, ..finding };
+        return Diagnostic { acknowledgement: acknowledgement(&finding, subject), is_selected: true, ..finding };
     }
-    Diagnostic { fails_project: finding.fails(&fail_on.values_for(&paths::absolute(Path::new(file)))), ..finding }
+    Diagnostic { is_selected: finding.fails(&fail_on.values_for(&paths::absolute(Path::new(file)))), ..finding }
 }
 
 /// A warning that the change did not cause stops nobody else's work.
@@ -204,7 +204,7 @@ fn own_path(finding: &Diagnostic) -> Option<String> {
 fn acknowledgement(finding: &Diagnostic, subject: Option<&str>) -> Option<Remedy> {
     let (subject, path) = match finding.found_break {
         Some(id) => (Line::ANY_SUBJECT, Some(id.to_string())),
-        None => (subject?, own_path(finding)),
+        None => (subject?, None),
     };
     Some(Remedy::AcknowledgeInProject(Line { subject: Some(subject.to_owned()), code: finding.code.listed()?, path }))
 }

@@ -1,8 +1,10 @@
 //! Builds the override that would permit a rejected change, and says where to put it.
 
 use super::case::Case;
+use super::diagnostic::Diagnostic;
 use super::verdict::{Edit, OverrideOffer};
 use crate::api::Level;
+use crate::codes::Code;
 use crate::gate::compare::engine::overrides_foreign_level;
 use crate::repository::past::levels::declared_level;
 use crate::repository::past::revision::PlacedSchema;
@@ -11,10 +13,12 @@ use crate::repository::project::Project;
 use crate::repository::resources::resource::{Resource, Role};
 
 /// None for a generated file, which is not edited. No override passes a policy.
-pub fn of(case: &Case<'_>, may_use_apply: bool) -> Option<OverrideOffer> {
+pub fn of(case: &Case<'_>, findings: &[Diagnostic], may_use_apply: bool) -> Option<OverrideOffer> {
     let resource = case.resource();
     let is_possible = resource.source.role != Role::Generated && !case.assessed.is_blocked_by_policy;
-    let (fingerprint, replaces_fingerprint) = case.assessed.override_for.clone().filter(|_| is_possible)?;
+    let breaks_reverted = findings.iter().any(|finding| finding.code == Code::BreaksRevertedVersion);
+    let (level, names) = case.assessed.override_of_reverted.clone().filter(|_| breaks_reverted).unzip();
+    let (fingerprint, replaces_fingerprint) = case.assessed.override_for.clone().or(names).filter(|_| is_possible)?;
     let fields = format!(
         "fingerprint: {fingerprint:?}, replacesFingerprint: {replaces_fingerprint:?}, reason: \"WHY THIS IS SAFE\""
     );
@@ -22,7 +26,8 @@ pub fn of(case: &Case<'_>, may_use_apply: bool) -> Option<OverrideOffer> {
         Some(_) => format!("- {{subject: {}, {fields}}}", serde_json::json!(case.subject()?)),
         None => format!("override: {{{fields}}}"),
     };
-    let level = missing_level(case).filter(|_| may_use_apply || case.unit.pipeline.is_some());
+    let level = undeclared(case, case.assessed.broken_level.or(level))
+        .filter(|_| may_use_apply || case.unit.pipeline.is_some());
     let level =
         level.map(|Edit { instruction, block }| Edit { instruction: format!("for apply, {instruction}"), block });
     Some(OverrideOffer { fingerprint, replaces_fingerprint, instruction: instruction(case), block, level })
@@ -61,7 +66,11 @@ fn project_file_name(project: &Project) -> String {
 ///
 /// Without `force=true`, an override lowers the level for a moment. After a crash, `apply` can restore only a level that is declared.
 pub fn missing_level(case: &Case<'_>) -> Option<Edit> {
-    let level = case.assessed.broken_level.filter(|level| *level != Level::None)?;
+    undeclared(case, case.assessed.broken_level)
+}
+
+fn undeclared(case: &Case<'_>, broken: Option<Level>) -> Option<Edit> {
+    let level = broken.filter(|level| *level != Level::None)?;
     let is_declared = case.unit.head.schemas_of_subject(case.subject()?).any(|placed| declared_level(placed).is_some());
     if is_declared || case.assessed.is_override_forced {
         return None;

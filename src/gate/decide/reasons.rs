@@ -14,9 +14,10 @@ pub fn of_comparison(case: &Case<'_>) -> Vec<Diagnostic> {
     let first_violation = assessed.findings.iter().position(|finding| finding.code.is_violation());
     let first_loss = assessed.findings.iter().position(|finding| finding.loss.is_some());
     let with_remedy = |(position, finding): (usize, &Diagnostic)| match &assessed.correction {
-        // The earlier loss may be registered, so the line of this one comes first.
-        Some(Correction::Passes(offer)) if Some(position) == first_loss => {
-            finding.clone().with_remedies([&finding.remedies[..], offer].concat())
+        // Its own edit leads back to the text of that commit.
+        Some(Correction::Passes(offer)) if finding.loss.is_some() => {
+            let offer = offer.iter().filter(|_| Some(position) == first_loss).cloned();
+            finding.clone().with_remedies(offer.chain([Remedy::IfRegistered(finding.remedies.clone())]))
         }
         _ if finding.code.is_violation() => {
             let (remedies, fix) = remedy(case, finding, Some(position) == first_violation);
@@ -70,9 +71,9 @@ pub fn kept_break(case: &Case<'_>) -> Option<Diagnostic> {
     if suspect.is_undone || case.assessed.has_finding(Code::EarlierVersion) {
         return None;
     }
+    let commit = &suspect.hash;
     let message = sentence!(
-        "commit {:.8} was incompatible, and if the registry rejected it, it rejects this change too: {}",
-        suspect.hash,
+        "commit {commit:.8} was incompatible, and if the registry rejected it, it rejects this change too: {}",
         violation.message
     );
     let warning = Diagnostic::warning(Code::DraftInHistory, message, violation.location.clone());

@@ -135,9 +135,9 @@ fn verdict(case: &Case<'_>, findings: Vec<Diagnostic>, resets: ResetsOn<'_>, may
             .filter(|_| !findings.is_empty())
             .map(PlacedSchema::referenced_subjects)
             .unwrap_or_default(),
+        offer: offer::of(case, &findings, may_use_apply),
         findings,
         examples: assessed.examples.clone(),
-        offer: offer::of(case, may_use_apply),
         broken_consumers: assessed.broken_consumers.clone(),
         applied,
         has_same_text: assessed.has_same_text,

@@ -31,6 +31,7 @@ pub struct LevelsPlan {
     pub changes: Vec<(String, LevelChange)>,
     /// Why entries would not be in effect.
     pub problems: Vec<String>,
+    pub warnings: Vec<Warning>,
     /// The digests of the settings that the subjects have inherited so far.
     pub inherited: Vec<String>,
 }

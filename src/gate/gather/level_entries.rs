@@ -26,7 +26,12 @@ impl LevelEntries<'_> {
             Ok(summary) => {
                 let problems = summary.problems().into_iter().filter(|(reason, _)| *reason != Reason::Planned);
                 let problems = problems.map(|(_, why)| why).collect();
-                Ok(Ok(LevelsPlan { changes, problems, inherited: summary.inherited_settings }))
+                Ok(Ok(LevelsPlan {
+                    changes,
+                    problems,
+                    warnings: summary.warnings,
+                    inherited: summary.inherited_settings,
+                }))
             }
             Err(failure) if matches!(failure.reason, Reason::AccessDenied | Reason::SubjectConflict) => {
                 Ok(Err(failure))

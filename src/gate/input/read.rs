@@ -292,6 +292,15 @@ fn require_reason_for_empty_input(
         return Ok(());
     }
     let names: Vec<_> = options.paths.iter().map(|path| display_name(path)).collect();
+    let is_idl = |path: &PathBuf| path.extension().is_some_and(|extension| extension == "avdl");
+    for (_, file) in files.files.iter().filter(|(path, _)| is_idl(path)) {
+        if let FileState::Unrelated(why) = &file.state {
+            return Err(CommandError::for_file(
+                &file.name,
+                format!("{why}; name a directory that also has the importing files"),
+            ));
+        }
+    }
     let skipped = files.files.values().find_map(|file| match &file.state {
         FileState::Skipped(why) => Some(format!("; skipped {}: {why}", file.name)),
         _ => None,

@@ -49,6 +49,11 @@ impl Entry {
         self.title_with_environments(&self.environments)
     }
 
+    /// Its title and its file, for a line that belongs there.
+    pub fn place(&self) -> String {
+        format!("for {} in {}", self.title(), self.file)
+    }
+
     /// Its file, title and summary. The title is left out if it would only repeat the file's name.
     pub fn heading(&self) -> String {
         let is_named_by_file =

@@ -83,7 +83,7 @@ struct ReportFinding<'a> {
 impl<'a> ReportFinding<'a> {
     fn new(finding: &'a Diagnostic) -> ReportFinding<'a> {
         ReportFinding {
-            severity: finding.severity.as_str(),
+            severity: finding.shown_severity().as_str(),
             code: finding.code.to_string(),
             message: words::message(finding),
             hint: words::hint(finding),

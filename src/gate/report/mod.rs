@@ -17,7 +17,6 @@ use crate::gate::decide::files::entry::{FileEntry, Status};
 use crate::gate::decide::unit::Decision;
 use crate::gate::decide::verdict::Action;
 use crate::gate::facts::fail_on::FailOn;
-use crate::gate::facts::fail_on::Selector;
 use crate::gate::release_table::ReleaseTable;
 use crate::repository::error::CommandError;
 use crate::repository::resources::kind::Kind;
@@ -43,15 +42,13 @@ pub struct Report {
     pub error: Option<CommandError>,
     /// None without a base.
     pub coverage: Option<Coverage>,
-    /// The values of `--fail-on`.
-    pub fail_on: Vec<Selector>,
     pub is_verbose: bool,
 }
 
 impl Report {
     /// Combines the decisions on a command's units. `unchecked` has the findings about the rest of the input.
     pub fn of(decisions: Vec<Decision>, unchecked: Vec<Diagnostic>, fail_on: FailOn<'_>, is_verbose: bool) -> Report {
-        let mut report = Report { fail_on: fail_on.flags.to_vec(), is_verbose, ..Report::default() };
+        let mut report = Report { is_verbose, ..Report::default() };
         let has_several = decisions.len() > 1;
         let mut files = Vec::new();
         for decision in decisions {
@@ -69,6 +66,9 @@ impl Report {
             files = combine::merge_files(files);
         }
         report.files = crate::gate::decide::files::of_command(files, unchecked, fail_on);
+        let of_resources = report.entries.iter_mut().chain(&mut report.removed).flat_map(|entry| &mut entry.findings);
+        let of_files = report.files.iter_mut().flat_map(|file| &mut file.findings);
+        of_resources.chain(of_files).for_each(|finding| finding.select(fail_on.flags));
         let of_overrides = report.entries.iter().filter_map(warning_of_transitive_override).collect();
         combine::extend_without_repeats(&mut report.warnings, of_overrides);
         report
@@ -129,11 +129,6 @@ impl Report {
         of_resources.chain(self.files.iter().flat_map(|file| &file.findings).map(|finding| (None, finding)))
     }
 
-    /// Whether this finding fails the command: it is an error, or `--fail-on` selects it.
-    pub fn has_failing_findings(&self, finding: &Diagnostic) -> bool {
-        finding.fails(&self.fail_on)
-    }
-
     pub fn invalid_texts(&self) -> impl Iterator<Item = &Diagnostic> {
         let is_invalid =
             |finding: &&Diagnostic| finding.severity == Severity::Error && finding.code == Reason::InvalidSchema;
@@ -146,8 +141,7 @@ impl Report {
         if has_action(Action::Unknown) || self.error.is_some() {
             return 2;
         }
-        let fails =
-            has_action(Action::Rejected) || self.findings().any(|(_, finding)| self.has_failing_findings(finding));
+        let fails = has_action(Action::Rejected) || self.findings().any(|(_, finding)| finding.is_failing());
         fails.into()
     }
 
@@ -156,7 +150,7 @@ impl Report {
         let mut findings = self.findings().filter(|(entry, _)| !entry.is_some_and(|entry| entry.fails_alone));
         self.error.is_none()
             && self.all_entries().all(|entry| entry.fails_alone || !entry.action.stops())
-            && !findings.any(|(_, finding)| self.has_failing_findings(finding))
+            && !findings.any(|(_, finding)| finding.is_failing())
     }
 
     /// Whether a subject would be created, changed or deleted.

@@ -1,7 +1,7 @@
 //! The words of a finding, for its reader.
 
 use crate::findings::render::words;
-use crate::findings::{Reader, Sentence};
+use crate::findings::{Reader, Remedy, Sentence};
 use crate::gate::decide::diagnostic::Diagnostic;
 use crate::gate::decide::files::entry::{FileEntry, Status};
 use crate::gate::decide::refusals::Refusal;
@@ -12,15 +12,16 @@ pub fn message(finding: &Diagnostic) -> String {
 
 /// Its remedies in one line.
 pub fn hint(finding: &Diagnostic) -> Option<String> {
-    (!finding.remedies.is_empty()).then(|| words(&Sentence::join(&finding.remedies, "; "), finding.reader))
+    of_remedies(finding.offered_remedies(), finding.reader)
+}
+
+pub fn of_remedies<'a>(remedies: impl IntoIterator<Item = &'a Remedy>, reader: Reader) -> Option<String> {
+    let all = Sentence::join(remedies, "; ");
+    (!all.is_empty()).then(|| words(&all, reader))
 }
 
 pub fn message_with_hint(finding: &Diagnostic) -> String {
     words(&finding.message_with_remedies(), finding.reader)
-}
-
-pub fn acknowledgement(finding: &Diagnostic) -> Option<String> {
-    Some(words(finding.acknowledgement.as_ref()?, finding.reader))
 }
 
 pub fn reason(file: &FileEntry) -> Option<String> {

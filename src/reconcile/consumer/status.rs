@@ -25,6 +25,9 @@ use crate::reconcile::{ConditionStatus, Progress, Verdict, conditions, frozen, h
 const OF_ENFORCEMENT: [Code; 4] =
     [Code::BlockNotAllowed, Code::SubjectNotManaged, Code::RegistryNotWritten, Code::SubjectTransient];
 
+const OTHER_NAMESPACE: &str = "the subject's Schema is in another namespace; ask the registry's owner for an access \
+    rule for this subject with resources: [SchemaConsumer] and allow.block: true";
+
 const MAX_MESSAGE: usize = 1024;
 const MAX_PROBLEMS: usize = 10;
 const MAX_ADVICE: usize = 8;
@@ -209,16 +212,21 @@ fn of_reading(reading: &SubjectReading) -> SchemaConsumerStatus {
 }
 
 pub fn block_not_allowed() -> Warning {
-    let message = "enforcement: Block acts as Warn, because the subject's Schema is in another namespace; ask the \
-                   registry's owner for an access rule for this subject with resources: [SchemaConsumer] and \
-                   allow.block: true";
+    advice(Code::BlockNotAllowed, format!("enforcement: Block acts as Warn, because {OTHER_NAMESPACE}"), "")
+}
+
+fn only_warns() -> Warning {
+    let message = format!("this consumer only warns, because {OTHER_NAMESPACE}, or set enforcement: Warn");
     advice(Code::BlockNotAllowed, message, "")
 }
 
 fn enforcement_advice(observed: &Observed) -> Option<Warning> {
     let has_verdict = matches!(observed.result, ConsumerCheck::AsBefore | ConsumerCheck::Read(_));
     match &observed.owner {
-        // Only a consumer that asks to block is told that it cannot.
+        Some(owner) if observed.enforcement.is_none() && owner.is_written_here => {
+            (owner.enforcement != Enforcement::Block).then(only_warns)
+        }
+        // The other causes are told only to a consumer that asks to block.
         _ if observed.enforcement != Some(Enforcement::Block) => None,
         Some(owner) if !owner.is_written_here => {
             let message = "enforcement: Block cannot hold changes, because this cluster does not write to the \

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use crate::api::{Level, Reason, ReferenceStatus, SchemaConsumerStatus, SchemaStatus, SubjectConfigStatus};
+use crate::codes::Code;
 use crate::compat::advice::Loss;
 use crate::findings::Sentence;
 use crate::findings::Warning;
@@ -82,7 +83,7 @@ pub struct Prediction {
     /// The new and the replaced fingerprint, if an override would permit the change.
     pub offer: Option<(String, String)>,
     /// The advice that the registry differs from the spec although there is nothing to write, as when it ignores an
-    /// edit.
+    /// edit, and that on a level which would be set.
     pub gaps: Vec<Warning>,
     /// Why producers may not find their version. None if that is not known.
     pub(crate) obstacles: Option<Vec<LookupProblem>>,
@@ -178,6 +179,8 @@ impl Prediction {
         let mut warnings = status::warnings(observed, plan, &outcome.before);
         if let Plan::InSync(InSync::EarlierVersion | InSync::Drifted(_)) = plan {
             prediction.earlier_version = earlier_version::warning(observed, status);
+            // That warning names the producers.
+            warnings.retain(|warning| warning.code != Code::LatestClients);
             prediction.advice = Some(warnings);
             prediction.consumers = observed.consumers.verdicts.clone().unwrap_or_default().affected;
             return prediction;
@@ -200,7 +203,7 @@ impl Prediction {
         if status.candidate.is_some() {
             prediction.advice = Some(warnings);
         } else {
-            warnings.retain(|warning| warning.code.is_about_a_gap());
+            warnings.retain(|warning| warning.code.is_about_a_gap() || warning.code == Code::HistoryFailsLevel);
             prediction.gaps = warnings;
         }
         if let Some(verdicts) = &observed.consumers.verdicts
@@ -250,7 +253,8 @@ impl Prediction {
         let prediction = Prediction::of(subject_config::status::verdict(outcome), status.plan.clone());
         let change = outcome.observed.snapshot().and_then(|snapshot| snapshot.settings.level_change);
         let loosening = change.filter(|change| change.needs_warning(outcome.is_for_new_subject()));
-        Prediction { obstacles: outcome.obstacles.clone(), level_change: change, loosening, ..prediction }
+        let gaps = Vec::from_iter(outcome.new_level_advice.clone());
+        Prediction { obstacles: outcome.obstacles.clone(), gaps, level_change: change, loosening, ..prediction }
     }
 
     /// The prediction for a consumer. `status` is the status that `observed` would produce.

@@ -4,6 +4,7 @@
 //! only with the versions that have the same value for it.
 
 pub mod for_policies;
+pub mod new_level;
 pub mod references;
 
 use std::collections::BTreeMap;

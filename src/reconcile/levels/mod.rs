@@ -6,6 +6,7 @@
 
 mod copies;
 mod listing;
+pub mod new_levels;
 pub mod owner;
 pub mod plan;
 pub mod records;

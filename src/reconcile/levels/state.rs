@@ -6,6 +6,7 @@ use std::sync::Mutex;
 use tokio::sync::Notify;
 use tokio::time::Instant;
 
+use super::new_levels::NewLevels;
 use super::summary::Summary;
 use crate::api::LevelEntry;
 use crate::findings::Warning;
@@ -24,6 +25,7 @@ pub struct LevelsState {
     pub sweep_requested: Notify,
     /// By subject, the writes of `spec.levels` that got no answer, and their times. They are reported once a read shows them.
     pub unanswered: Mutex<HashMap<String, (LevelChange, Instant)>>,
+    pub new_levels: NewLevels,
     requested_subjects: Mutex<BTreeSet<String>>,
     subject_requested: Notify,
     deleted: Mutex<VecDeque<DeletedResource>>,
@@ -69,6 +71,7 @@ impl LevelsState {
     pub fn inherit(&self, earlier: &LevelsState) {
         *lock(&self.deleted) = lock(&earlier.deleted).clone();
         *lock(&self.unanswered) = lock(&earlier.unanswered).clone();
+        self.new_levels.inherit(&earlier.new_levels);
     }
 
     /// Removes the result of [`next_deleted`](Self::next_deleted) from the queue.

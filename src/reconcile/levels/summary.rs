@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use super::plan::{Cause, SubjectOutcome};
 use crate::api::{LeftAlone, LevelEntry, LevelEntryStatus, Reason};
+use crate::findings::Warning;
 use crate::reconcile::{RegistryFailure, one_line};
 
 const MAX_EXAMPLES: usize = 3;
@@ -17,6 +18,8 @@ pub struct Summary {
     pub needs_retry: bool,
     /// The next `status.inheritedSettings`.
     pub inherited_settings: Vec<String>,
+    /// The warnings about subjects whose history fails their new level.
+    pub warnings: Vec<Warning>,
 }
 
 #[derive(Clone, Debug)]
@@ -46,7 +49,7 @@ impl Summary {
             wait: None,
         };
         let entries = entries.iter().map(counts).collect();
-        Summary { entries, needs_retry: false, inherited_settings: Vec::new() }
+        Summary { entries, needs_retry: false, inherited_settings: Vec::new(), warnings: Vec::new() }
     }
 
     /// Counts a subject of the entry at `index`.

@@ -15,7 +15,9 @@ use super::owner;
 use super::plan::{Cause, SubjectOutcome, replaceable};
 use super::summary::Summary;
 use crate::api::{Level, ManagedKind, Reason, Schema, SchemaRegistry};
+use crate::findings::Warning;
 use crate::reconcile::bindings::entries::MatchedEntry;
+use crate::reconcile::history::new_level;
 use crate::reconcile::schema::overrides;
 use crate::reconcile::settings::task::planned_parent;
 use crate::reconcile::settings::{CopyRecord, Decision, LevelChange, SettingsGoal, Task, Tracker, only_level};
@@ -47,6 +49,13 @@ pub struct Sweep {
     planned_global: Option<Level>,
 }
 
+struct Visit {
+    subject: Subject,
+    entry: MatchedEntry,
+    outcome: SubjectOutcome,
+    warning: Option<Warning>,
+}
+
 impl Sweep {
     pub fn new(connection: Arc<Connection>, env: Arc<Env>) -> Sweep {
         let copies = CopiedSettings::default();
@@ -74,7 +83,8 @@ impl Sweep {
         let mut visits = visits.buffered(self.connection.drift_lanes());
         while let Some(visit) = visits.next().await {
             self.expect_active()?;
-            let Some((subject, entry, outcome)) = visit else { continue };
+            let Some(Visit { subject, entry, outcome, warning }) = visit else { continue };
+            summary.warnings.extend(warning);
             report(subject.as_str(), &outcome);
             summary.add(entry.index, subject.as_str(), outcome);
         }
@@ -122,10 +132,30 @@ impl Sweep {
         })
     }
 
-    async fn visit(&self, subject: Subject) -> Option<(Subject, MatchedEntry, SubjectOutcome)> {
+    async fn visit(&self, subject: Subject) -> Option<Visit> {
         let entry = self.entry_of(&subject)?;
         let outcome = self.reconcile(&subject, &entry).await.unwrap_or_else(SubjectOutcome::Failed);
-        Some((subject, entry, outcome))
+        let warning = Box::pin(self.review_history(&subject, &entry, &outcome)).await;
+        Some(Visit { subject, entry, outcome, warning })
+    }
+
+    /// The warning lasts from the plan until the history passes the level.
+    async fn review_history(
+        &self,
+        subject: &Subject,
+        entry: &MatchedEntry,
+        outcome: &SubjectOutcome,
+    ) -> Option<Warning> {
+        let new_levels = &self.connection.levels.new_levels;
+        if !new_levels.has(subject, entry.level) || matches!(outcome, SubjectOutcome::LeftAlone(_)) {
+            return None;
+        }
+        let (session, _) = Session::open(&self.env, self.connection.clone(), Priority::Drift).await.ok()?;
+        let warning = new_level::of_expected(&session, subject, &Settings::new()).await;
+        if warning.is_none() && matches!(outcome, SubjectOutcome::InSync) {
+            new_levels.forget(subject);
+        }
+        warning
     }
 
     async fn reconcile(&self, subject: &Subject, entry: &MatchedEntry) -> Result<SubjectOutcome> {
@@ -184,6 +214,10 @@ impl Sweep {
         };
         // Without a change of the level, only the copies are written.
         let change = assessment.level_change.unwrap_or(LevelChange { from, to: from, was_inherited: false });
+        // A command has warned in its plan.
+        if self.env.run.stores_statuses || matches!(assessment.decision, Decision::Planned) {
+            self.connection.levels.new_levels.expect(subject, change);
+        }
         let step = match &assessment.decision {
             Decision::Write(step) => step,
             Decision::Planned => return Ok(SubjectOutcome::Planned(change)),

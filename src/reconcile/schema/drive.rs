@@ -11,16 +11,18 @@ use super::report::consumers::names_consumers;
 use super::report::{status, verdicts};
 use super::state::Journal;
 use super::{
-    Blocked, Change, InSync, Observed, Plan, Refused, SchemaState, Step, Target, Update, bypass, consumers, dependents,
-    evaluate, level_alone, overrides, timeouts,
+    Blocked, Change, InSync, Observed, Plan, Refused, SchemaState, Step, Target, Update, Wait, bypass, consumers,
+    dependents, evaluate, level_alone, overrides, timeouts,
 };
 use crate::api::{Schema, SchemaStatus};
 use crate::reconcile::common::deadline::Deadline;
 use crate::reconcile::connection::shared_check::SharedCheck;
+use crate::reconcile::history::new_level;
 use crate::reconcile::recorder::{Recorder, StatusStore};
 use crate::reconcile::{Env, ObjectState, Writer, newest};
 use crate::registry::Stored;
 use crate::registry::admin::SettingsScope;
+use crate::registry::settings::Settings;
 use crate::schema::{Fingerprint, Version};
 
 /// The step limit of one reconcile: set the level, evaluate, check, register. Anything further is requeued.
@@ -222,6 +224,20 @@ async fn observe_for_status(
         version_in_use::watch(before, observed, &target.session.connection, &target.subject, state).await;
         updates.push(Update::DeletedInUse(version_in_use::deleted(before, state)));
     }
+
+    let has_history = observed.latest().is_some_and(|latest| latest.version > Version::FIRST);
+    if let (Plan::PlannedLevel(_), true, Some(change)) = (plan, has_history, observed.settings.levels.change) {
+        let warning = Box::pin(new_level::of_change(&target.session, &target.subject, change, &Settings::new())).await;
+        updates.extend(warning.map(Update::NewLevel));
+    }
+
+    // The engine does not run again during the backoff.
+    if !matches!(plan, Plan::Wait(Wait::RegistryFailed { .. }) | Plan::Blocked(Blocked::RegistryFails { .. })) {
+        state.cause_of_failure = None;
+    } else if observed.judged.is_some() {
+        state.cause_of_failure = verdicts::first_finding(observed);
+    }
+    updates.extend(state.cause_of_failure.clone().map(Update::CauseOfFailure));
 
     if plan.is_about_another_version() {
         updates.push(Update::OtherVersion(observe::review::describe_other_version(observed, target).await));

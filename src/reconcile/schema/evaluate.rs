@@ -30,8 +30,9 @@ use crate::schema::{Reading, Reference, Version, is_plainly_another_type, json};
 const MAX_HINTS: usize = 20;
 
 /// Advice that applies under any registry's rules, as losses do.
-const ABOUT_DATA: [Code; 6] = [
+const ABOUT_DATA: [Code; 7] = [
     Code::RenameWithoutAlias,
+    Code::OldReadersLoseField,
     Code::FullNameChanged,
     Code::EnumGrew,
     Code::InvalidElsewhere,

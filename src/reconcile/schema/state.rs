@@ -42,6 +42,8 @@ pub struct SchemaState {
     pub(crate) text_digest: [u8; 32],
     /// Whether the spec was edited and has not been in sync since. Stays set if a reconcile fails after the edit.
     pub(crate) has_pending_edit: bool,
+    /// What the engine found in the spec when the registry last returned an error for it.
+    pub(crate) cause_of_failure: Option<Sentence>,
     /// The generation whose override the registry did not accept.
     pub(crate) override_failed: Option<i64>,
     /// The generation whose override the registry rejected although it had `force=true`.

@@ -88,6 +88,10 @@ pub enum Update {
     /// Why a rejected change is not offered an override.
     OverrideUnavailable(Sentence),
     BreaksDeletedVersion(Warning),
+    /// The history fails the level that would be set.
+    NewLevel(Warning),
+    /// What the engine finds in a candidate for which the registry only returns an error.
+    CauseOfFailure(Sentence),
     OtherVersion(super::observed::OtherVersion),
     DeletedInUse(Option<Version>),
     /// An outage hides whether the version in use was deleted.
@@ -241,6 +245,8 @@ impl Observed {
             Update::Takeover(takeover) => self.provenance.takeover = Some(takeover),
             Update::Alternation(alternation) => self.provenance.alternation = Some(alternation),
             Update::OtherVersion(other) => self.provenance.other_version = Some(other),
+            Update::NewLevel(advice) => self.settings.new_level_advice = Some(advice),
+            Update::CauseOfFailure(cause) => self.inputs.cause_of_failure = Some(cause),
             Update::BreaksDeletedVersion(advice) => self.inputs.deleted_version_advice = Some(advice),
             Update::Bypass(bypass) => self.settings.bypass = bypass,
             Update::OverrideUnavailable(why) => self.settings.override_unavailable = Some(why),

@@ -40,11 +40,14 @@ pub fn describe_planned(level: Level, change: Option<LevelChange>, scope: &str) 
         Some(LevelChange { from, was_inherited: true, .. }) if from == level => {
             format!("would pin the level{scope} at {level}, which it only inherits so far")
         }
-        Some(change) if change.is_loosening() => {
-            format!("would set the level{scope} to {level}, which accepts changes that {} rejects", change.from)
-        }
-        _ => format!("would set the level{scope} to {level}"),
+        _ => format!("would set the level{scope} to {level}{}", note_on_loosening(change)),
     }
+}
+
+/// What follows the name of a looser level. Empty for any other.
+pub fn note_on_loosening(change: Option<LevelChange>) -> String {
+    let looser = change.filter(|change| change.is_loosening());
+    looser.map(|change| format!(", which accepts changes that {} rejects", change.from)).unwrap_or_default()
 }
 
 /// As in a diff.

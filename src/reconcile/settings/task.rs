@@ -3,8 +3,7 @@
 use super::global::check_owner;
 use super::goal::Changes;
 use super::inheritance::is_unchanged_copy;
-use super::level::describe_planned;
-use super::level::{LevelPlan, ReasonToWait, plan_level};
+use super::level::{LevelPlan, ReasonToWait, describe_planned, note_on_loosening, plan_level};
 use super::plan::plan;
 use super::record::{SettingLeftBehind, is_read_only};
 use super::record_plan::RecordPlan;
@@ -403,10 +402,12 @@ impl<'a> Task<'a> {
                     Some(level) if changes.requested.len() == 1 => {
                         describe_planned(level, *level_change, &format!(" of {scope}"))
                     }
-                    Some(level) if let Some(change) = level_change.filter(|change| change.is_loosening()) => {
-                        format!("would set {what} of {scope}, with the level {level} instead of {}", change.from)
+                    Some(level) => {
+                        format!(
+                            "would set {what} of {scope}, with the level {level}{}",
+                            note_on_loosening(*level_change)
+                        )
                     }
-                    Some(level) => format!("would set {what} of {scope}, with the level {level}"),
                     None => format!("would set {what} of {scope}"),
                 };
                 RegistryFailure::permanent(Reason::Planned, message)

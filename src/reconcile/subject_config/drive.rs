@@ -9,8 +9,10 @@ use super::hidden_versions;
 use super::observe::{self, observed};
 use super::plan::{Observed, Plan, Snapshot, plan};
 use super::state::{ConfigState, LevelSet};
-use crate::api::{AppliedSettings, Schema, SubjectConfig, SubjectConfigStatus, UnansweredWrite};
+use crate::api::{AppliedSettings, Reason, Schema, SubjectConfig, SubjectConfigStatus, UnansweredWrite};
+use crate::findings::Warning;
 use crate::reconcile::connection::session;
+use crate::reconcile::history::new_level;
 use crate::reconcile::levels::owner::request_level;
 use crate::reconcile::producer::obstacle::LookupProblem;
 use crate::reconcile::recorder::{Recorder, StatusStore};
@@ -37,6 +39,8 @@ pub struct ConfigOutcome {
     pub unanswered_writes: Vec<UnansweredWrite>,
     /// What the settings do to producers. None if that is not known.
     pub(crate) obstacles: Option<Vec<LookupProblem>>,
+    /// The warning that the history fails a level which is only planned. Once that is set, the audit reports it.
+    pub(crate) new_level_advice: Option<Warning>,
 }
 
 impl ConfigOutcome {
@@ -83,6 +87,7 @@ pub async fn drive(
                 audit: Audit::default(),
                 level_set: None,
                 obstacles: None,
+                new_level_advice: None,
             };
         }
     };
@@ -147,8 +152,25 @@ pub async fn drive(
         Some(_) => hidden_versions::observe(&observed, subject, &session, state).await.ok(),
         None => None,
     };
+    let is_planned = matches!(&plan, Plan::Report(failure) if failure.reason == Reason::Planned);
+    let has_history = |snapshot: &&Snapshot| is_planned && snapshot.has_versions != Some(false);
+    let new_level_advice = match observed.snapshot().filter(has_history).and_then(|it| it.settings.level_change) {
+        Some(change) => Box::pin(new_level::of_change(&session, subject, change, &observed.declared)).await,
+        None => None,
+    };
     let (applied, unanswered_writes) = (record.applied.for_status(), state.settings.unanswered.all().to_vec());
-    ConfigOutcome { before, observed, plan, audit, level_set, copies, applied, unanswered_writes, obstacles }
+    ConfigOutcome {
+        before,
+        observed,
+        plan,
+        audit,
+        level_set,
+        copies,
+        applied,
+        unanswered_writes,
+        obstacles,
+        new_level_advice,
+    }
 }
 
 /// The entries that status needs before `step` is sent. A new subject needs none, so that a large first apply stays cheap.

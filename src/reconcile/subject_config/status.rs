@@ -49,6 +49,7 @@ pub fn status(outcome: &ConfigOutcome) -> Option<SubjectConfigStatus> {
         Some(obstacles) => advice.extend(obstacles.iter().map(LookupProblem::advice)),
         None => advice.extend(Warning::recorded(&before.advice).filter(|advice| advice.code == Code::NotFindable)),
     }
+    advice.extend(outcome.new_level_advice.clone());
     let has_versions = match audit {
         Audit::Done(_) => true,
         Audit::NoVersions => false,

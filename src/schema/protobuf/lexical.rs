@@ -26,7 +26,11 @@ impl<'a> Parser<'a> {
     }
 
     pub(super) fn require(&mut self, sign: u8) -> Result<(), ParseError> {
-        if self.consume(sign)? { Ok(()) } else { Err(self.invalid_here(format!("expected {}", char::from(sign)))) }
+        if self.consume(sign)? {
+            Ok(())
+        } else {
+            Err(self.invalid_here(format!("the registry's parser, which is not protoc, expected {}", char::from(sign))))
+        }
     }
 
     pub(super) fn word(&mut self) -> Result<&'a str, ParseError> {

@@ -1,4 +1,5 @@
-//! Each directory in tests/cases is a small repository with a script, which exits and prints as its comments say.
+//! Each directory in tests/cases is a small repository with a script, which exits and prints as its comments say. If
+//! it ends with a `check` that fails, the lines that this prints are pasted, and have to work.
 //!
 //! To turn a report about `check`, `init` or `generate` into a test, add a directory. Its subdirectories `v1`, `v2` and
 //! so on are copied over each other as the commits of a repository, in which its script `cmd` then runs. Afterwards,
@@ -10,6 +11,7 @@ use test_support::fake::{Fake, Flavour};
 use test_support::harness::Output;
 use test_support::harness::workspace::{Workspace, manifest, record};
 
+use crate::fixture::paste::{paste_all, printed_lines};
 use crate::fixture::shell::{bash, commit_copy};
 
 #[rstest::rstest]
@@ -43,6 +45,34 @@ async fn case(
     }
     for text in comments("# does not print: ") {
         assert!(!stdout.contains(text), "found {text:?} in:\n{stdout}");
+    }
+    let check =
+        script.lines().last().filter(|line| line.starts_with("schema-registrar check") && !line.contains("-o "));
+    if let Some(check) = check.filter(|_| code == 1 && (stdout.contains("acknowledge") || stdout.contains("override")))
+    {
+        assert_printed_lines_work(&workspace, &check.replace("$EMPTY_REGISTRY", &url)).await;
+    }
+}
+
+/// The lines also have to satisfy a registry that has the base, if `apply` can register that.
+async fn assert_printed_lines_work(workspace: &Workspace, check: &str) {
+    let registry = crate::cli::apply::registry(Flavour::Confluent).await;
+    let flags = crate::backup::support::flags(&registry.url());
+    let apply_base = format!(
+        "git clone --quiet . .git/base && cd .git/base && git checkout --quiet HEAD~1 && \
+         schema-registrar apply --render --disposable {flags}"
+    );
+    let live = format!("{check} {flags}");
+    // A registry belongs to one environment, and some cases have several.
+    let has_registry = check.contains("--against-git HEAD~1")
+        && !check.contains("--registry")
+        && bash(workspace, &apply_base, &[]).await.code == 0
+        && !bash(workspace, &live, &[]).await.stdout.contains("add --environment");
+
+    paste_all(workspace, check).await;
+
+    if has_registry {
+        assert_eq!(printed_lines(workspace, &live).await, []);
     }
 }
 

@@ -96,8 +96,14 @@ const CLOSED_WITH_NOTE: &str = "model_config = ConfigDict(extra='forbid'); note:
     "to register it anyway",
     Override
 )]
-#[case::literal_gains_a_value(Pydantic, "via: Literal['web']", "via: Literal['web', 'app']", "0 warnings", Passes)]
-#[case::wider_number(Pydantic, "total: int", "total: float", "0 warnings", Passes)]
+#[case::literal_gains_a_value(
+    Pydantic,
+    "via: Literal['web']",
+    "via: Literal['web', 'app']",
+    "warning[LatestClients]",
+    Passes
+)]
+#[case::wider_number(Pydantic, "total: int", "total: float", "warning[LatestClients]", Passes)]
 #[case::new_limit(Pydantic, "note: str", "note: str = Field(max_length=9)", "remove maxLength", Class("note: str"))]
 #[case::removal_from_a_closed_model(
     Pydantic,
@@ -106,10 +112,10 @@ const CLOSED_WITH_NOTE: &str = "model_config = ConfigDict(extra='forbid'); note:
     "LENIENT in registrar.yaml",
     Setting(LENIENT)
 )]
-#[case::zod_optional_field(Zod, "", "note: z.string().optional()", "0 warnings", Passes)]
+#[case::zod_optional_field(Zod, "", "note: z.string().optional()", "warning[LatestClients]", Passes)]
 #[case::zod_required_field(Zod, "", "note: z.string()", "optional", Class("note: z.string().optional()"))]
 #[case::zod_removal(Zod, "note: z.string().optional()", "", "LENIENT in registrar.yaml", Setting(LENIENT))]
-#[case::zod_enum_grows(Zod, "via: z.enum(['web'])", "via: z.enum(['web', 'app'])", "0 warnings", Passes)]
+#[case::zod_enum_grows(Zod, "via: z.enum(['web'])", "via: z.enum(['web', 'app'])", "warning[LatestClients]", Passes)]
 #[case::avro_optional_field(Dataclasses, "", "note: str | None = None", "0 warnings", Passes)]
 #[case::avro_required_field(Dataclasses, "", "note: str", "add a default", Class("note: str = ''"))]
 #[case::avro_rename(
@@ -137,7 +143,7 @@ async fn help_can_be_followed_without_editing_the_export(
     tool.export(&workspace, after).await;
 
     let output = workspace.expect(CHECK, i32::from(!matches!(way_on, Passes)), help).await;
-    assert!(!output.contains("use.latest.version"), "{output}");
+    assert_eq!(output.contains("[LatestClients]"), help.contains("[LatestClients]"), "{output}");
     match way_on {
         Passes => {}
         Setting(line) => workspace.write("registrar.yaml", format!("{PROJECT}{line}")),

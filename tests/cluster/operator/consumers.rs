@@ -175,6 +175,13 @@ async fn a_cluster_registry_grants_blocking_by_namespace_label() {
     acts_as("Warn").await;
     billing.until_event("SchemaConsumer", "invoicing", "Warning BlockNotAllowed").await;
 
+    let mut by_default = with_spec(reading(&billing, "reports", ORIGINAL, "Warn"), shared.clone());
+    by_default["spec"].as_object_mut().expect("a spec").remove("enforcement");
+    billing.apply(&by_default).await;
+    let says_so = |it: &Snapshot| it.advice("BlockNotAllowed").is_some_and(|advice| advice.contains("only warns"));
+    until_consumer(&billing, "reports", "told that it only warns", says_so).await;
+    billing.delete("SchemaConsumer", "reports").await;
+
     billing.kubectl("label namespace billing tier=critical").await;
 
     acts_as("Block").await;

@@ -82,7 +82,7 @@ async fn forgotten_registry_ref_is_corrected_in_place_and_is_then_immutable() {
     repository.use_cluster(world.server.admin());
     repository.write("schemas.yaml", yaml(&forgotten));
     repository.commit();
-    let checked = repository.expect("check --cluster --fail-on advice", 1, "warning[RegistryNotFound]").await;
+    let checked = repository.expect("check --cluster --fail-on advice", 1, "error[RegistryNotFound]").await;
     assert!(checked.contains("use registryRef: {kind: ClusterSchemaRegistry, name: main}"), "{checked}");
     stage.apply_all(&forgotten).await;
     stage.until_config_is("orders", "False", "RegistryNotFound").await;

@@ -201,6 +201,7 @@ async fn edits_and_revert(project: &mut Project, schema: Schema, is_on_confluent
             2 if matches!(schema, Schema::Avro | Schema::AvroWithSharedTypes) => {
                 topic.project.merge(&["warning[EnumGrew]", "; 1 warning"]).await
             }
+            1 | 2 if schema == Schema::Json => topic.project.merge_json().await,
             1 | 2 => topic.project.merge(&["; 0 warnings"]).await,
             _ => drop(topic.project.apply("").await),
         }

@@ -93,7 +93,11 @@ async fn first_version_edit_and_revert(row: &Row, project: &mut Project) {
     project.expect_right_values(&first).await;
 
     row.write(project, &["note"]);
-    let expected = if row.heading == "A union" { "warning[FieldsShift]" } else { NO_WARNINGS };
+    let expected = match row.client {
+        _ if row.is_union() => "warning[FieldsShift]",
+        Client::PlainPojo | Client::AnnotatedPojo => "warning[LatestClients]",
+        _ => NO_WARNINGS,
+    };
     project.merge(&[expected]).await;
     let second = row.build(project, &printed).await;
     project.expect_right_values(&second).await;

@@ -60,7 +60,10 @@ async fn first_version_and_added_field(project: &mut Project, schema: &str) {
     project.expect_right_values(&first).await;
 
     write(project, schema, &["note"]);
-    project.merge(&[NO_WARNINGS]).await;
+    match client {
+        Client::PlainPojo => project.merge_json().await,
+        _ => project.merge(&[NO_WARNINGS]).await,
+    }
     project.expect_right_values(&build(project, client, &printed, heading).await).await;
     project.expect_right_values(&first).await;
 }
@@ -148,7 +151,7 @@ async fn need_for_the_id_is_printed_once_and_then_stops_nothing(#[case] flavour:
     run("apply --catch-up --fail-on NotFindable", 0, "before this change: 1 NotFindable").await;
 
     commit("fares", &[]);
-    run("apply --catch-up --fail-on NotFindable", 1, NEEDS_ID).await;
+    run("apply --catch-up --fail-on NotFindable", 1, &NEEDS_ID.replace("warning", "error")).await;
     let entry = r#"{subject: "*", code: NotFindable, path: lookup, reason: producers have their ids}"#;
     workspace.write("registrar.yaml", format!("include: [schemas]\nacknowledge: [{entry}]"));
     workspace.commit();

@@ -110,12 +110,23 @@ impl Project {
 
     /// Takes the working tree through a pull request and a pipeline. Each command must print all of `parts`.
     pub async fn merge(&self, parts: &[&str]) {
+        for (command, output) in self.outputs_of_merge().await {
+            assert!(parts.iter().all(|part| output.contains(part)), "{command} lacks one of {parts:?}:\n{output}");
+        }
+    }
+
+    /// Like [`merge`](Self::merge), for a harmless edit of a JSON Schema. It may warn of the producers' setting.
+    pub async fn merge_json(&self) {
+        for (command, output) in self.outputs_of_merge().await {
+            assert!(!output.replace("warning[LatestClients]", "").contains("warning["), "{command}:\n{output}");
+        }
+    }
+
+    async fn outputs_of_merge(&self) -> [(&'static str, String); 3] {
         let offline = self.workspace.expect("check --against-git HEAD", 0, "").await;
         let with_registry = self.run("check --against-git HEAD", "").await;
         let applied = self.apply("").await;
-        for (command, output) in [("check", offline), ("check --registry", with_registry), ("apply", applied)] {
-            assert!(parts.iter().all(|part| output.contains(part)), "{command} lacks one of {parts:?}:\n{output}");
-        }
+        [("check", offline), ("check --registry", with_registry), ("apply", applied)]
     }
 
     pub async fn apply(&self, part: &str) -> String {

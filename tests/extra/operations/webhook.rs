@@ -260,7 +260,8 @@ async fn a_subject_config_does_not_let_the_engine_overrule_verdict_registry() {
     // The setting is only planned, so neither the registry nor the engine may reject the change.
     it.site.connect(json!({"verdict": "Registry", "management": "Observe"})).await;
     configure("normalize: false", "Planned").await;
-    it.dry_run("", "id:int n:int", 0, "would register").await;
+    let loss = "acknowledge: [{code: AcceptedThoughUnreadable, path: '*', reason: intended}]";
+    it.dry_run(loss, "id:int n:int", 0, "would register").await;
 }
 
 #[tokio::test]

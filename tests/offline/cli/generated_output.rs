@@ -61,7 +61,7 @@ async fn generated_schema_that_a_handwritten_list_lacks_is_not_deployed(#[case] 
     workspace.write(REFUNDS, record("Refund", "id:string"));
     workspace.expect("generate", 0, "").await;
 
-    workspace.expect(CHECK, 1, "warning[NotDeployed]: no kustomization lists manifests/refunds-value.yaml").await;
+    workspace.expect(CHECK, 1, "error[NotDeployed]: no kustomization lists manifests/refunds-value.yaml").await;
 
     workspace.write(list, format!("{}- {folder}refunds-value.yaml\n", workspace.read(list)));
     workspace.expect(CHECK, 0, "; 0 warnings").await;
@@ -100,7 +100,7 @@ fn new_level() -> (&'static str, String) {
 async fn manifest_that_the_merge_makes_stale_fails_until_it_is_generated_again(#[case] edits: [(&str, String); 2]) {
     let workspace = diverged(edits).await;
 
-    workspace.expect(STRICT, 1, "manifests/refunds-value.yaml:1:1: warning[StaleOutput]: after the merge").await;
+    workspace.expect(STRICT, 1, "manifests/refunds-value.yaml:1:1: error[StaleOutput]: after the merge").await;
 
     workspace.git("merge --quiet --no-edit main");
     workspace.expect("generate", 0, "").await;

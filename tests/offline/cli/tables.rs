@@ -51,7 +51,7 @@ async fn flag_computes_only_the_codes_that_it_names() {
         let report = workspace.report(&format!("{CHECK}{flag}")).await.to_string();
         assert!(!report.contains("sink"), "{report}");
     }
-    let warning = r#"warning[ColumnWidened]: column "count" is int"#;
+    let warning = r#"error[ColumnWidened]: column "count" is int"#;
     let output = workspace.expect(&format!("{CHECK} --fail-on ColumnWidened"), 1, warning).await;
     assert!(!output.contains("BreaksTable"), "{output}");
 }
@@ -81,7 +81,7 @@ async fn version_that_only_the_registry_has_counts_too() {
     workspace.expect(&line, 0, "0 warnings").await;
     let output =
         workspace.expect(&format!("{line} --fail-on BreaksTable"), 1, "is int in version 1, and now double").await;
-    assert!(output.matches("warning[BreaksTable]").count() == 1 && output.contains("choose another name"), "{output}");
+    assert!(output.matches("error[BreaksTable]").count() == 1 && output.contains("choose another name"), "{output}");
 }
 
 #[tokio::test]
@@ -91,7 +91,7 @@ async fn apply_with_the_flag_writes_nothing() {
     fake.behind("POST", "/subjects/orders-value/versions", json!({"schema": record("Order", "total:int")}));
 
     let line = format!("apply . --registry {} --timeout 120 --catch-up --fail-on BreaksTable", fake.url());
-    workspace.expect(&line, 1, "warning[BreaksTable]").await;
+    workspace.expect(&line, 1, "error[BreaksTable]").await;
 
     assert!(!fake.log().iter().any(|logged| logged.request.is_write()));
 }
@@ -100,7 +100,7 @@ async fn apply_with_the_flag_writes_nothing() {
 async fn many_warnings_of_a_policy_do_not_displace_the_finding_of_the_flag() {
     let workspace = with_history("policies: [{name: names, fieldNames: snake_case}]", &["total:int"]);
     edit(&workspace, &(String::from_iter((0..60).map(|number| format!("newField{number}:int=0 "))) + "total:double"));
-    workspace.expect(&format!("{CHECK} --fail-on BreaksTable"), 1, "warning[BreaksTable]").await;
+    workspace.expect(&format!("{CHECK} --fail-on BreaksTable"), 1, "error[BreaksTable]").await;
 }
 
 #[tokio::test]

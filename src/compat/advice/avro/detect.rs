@@ -48,7 +48,7 @@ pub(super) enum RiskDetail {
     /// The number of other types that moved between the same two namespaces.
     Moved(usize),
     /// A field was renamed with an alias. Old readers do not know the new name and use their default, which is the
-    /// `reader` operand.
+    /// `reader` operand. Without one, they fail.
     NameUnknown,
     /// A logical type changed.
     LogicalType(LogicalTypeChange),
@@ -334,18 +334,18 @@ impl<'s> RiskDetector<'s> {
 
     fn check_unknown_name(&mut self, (new, at): (&Record, usize), (old, was): (&Record, usize), here: PathId) {
         let (field, old_field) = (&new.fields[at], &old.fields[was]);
-        let is_found = !matches!(rules::source(old_field, new, was), Source::Missing);
-        if let (Some(default), false) = (old_field.default.as_deref(), is_found) {
-            let operands = self.operands(field, new, default, &old_field.name);
-            let path = self.path_of_field(here, at);
-            self.collector.push(Risk {
-                code: Code::RenameWithoutAlias,
-                path,
-                operands,
-                detail: RiskDetail::NameUnknown,
-                misread: Some(Misread::of(name_of_field(old, old_field), &*field.name, Direction::Forward)),
-            });
+        if !matches!(rules::source(old_field, new, was), Source::Missing) {
+            return;
         }
+        let default = old_field.default.as_deref();
+        let mut operands = self.operands(field, new, default.unwrap_or_default(), &old_field.name);
+        if default.is_none() {
+            operands.reader = Operand::default();
+        }
+        let misread = default.map(|_| Misread::of(name_of_field(old, old_field), &*field.name, Direction::Forward));
+        let (path, detail) = (self.path_of_field(here, at), RiskDetail::NameUnknown);
+        let code = if misread.is_some() { Code::RenameWithoutAlias } else { Code::OldReadersLoseField };
+        self.collector.push(Risk { code, path, operands, detail, misread });
     }
 
     /// Detects a default that the registry accepts but readers cannot use.

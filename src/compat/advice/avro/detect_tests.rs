@@ -27,7 +27,7 @@ fn order(fields: &[&str]) -> String {
 #[rstest]
 #[case::field_added_with_default(order(&["a: int"]), order(&["a: int", "b: int = 0"]), "")]
 #[case::alias(order(&["currency: string"]), order(&["curr: string aka currency"]),
-    r#"NeedsAlias /fields/0 field "curr": curr ← currency"#)]
+    r#"NeedsAlias /fields/0 field "curr": curr ← currency, OldReadersLoseField /fields/0 field "curr":  ← currency"#)]
 #[case::type_alias(record("n.A", &[]), aka(&record("n.B", &[]), "A"),
     r#"NeedsAlias / record "B": n.B ← n.A, FullNameChanged / record "B": n.B ← n.A"#)]
 #[case::type_replaced(order(&[&format!("e: {}", record("A", &["a: int"]))]), order(&[&format!("e: {}", record("B", &["b: int"]))]), "")]
@@ -81,7 +81,8 @@ fn order(fields: &[&str]) -> String {
 #[case::long_as_double(order(&["a: long"]), order(&["a: double"]), r#"PrecisionLost /fields/0/type field "a": double ← long"#)]
 #[case::long_captured_by_alias(order(&["amount: long"]), order(&["amount: double = 0.0", "cents: long aka amount"]),
     r#"NeedsAlias /fields/1 field "cents": cents ← amount"#)]
-#[case::an_alias_of_two_fields(order(&["c: int"]), order(&["f: int aka c", "g: int = 0 aka c"]), r#"NeedsAlias /fields/1 field "g": g ← c"#)]
+#[case::an_alias_of_two_fields(order(&["c: int"]), order(&["f: int aka c", "g: int = 0 aka c"]),
+    r#"OldReadersLoseField /fields/0 field "f":  ← c, NeedsAlias /fields/1 field "g": g ← c, OldReadersLoseField /fields/1 field "g":  ← c"#)]
 #[case::old_readers_ignore_new_aliases(order(&[&format!("k: {}", symbols_or("K", "A", "A"))]), order(&[&format!("k: {} = \"A\"", symbols("K", "A B")), "l: K aka k"]),
     r#"NeedsAlias /fields/1 field "l": l ← k, EnumGrew /fields/0/type enum "K": "B" ← A"#)]
 #[case::types_swapped(

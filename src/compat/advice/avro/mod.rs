@@ -63,7 +63,8 @@ fn is_relevant(change: &Change<'_>, risk: &Risk) -> bool {
         RiskDetail::LogicalType(type_change) => !is_rejected(type_change.rejected),
         // If the rename is rejected, the hint already suggests the alias or the old name.
         RiskDetail::Rename { by_name, is_readable, rejected, .. } => !(by_name && is_readable && is_rejected(rejected)),
-        RiskDetail::NameUnknown => change.promises(Direction::Forward),
+        // Without a default, a level that covers old readers rejects it.
+        RiskDetail::NameUnknown => risk.misread.is_some() || !change.promises(Direction::Forward),
         RiskDetail::Loss(direction) => change.promises(direction),
         // The linter reports invalid defaults in the new schema.
         RiskDetail::InvalidDefault(direction) => direction == Direction::Forward && change.promises(direction),
@@ -98,7 +99,19 @@ fn render(change: &Change<'_>, risk: Risk) -> Option<Advice> {
         RiskDetail::LogicalType(type_change) => {
             with_edit(logical_type_message(type_change.effect, &operands, change.old_name))
         }
-        RiskDetail::NameUnknown => with_edit(unknown_name_message(&operands, change.old_name)),
+        RiskDetail::NameUnknown if change.promises(Direction::Forward) => {
+            let remedy = format!(
+                "upgrade all readers before writing with this schema, or keep the name \"{}\"",
+                operands.writer
+            );
+            with_edit((unknown_name_message(&operands, change.old_name), remedy))
+        }
+        RiskDetail::NameUnknown => {
+            let (code, message) = (Code::OldReadersLoseField, unknown_name_message(&operands, change.old_name));
+            return Some(
+                advice(code, path, message, code.row().remedy).about(FindingId::of_operands(&code, &operands)),
+            );
+        }
         RiskDetail::Moved(others) => with_edit(namespace_move_message(&operands, others, change.old_name)),
         RiskDetail::Rename { by_name, is_readable, changes_meaning, others, .. } => {
             let (message, remedy) = rename_message(by_name, is_readable, changes_meaning, &operands, change);
@@ -298,14 +311,9 @@ fn namespace_move_message(
 }
 
 /// Describes the effect of an aliased rename on old readers, which do not have the alias.
-fn unknown_name_message(Operands { subject, reader, writer }: &Operands, old: &str) -> (String, String) {
-    (
-        format!(
-            "field \"{writer}\" was renamed to {subject}; readers using {old} do not know the new name and use the \
-         default {reader}"
-        ),
-        format!("upgrade all readers before writing with this schema, or keep the name \"{writer}\""),
-    )
+fn unknown_name_message(Operands { subject, reader, writer }: &Operands, old: &str) -> String {
+    let effect = if reader.is_none() { "fail".to_owned() } else { format!("use the default {reader}") };
+    format!("field \"{writer}\" was renamed to {subject}; readers using {old} do not know the new name and {effect}")
 }
 
 /// Describes a removed field whose default in the old schema is invalid.

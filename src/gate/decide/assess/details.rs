@@ -168,7 +168,9 @@ impl Details<'_> {
     /// None for a plain file without a subject, which no line can name.
     fn acknowledgement(&self, subject: Option<&str>, line: Line) -> Option<Remedy> {
         let can_be_named = subject.is_some() || self.facts.resource.source.plain.is_none();
-        can_be_named.then(|| Remedy::Acknowledge(Line { subject: subject.map(str::to_owned), ..line }))
+        let is_in_project = self.facts.resource.schema().is_none() && line.code.is_command_line_warning();
+        let remedy = if is_in_project { Remedy::AcknowledgeInProject } else { Remedy::Acknowledge };
+        can_be_named.then(|| remedy(Line { subject: subject.map(str::to_owned), ..line }))
     }
 
     /// Finds an element of the schema by its path. None if the text cannot be resolved, or lacks the element.

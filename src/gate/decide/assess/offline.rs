@@ -12,13 +12,13 @@ use crate::findings::sentence;
 use crate::gate::compare::diff;
 use crate::gate::compare::invalid::SchemaError;
 use crate::gate::compare::rules::{NoVerdictReason, Outcome};
-use crate::gate::compare::text::{ChangedText, Draft, Revert, Text, TextComparison};
+use crate::gate::compare::text::{ChangedText, Conflict, Draft, Revert, Text, TextComparison};
 use crate::gate::decide::assessment::Assessment;
 use crate::gate::decide::diagnostic::Diagnostic;
 use crate::gate::decide::verdict::{Action, WantedExample};
 use crate::gate::facts::resource::ResourceFacts;
 use crate::gate::facts::unit::Facts;
-use crate::reconcile::interface::{foreign_level, under_logical_policy};
+use crate::reconcile::interface::{foreign_level, latest_producers, under_logical_policy};
 use crate::repository::formats::pinpoint::Location;
 use crate::repository::past::levels;
 use crate::repository::past::schema_past::SchemaPast;
@@ -58,6 +58,7 @@ pub fn assess(unit: &Facts<'_>, facts: &ResourceFacts<'_>, comparison: &TextComp
         has_same_text: versions.is_some_and(|(old, new)| old.has_same_text(new) && !old.has_same_references(new)),
         examples,
         override_for: changed.filter(can_be_overridden).and_then(|changed| changed.fingerprints.clone()),
+        override_of_reverted: changed.and_then(|changed| changed.conflict_with_reverted.as_ref()?.override_for.clone()),
         broken_consumers: changed.map(|changed| affected::broken(&changed.consumers.affected)).unwrap_or_default(),
         is_incompatible,
         is_blocked_by_policy,
@@ -121,19 +122,25 @@ fn findings_and_examples(
     findings.extend(error_without_violations(details, changed, past));
     findings.extend(violations);
     findings.extend(details.losses(&changed.losses));
-    if let Some((conflict, id)) = &changed.conflict_with_reverted {
-        let message = sentence!(
-            "{conflict}; that version was reverted in git, but its data may exist, so make this change compatible with it too",
-            conflict
-        );
-        let warning = Diagnostic::warning(Code::BreaksRevertedVersion, message, details.at(None));
-        findings.push(Diagnostic { id: Some(*id), ..warning });
-    }
+    findings.extend(changed.conflict_with_reverted.as_ref().map(|conflict| breaks_reverted(details, conflict)));
     findings.extend(earlier_version(details, changed));
     findings.extend(affected::findings(details, &changed.consumers.affected, changed.consumers.blocks()));
     findings.extend(affected::unchecked(details, &changed.consumers.unchecked));
     findings.extend(details.advice(&changed.advice));
     (findings, examples)
+}
+
+/// Its lines are those that the registry needs too. An acknowledgement of this code would only silence `check`.
+fn breaks_reverted(details: Details<'_>, Conflict { message, id, losses, override_for }: &Conflict) -> Diagnostic {
+    let message = sentence!("{message}; that version was reverted in git, but its data may exist", message);
+    let edit = Remedy::edit("make this change compatible with it too");
+    let lines = details.losses(losses).into_iter().flat_map(|loss| loss.remedies).filter(Remedy::is_acknowledgement);
+    let mut remedies = Vec::from_iter([edit].into_iter().chain(lines));
+    if losses.is_empty() && override_for.is_none() {
+        remedies.push(Remedy::CheckWithRegistry);
+    }
+    let warning = Diagnostic::warning(Code::BreaksRevertedVersion, message, details.at(None));
+    Diagnostic { id: Some(*id), ..warning.with_remedies(remedies) }
 }
 
 fn draft_in_history(Draft { violation, is_overridden }: &Draft, location: Location) -> Diagnostic {
@@ -183,10 +190,11 @@ fn earlier_version(details: Details<'_>, changed: &ChangedText) -> Option<Diagno
         format!("; {cause} may have rejected that text, and git cannot know whether it is registered, so check with --registry")
     });
     if changed.outcome == Outcome::EarlierVersion && !undoes_rejected_commits {
-        let message = format!(
+        let message = sentence!(
             "this returns to the version in {label}, but going back is not {} compatible; the newer version stays the \
-             latest, and the next edit must be compatible with it{}",
+             latest, and the next edit must be compatible with it; {}{}",
             changed.work.level,
+            latest_producers(None),
             doubt.unwrap_or_default()
         );
         return Some(Diagnostic::warning(Code::EarlierVersion, message, details.at(None)));

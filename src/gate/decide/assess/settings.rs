@@ -35,6 +35,7 @@ pub fn assess(facts: &ResourceFacts<'_>) -> Assessment {
             findings.extend(
                 plan.problems.iter().map(|why| Diagnostic::warning(Code::LevelsNotApplied, why, at("/spec/levels"))),
             );
+            findings.extend(plan.warnings.iter().map(|warning| Diagnostic::from_warning(warning, at("/spec/levels"))));
         }
     }
     changes.extend(settings.level_changes().iter().map(|(subject, change)| format!("~ {subject}: {change}")));

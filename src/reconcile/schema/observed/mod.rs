@@ -16,6 +16,7 @@ use crate::api::{
 };
 use crate::compat::advice::Loss;
 use crate::compat::diff::Changes;
+use crate::findings::Sentence;
 use crate::findings::Warning;
 use crate::policy::{PolicyReview, Violation};
 use crate::reconcile::common::deadline::Deadline;
@@ -123,6 +124,8 @@ pub struct Inputs {
     pub(crate) unusable: Option<UnusableText>,
     /// Set if the spec is registered, and breaks the soft-deleted version before it.
     pub(crate) deleted_version_advice: Option<Warning>,
+    /// What the engine finds in a spec for which the registry only returns an error.
+    pub(crate) cause_of_failure: Option<Sentence>,
     /// None if the dependents were not evaluated.
     pub(crate) broken_dependents: Option<Vec<BrokenDependent>>,
 }

@@ -62,6 +62,8 @@ pub struct SettingsState {
     /// Whether the latest version has to be registered again, normalized.
     pub(crate) normalize_due: bool,
     pub(crate) normalize_advice: Vec<Warning>,
+    /// Set if the subject's history fails the level that would be written.
+    pub(crate) new_level_advice: Option<Warning>,
     /// None if the registry was not asked, or did not answer.
     pub(crate) findability: Option<Findability>,
     pub(crate) is_replica: bool,

@@ -6,7 +6,7 @@ use std::collections::HashSet;
 
 use super::external::ignored_change;
 use super::verdicts::disagreement;
-use super::{consumers, policies};
+use super::{consumers, earlier_version, policies};
 use crate::api::{Acknowledgement, Follow, Level, ReferenceStatus, SchemaStatus, SchemaType};
 use crate::codes::Code;
 use crate::codes::{Audience, Reporter};
@@ -44,6 +44,8 @@ pub fn advice(
     let mut on_change: Vec<_> = observed.losses().filter(|_| is_lossy).map(Loss::warning).collect();
     on_change.extend(policies::advice(observed, before, is_unacknowledged));
     on_change.extend(change_advice(observed, plan, still_valid).into_iter().filter(is_unacknowledged));
+    let has_consumers = consumers::summary(observed, plan, before, still_valid).is_some_and(|all| all.count > 0);
+    on_change.retain(|advice| !(has_consumers && advice.code.asks_for_consumers()));
     let at = if is_lossy { 0 } else { all.len() };
     all.splice(at..at, truncated(on_change));
 
@@ -74,7 +76,8 @@ fn change_advice(observed: &Observed, plan: &Plan, still_valid: Option<&SchemaSt
                 && !is_accepted(advice, &observed.acknowledged)
         };
         let advice = observed.judged.iter().flat_map(|evaluation| &evaluation.advice);
-        return advice.filter(misreads).map(Advice::warning).collect();
+        let of_producers = earlier_version::producers(observed).map(|cause| Warning::new(Code::LatestClients, cause));
+        return advice.filter(misreads).map(Advice::warning).chain(of_producers).collect();
     }
     // The registry takes the spec for its latest version, although the two differ.
     if *plan == Plan::InSync(InSync::LatestToRegistry) {
@@ -118,6 +121,7 @@ fn settings_advice(observed: &Observed) -> Vec<Warning> {
         all.extend(inheritance.advice());
     }
     all.extend(settings.normalize_advice.iter().cloned());
+    all.extend(settings.new_level_advice.clone());
     all
 }
 

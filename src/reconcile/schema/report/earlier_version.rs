@@ -101,8 +101,21 @@ pub fn note_on_rejection(observed: &Observed) -> Sentence {
 pub fn warning(observed: &Observed, status: &SchemaStatus) -> Option<Sentence> {
     let MessageNames { subject, latest, .. } = MessageNames::of(observed);
     let (version, id) = status.version_in_use()?;
-    Some(sentence!(
+    let warning = sentence!(
         "this schema is version {version} (id {id}) of subject {subject}; version {latest} stays the latest, and the \
          next edit must be compatible with it"
-    ))
+    );
+    Some(Sentence::join([warning].into_iter().chain(producers(observed)), "; "))
+}
+
+/// Who goes on writing the reverted version. None if the latest version is another client's, and so no mistake.
+pub fn producers(observed: &Observed) -> Option<Sentence> {
+    let is_revert = observed.last_applied.is_some() && !observed.has_external_version();
+    let found = observed.earlier_match().filter(|_| is_revert)?;
+    Some(latest_producers(Some(found.version.id)))
+}
+
+/// What a revert that does not become the latest version leaves undone. `id` is that of the earlier version.
+pub fn latest_producers(id: Option<i64>) -> Sentence {
+    sentence!("producers with use.latest.version keep writing the reverted version; {}", Remedy::PinProducers(id))
 }

@@ -221,7 +221,8 @@ fn waiting(observed: &Observed, names: &MessageNames, wait: &Wait) -> Sentence {
         }
         Wait::RegistryFailed { message } if is_unanswered(observed) => unconfirmed(names, message),
         Wait::RegistryFailed { message } => {
-            sentence!("{registry} failed to process this schema ({message}){}", Term::Retrying, registry)
+            let cause = cause_of_failure(observed).unwrap_or_default();
+            sentence!("{registry} failed to process this schema ({message}){cause}{}", Term::Retrying, registry, cause)
         }
     }
 }
@@ -351,8 +352,9 @@ fn blocked(observed: &Observed, names: &MessageNames, blocked: &Blocked) -> Sent
             )
         }
         Blocked::RegistryFails { message } if is_compared(observed) => sentence!(
-            "{registry} repeatedly fails to compare this schema with version {latest} ({message}); see the \
-             registry's log, change the schema, or set NONE for this one change",
+            "{registry} repeatedly fails to compare this schema with version {latest} ({message}){} change the \
+             schema, or set NONE for this one change",
+            cause_of_failure(observed).map_or("; see the registry's log,".into(), |cause| cause + ";"),
             registry
         ),
         Blocked::RegistryFails { message } => sentence!(
@@ -361,6 +363,11 @@ fn blocked(observed: &Observed, names: &MessageNames, blocked: &Blocked) -> Sent
             registry
         ),
     }
+}
+
+fn cause_of_failure(observed: &Observed) -> Option<Sentence> {
+    let finding = observed.inputs.cause_of_failure.clone()?;
+    Some(sentence!("; {} finds: {}", Term::Checker, finding.shortened(200)))
 }
 
 fn registry_not_found(observed: &Observed) -> String {

@@ -218,7 +218,7 @@ fn likely_causes(observed: &Observed) -> Vec<Explained> {
     let cause = |advice: &Advice| Explained {
         path: Some(advice.path.clone()),
         message: sentence!("{} finds: {}", Term::Checker, advice.message),
-        hint: Some("keep the old name, because this registry may reject any other".into()),
+        hint: Some("if the new name is the cause, keep the old name".into()),
         ..Explained::default()
     };
     renames.map(cause).collect()
@@ -252,6 +252,15 @@ fn rejection_as_violation(observed: &Observed, rejection: &Rejection) -> Explain
 /// The violations that the engine found. Empty if it did not run.
 pub fn engine_violations(observed: &Observed) -> &[Explained] {
     observed.judged.as_ref().map_or(&[], |evaluation| &evaluation.violations)
+}
+
+/// The engine's first violation or loss, or else its explanation of an error of the registry.
+pub fn first_finding(observed: &Observed) -> Option<Sentence> {
+    let evaluation = observed.judged.as_ref()?;
+    let violations = evaluation.violations.iter().map(|violation| &violation.message);
+    let losses = evaluation.losses.iter().map(|loss| &loss.message);
+    let errors = evaluation.advice.iter().filter(|advice| advice.code == Code::RegistryFails);
+    violations.chain(losses).chain(errors.map(|advice| &advice.message)).next().cloned()
 }
 
 /// The versions that the engine compared with. Empty if it did not run.

@@ -20,6 +20,7 @@ mod other_versions;
 mod output;
 mod policies;
 mod predicted;
+mod printed_lines;
 mod release_states;
 mod release_workflow;
 mod releases;

@@ -16,7 +16,7 @@ async fn old_warning_is_only_counted() {
     for command in &commands {
         let output = setting.workspace.expect(command, 0, "from before this change: 1 UnusedRule").await;
         assert!(!output.contains("warning[UnusedRule]"), "{output}");
-        setting.workspace.expect(&format!("{command} --fail-on UnusedRule"), 1, "warning[UnusedRule]").await;
+        setting.workspace.expect(&format!("{command} --fail-on UnusedRule"), 1, "error[UnusedRule]").await;
     }
 }
 

@@ -75,7 +75,7 @@ async fn a_plain_file_that_moves_is_compared_with_its_predecessor(#[case] path: 
     let it = committed(&[("registrar.yaml", "include: [s]"), ("s/Order.avsc", &text("Order", GOOD))]);
     it.remove("s/Order.avsc");
     it.write(path, text("Order", GOOD));
-    it.expect(CHECK, 1, "warning[SubjectChanged]: the subject of this file changes from \"Order.avsc\"").await;
+    it.expect(CHECK, 1, "error[SubjectChanged]: the subject of this file changes from \"Order.avsc\"").await;
     it.write(path, text(name, BROKEN));
     it.expect(CHECK, 1, "not BACKWARD compatible").await;
 }

@@ -15,7 +15,7 @@ fn orders(field: &str, fields: &str) -> String {
 #[case("compatibility: FORWARD", "id:string n:int", "", 0, "FORWARD compatible")]
 #[case("", "id:string n:int", " --level NONE", 0, "1 changed")]
 #[case("", r#"key:string="""#, "", 1, r#"without id = "abc""#)]
-#[case("", "n:int=0", " --fail-on advice", 1, "warning[")]
+#[case("", "n:int=0", " --fail-on advice", 1, "error[")]
 #[case("", "id:strng", "", 1, "InvalidSchema")]
 #[case("subject: other", "id:string", "", 1, "immutable")]
 #[case(

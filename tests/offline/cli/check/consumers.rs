@@ -41,7 +41,7 @@ async fn rename_is_only_a_warning_for_a_consumer_with_enforcement_warn() {
     let it = with_consumer("enforcement: Warn");
     it.write("orders.yaml", resource("orders-value", RENAMED));
     it.expect(CHECK, 0, "warning[BreaksConsumer]").await;
-    it.expect(&format!("{CHECK} --fail-on BreaksConsumer"), 1, "warning[BreaksConsumer]").await;
+    it.expect(&format!("{CHECK} --fail-on BreaksConsumer"), 1, "error[BreaksConsumer]").await;
 }
 
 #[tokio::test]

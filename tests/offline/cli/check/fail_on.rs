@@ -19,7 +19,7 @@ fn changed_default(projects: &[(&str, &str)]) -> Workspace {
 }
 
 #[rstest]
-#[case::code("[DefaultChanged]", "", 1, "warning[DefaultChanged]")]
+#[case::code("[DefaultChanged]", "", 1, "error[DefaultChanged]")]
 #[case::empty_flag("[DefaultChanged]", " --fail-on=", 1, "")]
 #[case::flag_adds_to_it("[DefaultChanged]", " --fail-on FileSkipped", 1, "")]
 #[case::typing_error("[StaleOutptu]", "", 2, r#"registrar.yaml:2:10: failOn has "StaleOutptu"; expected error, advice, or the code of a warning; did you mean StaleOutput?"#)]
@@ -50,7 +50,7 @@ async fn key_holds_for_generated_files_outside_its_directory() {
 
     workspace.write("schemas/a-value.avsc", avro("id:long"));
 
-    workspace.expect(CHECK, 1, "warning[StaleOutput]").await;
+    workspace.expect(CHECK, 1, "error[StaleOutput]").await;
 }
 
 #[tokio::test]
@@ -76,10 +76,10 @@ async fn stale_manifest_fails_its_own_change_and_no_later_one() {
 
     workspace.write("schemas/a-value.avsc", avro("id:long"));
 
-    workspace.expect(CHECK, 1, "warning[StaleOutput]").await;
+    workspace.expect(CHECK, 1, "error[StaleOutput]").await;
     workspace.commit();
     workspace.expect(CHECK, 0, "").await;
-    workspace.expect("check", 1, "warning[StaleOutput]").await;
+    workspace.expect("check", 1, "error[StaleOutput]").await;
 }
 
 #[tokio::test]
@@ -175,7 +175,7 @@ async fn text_in_a_values_file_fails_and_is_judged_at_each_level_there(#[case] l
 
     workspace.write("values.yaml", values("id:int a:int"));
 
-    assert!(workspace.expect(CHECK, 1, verdict).await.contains("warning[FileSkipped]"));
+    assert!(workspace.expect(CHECK, 1, verdict).await.contains("error[FileSkipped]"));
 }
 
 #[tokio::test]
@@ -185,7 +185,7 @@ async fn rename_of_a_schema_with_a_deletion_policy_fails_until_retain_is_deploye
     let workspace = committed(&[("orders.yaml", &schema("old", "HardDelete"))]);
 
     workspace.write("orders.yaml", schema("new", "Retain"));
-    workspace.expect(CHECK, 1, "warning[SubjectDeleted]").await;
+    workspace.expect(CHECK, 1, "error[SubjectDeleted]").await;
 
     workspace.write("orders.yaml", schema("old", "Retain"));
     workspace.expect(CHECK, 0, "").await;

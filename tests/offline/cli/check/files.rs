@@ -93,7 +93,7 @@ async fn an_ignored_file_is_read_only_if_it_is_committed_or_its_directory_is_nam
 async fn a_break_in_a_hidden_directory_fails() {
     let it = committed(&[("a.yaml", &resource("a", GOOD)), (".deploy/b.yaml", &resource("b", GOOD))]);
     it.write(".deploy/b.yaml", resource("b", BROKEN));
-    it.expect(CHECK, 1, ".deploy/b.yaml:7:5: warning[FileSkipped]").await;
+    it.expect(CHECK, 1, ".deploy/b.yaml:7:5: error[FileSkipped]").await;
     it.expect(&format!("{CHECK} .deploy"), 1, "TYPE_MISMATCH").await;
 }
 

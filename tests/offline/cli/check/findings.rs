@@ -1,8 +1,11 @@
-//! A message about unusable input names its cause.
+//! A finding names its cause, and is shown to those whom it concerns.
 
-use test_support::harness::workspace::manifest;
+use rstest::rstest;
+use serde_json::{Value, json};
+use test_support::changes::{self, aliased, object, optional, text};
+use test_support::harness::workspace::{Workspace, consumer, manifest};
 
-use crate::cli::repository::{avro, committed};
+use crate::cli::repository::{CHECK, avro, committed};
 
 #[tokio::test]
 async fn duplicate_yaml_key_is_named() {
@@ -29,4 +32,103 @@ async fn accented_letter_in_a_header_is_no_control_character() {
     let workspace = committed(&[("client.properties", properties)]);
 
     workspace.expect("export --dir out --command-config client.properties", 2, "a character that is not ASCII").await;
+}
+
+const ORDERS: &str = "orders-value.avsc";
+
+fn changed(old: &[Value], new: &[Value]) -> Workspace {
+    let workspace = committed(&[(ORDERS, &changes::avro(old))]);
+    workspace.write(ORDERS, changes::avro(new));
+    workspace
+}
+
+#[rstest]
+#[case::optional(text("note"), "use the default null")]
+#[case::required(json!({"name": "note", "type": "string"}), "do not know the new name and fail")]
+#[tokio::test]
+async fn rename_with_an_alias_warns_that_old_readers_lose_the_field(#[case] old: Value, #[case] effect: &str) {
+    let mut new = aliased(old.clone(), "note");
+    new["name"] = json!("comment");
+    let workspace = changed(&[old], &[new]);
+
+    let output = workspace.expect(CHECK, 0, "warning[OldReadersLoseField]").await;
+
+    assert!(output.contains(effect), "{output}");
+    let selected = workspace.pipe(&format!("{CHECK} --fail-on advice"), "").await.stdout;
+    assert!(selected.contains("warning[OldReadersLoseField]"), "{selected}");
+    workspace.expect(&format!("{CHECK} --fail-on OldReadersLoseField"), 1, "error[OldReadersLoseField]").await;
+    workspace.write("billing.yaml", consumer("billing", "orders-value", "", &changes::avro(&[])));
+    workspace.expect(CHECK, 0, "0 warnings").await;
+}
+
+#[tokio::test]
+async fn plain_removal_gets_no_warning() {
+    changed(&[text("note")], &[]).expect(CHECK, 0, "0 warnings").await;
+}
+
+#[rstest]
+#[case::human("human", "error[DefaultChanged]")]
+#[case::json("json", r#""severity": "error""#)]
+#[case::sarif("sarif", r#""level": "error""#)]
+#[case::github("github", "::error file=")]
+#[case::markdown("markdown", "**error** DefaultChanged")]
+#[tokio::test]
+async fn warning_that_fails_the_command_is_an_error(#[case] format: &str, #[case] expected: &str) {
+    let count = |default: u8| [json!({"name": "count", "type": "int", "default": default})];
+    let workspace = changed(&count(0), &count(1));
+
+    let passing = workspace.expect(&format!("{CHECK} -o {format}"), 0, "DefaultChanged").await;
+    let failing = workspace.expect(&format!("{CHECK} -o {format} --fail-on advice"), 1, expected).await;
+
+    assert!(
+        !passing.contains(expected) && failing.contains("code: DefaultChanged") != (format == "markdown"),
+        "{failing}"
+    );
+}
+
+#[tokio::test]
+async fn warnings_for_clients_of_the_latest_version_share_one_line() {
+    let workspace = changed(&[json!({"name": "total", "type": "int"})], &[]);
+
+    let output = workspace.expect(CHECK, 0, "note: warnings only for clients with use.latest.version: ").await;
+
+    assert!(output.contains("1 LatestClients") && output.contains("0 warnings"), "{output}");
+}
+
+#[tokio::test]
+async fn json_schema_keeps_the_warning_for_clients_of_the_latest_version() {
+    let with = |values: Value| object(json!({"size": {"enum": values}}), json!({"additionalProperties": false}));
+    let workspace = committed(&[("m-value.jsonschema", &with(json!(["S"])))]);
+    workspace.write("m-value.jsonschema", with(json!(["S", "M"])));
+
+    workspace.expect(CHECK, 0, "warning[LatestClients]").await;
+}
+
+#[tokio::test]
+async fn correction_of_a_rejected_scale_leads_with_the_line_for_that_commit() {
+    let price = |scale: u8| {
+        optional("price", json!({"type": "bytes", "logicalType": "decimal", "precision": 9, "scale": scale}))
+    };
+    let workspace = changed(&[price(2)], &[price(4)]);
+    workspace.commit();
+    workspace.write(ORDERS, changes::avro(&[price(2), text("note")]));
+
+    workspace.expect(CHECK, 1, "help: commit ").await;
+}
+
+#[tokio::test]
+async fn idl_without_a_record_says_where_it_is_checked() {
+    let workspace = committed(&[("status.avdl", "protocol Shop { enum Status { NEW } }")]);
+
+    let output =
+        workspace.expect("check status.avdl", 2, "it declares no record, so it is checked where it is imported").await;
+
+    assert!(!output.contains("found no"), "{output}");
+}
+
+#[tokio::test]
+async fn syntax_error_in_protobuf_says_whose_parser_it_is() {
+    let workspace = committed(&[("m-value.proto", &changes::proto(2, r#"optional string a = 1 [default = "a"] x;"#))]);
+
+    workspace.expect("check m-value.proto", 1, "the registry's parser, which is not protoc, expected ;").await;
 }

@@ -265,9 +265,9 @@ async fn try_seed(seed: u64) {
         let ran = it.pipe(&format!("check {path} --against-git HEAD --level {level}"), "").await;
         let place = it.0.path().display();
         // A move that changes a subject fails too, but is no break.
-        let code = expected.max(i32::from(ran.stdout.contains("failing)") && ran.stdout.contains("[SubjectChanged]")));
+        let code = expected.max(i32::from(ran.stdout.contains("error[SubjectChanged]")));
         assert_eq!(
-            (ran.code, ran.stdout.contains("error[")),
+            (ran.code, ran.stdout.replace("error[SubjectChanged]", "").contains("error[")),
             (code, expected == 1),
             "seed {seed}, {path} in {place}, {:?}\n{}{}",
             repository.schemas[victim],

@@ -104,11 +104,11 @@ async fn loss_that_is_kept_gets_no_warning() {
 }
 
 #[tokio::test]
-async fn correction_of_a_rejected_loss_is_offered_its_own_line_first() {
+async fn correction_of_a_rejected_loss_is_offered_a_line_for_either_case() {
     let it = history(ORDERS, &[at("millis", ""), at("micros", ""), at("millis", "Corrected.")]);
     let output = it.expect(CHECK, 1, "error[LogicalTypeChanged]").await;
     let entries = offered(&output);
-    assert!(entries[0].contains("LogicalTypeChanged") && entries[1].contains("DraftInHistory"), "{output}");
+    assert!(entries[0].contains("DraftInHistory") && entries[1].contains("LogicalTypeChanged"), "{output}");
 
     for entry in entries {
         acknowledge(&it, entry);

@@ -17,7 +17,7 @@ fn project(rules: &str) -> String {
 #[case::renamed(OWN_RULE, OWN_RULE, "purchase.avsc", 1, r#"files: "schemas/purchase.avsc""#)]
 #[case::out_of_a_pattern(FOLDER_RULE, FOLDER_RULE, "shop/order.avsc", 1, r#"subject "orders-value" would get no more"#)]
 #[case::rule_follows(OWN_RULE, NEW_RULE, "shop/order.avsc", 0, "1 unchanged; 0 warnings")]
-#[case::rule_removed(OWN_RULE, "", "shop/order.avsc", 1, "warning[SubjectChanged]")]
+#[case::rule_removed(OWN_RULE, "", "shop/order.avsc", 1, "error[SubjectChanged]")]
 #[case::named_after_the_subject(OWN_RULE, OWN_RULE, "orders-value.avsc", 0, "warning[UnusedRule]")]
 #[tokio::test]
 async fn move_is_judged_by_its_rule(

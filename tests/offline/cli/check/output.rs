@@ -47,7 +47,7 @@ async fn a_loosened_level_is_a_warning_with_the_old_verdict() {
     let workspace = committed(&[("a.yaml", &manifest("a", "compatibility: FULL", &avro(GOOD)))]);
     workspace.write("a.yaml", manifest("a", "compatibility: NONE", &avro(BROKEN)));
     workspace.expect(CHECK, 0, "FULL would reject this change: field \"id\" changed from string to long").await;
-    workspace.expect(&format!("{CHECK} --fail-on LevelLoosened"), 1, "a.yaml:5:3: warning[LevelLoosened]").await;
+    workspace.expect(&format!("{CHECK} --fail-on LevelLoosened"), 1, "a.yaml:5:3: error[LevelLoosened]").await;
 }
 
 #[tokio::test]
@@ -63,8 +63,8 @@ async fn a_subject_config_that_loosens_its_level_is_a_warning() {
 }
 
 #[rstest]
-#[case::selected("NumberReused", 1, "failing)")]
-#[case::in_a_list("EnumGrew,numberreused", 1, "failing)")]
+#[case::selected("NumberReused", 1, " error, ")]
+#[case::in_a_list("EnumGrew,numberreused", 1, " error, ")]
 #[case::another_code("EnumGrew", 0, "warning[NumberReused]")]
 #[case::misspelt("NumberChange", 2, "did you mean NumberChanged?")]
 #[tokio::test]

@@ -127,7 +127,7 @@ async fn violation_is_only_a_warning_without_a_base() {
     workspace.expect("check", 1, "rejected by policy").await;
     std::fs::remove_dir_all(workspace.0.join(".git")).unwrap();
     workspace.expect("check", 0, "policies only warn here").await;
-    workspace.expect("check --fail-on PolicyViolation", 1, "2 warnings").await;
+    workspace.expect("check --fail-on PolicyViolation", 1, "2 errors").await;
 }
 
 #[tokio::test]

@@ -41,7 +41,7 @@ async fn a_changed_file_outside_include_is_a_warning() {
     it.expect(&format!("{CHECK} --fail-on advice --verbose"), 0, "1 skipped").await;
     it.write("more/b-value.avsc", avro(BROKEN));
     it.expect(CHECK, 0, "more/b-value.avsc:1:1: warning[FileSkipped]").await;
-    it.expect(&format!("{CHECK} --fail-on FileSkipped"), 1, "1 failing)").await;
+    it.expect(&format!("{CHECK} --fail-on FileSkipped"), 1, "1 error, ").await;
     it.write("registrar.yaml", "include: [s, more]");
     it.expect(CHECK, 1, "more/b-value.avsc:2:16: error[TYPE_MISMATCH]").await;
     it.write("more/b-value.avsc", avro(GOOD));
@@ -55,7 +55,7 @@ async fn a_generated_file_is_checked_when_it_differs_from_its_source() {
     it.commit();
     it.write("s/a-value.avsc", avro("id:string n:int=0"));
     it.write("s/b-value.avsc", record("B", GOOD));
-    assert_eq!(it.expect(CHECK, 1, "2 resources: 1 new, 1 changed").await.matches("warning[StaleOutput]").count(), 2);
+    assert_eq!(it.expect(CHECK, 1, "2 resources: 1 new, 1 changed").await.matches("error[StaleOutput]").count(), 2);
     it.expect("generate", 0, "").await;
     it.expect(&format!("{CHECK} --fail-on advice"), 0, "").await;
     it.write("out/a-value.yaml", it.read("out/a-value.yaml").replace("string", "long"));
@@ -154,7 +154,7 @@ async fn moved_source_file_is_reported_before_the_output_is_regenerated() {
     it.commit();
     it.git("mv s/a s/b");
     it.write("s/b/Order.avsc", avro(BROKEN));
-    it.expect(CHECK, 1, "warning[SubjectChanged]").await;
+    it.expect(CHECK, 1, "error[SubjectChanged]").await;
 }
 
 #[tokio::test]

@@ -68,7 +68,7 @@ async fn warning_on_a_shared_type_is_printed_and_counted_once(#[case] format: &s
 
     let warnings: Vec<_> = output.lines().filter(|line| line.contains(marker)).collect();
     assert!(warnings.len() == 1 && warnings[0].contains("status.avsc"), "{output}");
-    assert!(output.contains("this affects 2 Schemas") && !output.contains("LatestClients"), "{output}");
+    assert!(output.contains("this affects 2 Schemas") && !output.contains("[LatestClients]"), "{output}");
 }
 
 #[tokio::test]
@@ -153,7 +153,7 @@ async fn warning_in_an_untouched_file_is_only_counted(#[case] file: &str, #[case
     assert!(output.lines().count() == 4 && output.contains("; 0 warnings"), "{output}");
     assert!(workspace.report(CHECK).await.to_string().contains(&format!(r#""code":"{code}""#)));
     workspace.expect(&format!("{CHECK} --verbose"), 0, &format!("warning[{code}]")).await;
-    workspace.expect(&format!("{CHECK} --fail-on {code}"), 1, &format!("warning[{code}]")).await;
+    workspace.expect(&format!("{CHECK} --fail-on {code}"), 1, &format!("error[{code}]")).await;
 }
 
 #[tokio::test]
@@ -167,7 +167,7 @@ async fn outdated_generated_file_fails_only_when_its_source_changes() {
 
     workspace.write("schemas/a-value.avsc", avro("id:string n:int=0 m:int=0"));
 
-    workspace.expect(CHECK, 1, "warning[StaleOutput]").await;
+    workspace.expect(CHECK, 1, "error[StaleOutput]").await;
 }
 
 #[rstest]

@@ -140,7 +140,7 @@ async fn advice_that_fails_the_check_prints_the_line_that_accepts_only_it() {
     const PROJECT: &str = "include: [.]\nfailOn: [NumberReused]\n";
     let workspace = committed(&[("registrar.yaml", PROJECT), ("o.proto", &proto("int32 a = 1; int32 b = 2;"))]);
     workspace.write("o.proto", proto("int32 c = 1; int32 b = 2;"));
-    let output = workspace.expect(CHECK, 1, "1 failing)").await;
+    let output = workspace.expect(CHECK, 1, "1 error, ").await;
     let line = output.split("intended, add ").nth(1).and_then(|rest| rest.split(" to the list").next()).expect(&output);
 
     workspace.write("registrar.yaml", format!("{PROJECT}acknowledge: [{line}]"));

@@ -54,7 +54,7 @@ fn order(fields: &str) -> String {
     "compatibility: FORWARD", [order("id:int"), order("id:int a:int"), order("id:int")], 1, "not FORWARD"
 )]
 #[case::edit_breaks_the_reverted_text(
-    BACKWARD, [order("id:int"), order("id:int a:string=\"\""), order("id:int"), order("id:int a:int=0")], 1, "warning[BreaksRevertedVersion]"
+    BACKWARD, [order("id:int"), order("id:int a:string=\"\""), order("id:int"), order("id:int a:int=0")], 1, "error[BreaksRevertedVersion]"
 )]
 #[case::loss_of_the_revert_does_not_count_again(
     BACKWARD, [with_default(&["A"], ""), with_default(&["A", "B"], ""), with_default(&["A"], ""), with_default(&["A"], "new")], 0, "0 warnings"
@@ -234,13 +234,14 @@ async fn line_for_a_break_of_a_reverted_version_accepts_no_later_one() {
             workspace.commit();
         }
         workspace.write("schemas/orders-value.avsc", order(&format!("{kept} {name}:int=0")));
-        workspace.expect("check --against-git HEAD", 1, "warning[BreaksRevertedVersion]").await
+        workspace.expect("check --against-git HEAD", 1, "error[BreaksRevertedVersion]").await
     };
     workspace.write("registrar.yaml", "include: [schemas]\n");
     let output = break_reverted("id:int", "a").await;
 
-    let line = super::losses::offered(&output)[0];
-    workspace.write("registrar.yaml", format!("include: [schemas]\nacknowledge: [{{{line}}}]\n"));
+    let line = output.lines().find(|line| line.contains("replacesFingerprint")).expect("an override");
+    workspace
+        .write("registrar.yaml", format!("include: [schemas]\noverrides:\n{}", line.replace("WHY THIS IS", "it is")));
 
     workspace.expect("check --against-git HEAD", 0, "").await;
     break_reverted("id:int a:int=0", "b").await;
