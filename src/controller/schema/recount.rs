@@ -5,6 +5,7 @@ use futures::{StreamExt, stream};
 use kube::Api;
 
 use crate::api::{ConsumersStatus, Schema, SchemaStatus};
+use crate::codes::Code;
 use crate::controller::api_failures::log_failure;
 use crate::controller::context::Context;
 use crate::controller::report::status_write;
@@ -14,7 +15,7 @@ use crate::reconcile::schema::report::status::is_converged;
 
 const CONCURRENT_WRITES: usize = 8;
 
-/// Whether a change to a consumer can affect only the count in this Schema's status.
+/// Whether a change to a consumer can affect only the count in this Schema's status, and the advice to declare one.
 pub fn is_sufficient(schema: &Schema) -> bool {
     let Some(status) = &schema.status else { return false };
     is_converged(schema)
@@ -66,5 +67,7 @@ fn with_count(schema: &Schema, count: i64) -> Option<SchemaStatus> {
     if consumers == status.consumers {
         return None;
     }
-    Some(SchemaStatus { consumers, ..status.clone() })
+    let mut advice = status.advice.clone();
+    advice.retain(|advice| count == 0 || !advice.code().is_some_and(Code::asks_for_consumers));
+    Some(SchemaStatus { consumers, advice, ..status.clone() })
 }
