@@ -226,7 +226,7 @@ fn enforcement_advice(observed: &Observed) -> Option<Warning> {
         Some(owner) if observed.enforcement.is_none() && owner.is_written_here => {
             (owner.enforcement != Enforcement::Block).then(only_warns)
         }
-        // The other causes are told only to a consumer that asks to block.
+        // The other causes are reported only to a consumer that asks to block.
         _ if observed.enforcement != Some(Enforcement::Block) => None,
         Some(owner) if !owner.is_written_here => {
             let message = "enforcement: Block cannot hold changes, because this cluster does not write to the \

@@ -255,7 +255,7 @@ async fn deploy(stage: &Stage<'_>, resources: &[&Value]) {
 
 #[rstest::rstest]
 #[case::default_level(1, json!({}))]
-#[ignore = "make test-long"]
+#[ignore = "too slow for CI; make test-long runs it"]
 #[case::global_level(2, json!({"global": {"compatibility": "FORWARD"}}))]
 #[tokio::test]
 async fn check_rejects_what_the_operator_rejects(#[case] case: u64, #[case] mut settings: Value) {

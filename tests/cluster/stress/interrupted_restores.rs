@@ -106,7 +106,7 @@ async fn state(fake: &Fake) -> BTreeMap<String, serde_json::Value> {
 #[rstest::rstest]
 #[case::confluent(Flavour::Confluent, [8, 3, 1])]
 #[case::karapace(Flavour::Karapace, [6, 2, 4])]
-#[ignore = "make test-long"]
+#[ignore = "too slow for CI; make test-long runs it"]
 #[case::redpanda(Flavour::Redpanda, [26, 2, 0])]
 #[tokio::test]
 async fn into_an_empty_registry(#[case] flavour: Flavour, #[case] release: [u32; 3]) {

@@ -33,7 +33,7 @@ fn of_20_000_versions() -> Fault {
 
 #[rstest]
 #[case::karapace(Flavour::Karapace, beyond_the_size_limit())]
-#[ignore = "make test-long"]
+#[ignore = "too slow for CI; make test-long runs it"]
 #[case::confluent(Flavour::Confluent, of_20_000_versions())]
 #[tokio::test]
 async fn drift_checks_do_not_repeat_a_listing_that_costs_too_much(#[case] flavour: Flavour, #[case] listing: Fault) {

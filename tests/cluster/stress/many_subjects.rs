@@ -20,7 +20,7 @@ async fn textbook_compatibility_cases_hold_on_a_real_registry() {
 }
 
 #[tokio::test]
-#[ignore = "make test-long"]
+#[ignore = "too slow for CI; make test-long runs it"]
 async fn verdicts_match_apicurio_3_0_9_under_every_level() {
     let (world, registry) = tokio::join!(shared(), older_registry("NONE"));
     let stage = Stage::bare(world, "levels-3-0-9", &registry.url()).await;

@@ -223,7 +223,7 @@ impl History<'_> {
 }
 
 #[rstest::rstest]
-#[ignore = "make test-long"]
+#[ignore = "too slow for CI; make test-long runs it"]
 #[case::alone(1, false)]
 #[case::beside_the_operator(2, true)]
 #[tokio::test]

@@ -40,7 +40,7 @@ async fn levels_read(stage: &Stage<'_>) -> u64 {
 
 #[rstest]
 #[case::confluent(Flavour::Confluent)]
-#[ignore = "make test-long"]
+#[ignore = "too slow for CI; make test-long runs it"]
 #[case::karapace(Flavour::Karapace)]
 #[tokio::test]
 async fn every_state_keeps_every_duty(#[case] flavour: Flavour) {

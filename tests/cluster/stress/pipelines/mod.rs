@@ -112,9 +112,9 @@ async fn play_histories(case: u64, pipeline: Pipeline, flavour: Flavour, project
 
 #[rstest]
 #[case(1, Flavour::Confluent, Preset::Defaults, None)]
-#[ignore = "make test-long"]
+#[ignore = "too slow for CI; make test-long runs it"]
 #[case(2, Flavour::Karapace, Preset::OptionalKeys, None)]
-#[ignore = "make test-long"]
+#[ignore = "too slow for CI; make test-long runs it"]
 #[case(3, Flavour::Confluent, Preset::OptionalKeys, Some(0))]
 #[case(4, Flavour::Karapace, Preset::OptionalKeys, Some(0))]
 #[tokio::test]
@@ -130,7 +130,7 @@ async fn apply_does_what_plan_has_shown(
 
 #[rstest]
 #[case(5, Flavour::Confluent, 0)]
-#[ignore = "make test-long"]
+#[ignore = "too slow for CI; make test-long runs it"]
 #[case(6, Flavour::Karapace, 0)]
 #[case(7, Flavour::Karapace, 5)]
 #[tokio::test]
