@@ -399,7 +399,8 @@ codes! {
         reporter: Both, audience: Author,
         remedy: "declare the level that the subject should have; see [what a removal undoes](../guides/levels.md#undo-it-with-git-revert)",
     }
-    /// The latest version fails a newly declared transitive level, so its next edit will too.
+    /// The latest version fails a newly declared transitive level, so its next edit will too. For `spec.global`, only the
+    /// commands report it.
     HistoryFailsLevel {
         reporter: Both, audience: Author,
         remedy: "declare the level that the message names for that subject, or soft-delete the versions that no record needs",
@@ -614,8 +615,8 @@ codes! {
     /// The text is an [earlier version](schema.md#earlier-versions) that does not become
     /// the latest. Without a registry, git history must show that it passed its level.
     EarlierVersion {
-        reporter: CommandLine, audience: Author,
-        remedy: "keep the next edit compatible with the latest version",
+        reporter: Both, audience: Author,
+        remedy: "keep the next edit compatible with the latest version, and give this text's id to producers with `use.latest.version`",
     }
     /// The change passes the base, but breaks a text that was reverted. Its data may
     /// exist, and it may still be the registry's latest version.

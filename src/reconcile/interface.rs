@@ -23,6 +23,7 @@ pub(crate) use super::connection::registry_id::RegistryId;
 pub(crate) use super::other_levels::{RepositoryLevels, UnreadableFile};
 
 // Levels and other settings.
+pub(crate) use super::history::new_level;
 pub(crate) use super::levels::plan::SubjectOutcome;
 pub(crate) use super::levels::removed::{replace_level, reset, reset_entries};
 pub(crate) use super::levels::summary::Summary;

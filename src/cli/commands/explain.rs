@@ -76,6 +76,11 @@ impl Explanation {
         Some(Explanation(parts.map(|(title, cell)| (title.to_lowercase(), plain_text(cell))).collect()))
     }
 
+    /// What the code means.
+    pub fn meaning(&self) -> Option<&str> {
+        self.0.first().map(|(_, text)| text.as_str())
+    }
+
     /// One line for each column. The first says what the code means, and a later one what to do.
     pub fn lines(&self) -> impl Iterator<Item = String> {
         self.0.iter().map(|(title, cell)| format!("{title}: {cell}"))

@@ -59,15 +59,16 @@ pub fn render_sarif(report: &Report, root: &RepositoryRoot) -> String {
 /// GitHub code scanning requires all three texts. It shows the short one as an alert's title, where the field names
 /// of the manual's examples would mislead.
 fn sarif_rule(code: &str) -> Value {
-    let lines: Vec<_> = match Explanation::for_code(code) {
-        Some(explanation) => explanation.lines().collect(),
-        None => vec![format!("the registry reported {code}; see the message of the result")],
+    let explanation = Explanation::for_code(code);
+    let help = match &explanation {
+        Some(explanation) => Vec::from_iter(explanation.lines()).join("\n"),
+        None => format!("the registry reported {code}; see the message of the result"),
     };
     json!({
         "id": code,
         "shortDescription": {"text": code},
-        "fullDescription": {"text": lines.first().map_or(code, |line| line.trim_start_matches("meaning: "))},
-        "help": {"text": lines.join("\n")},
+        "fullDescription": {"text": explanation.as_ref().and_then(Explanation::meaning).unwrap_or(&help)},
+        "help": {"text": help},
     })
 }
 

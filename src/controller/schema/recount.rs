@@ -71,3 +71,32 @@ fn with_count(schema: &Schema, count: i64) -> Option<SchemaStatus> {
     advice.retain(|advice| count == 0 || !advice.code().is_some_and(Code::asks_for_consumers));
     Some(SchemaStatus { consumers, advice, ..status.clone() })
 }
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[rstest::rstest]
+    #[case::first_consumer(0, 1, Some(&["EnumGrew"][..]))]
+    #[case::same_count(1, 1, None)]
+    #[case::last_consumer_is_gone(1, 0, Some(&["EnumGrew", "OldReadersLoseField"][..]))]
+    fn a_consumer_ends_the_advice_to_declare_one(#[case] old: i64, #[case] new: i64, #[case] codes: Option<&[&str]>) {
+        let time = "2026-01-01T00:00:00Z";
+        let schema = json!({
+            "metadata": {"name": "a", "uid": "own", "generation": 1},
+            "spec": {"schema": "\"int\""},
+            "status": {
+                "observedGeneration": 1, "observedUid": "own", "consumers": (old > 0).then(|| json!({"count": old})),
+                "advice": [{"code": "EnumGrew", "message": ""}, {"code": "OldReadersLoseField", "message": ""}],
+                "conditions": [{"type": "Ready", "status": "True", "reason": "InSync", "message": "", "lastTransitionTime": time}],
+            },
+        });
+
+        let status = with_count(&serde_json::from_value(schema).unwrap(), new);
+
+        let kept = status.as_ref().map(|status| Vec::from_iter(status.advice.iter().map(|it| it.code.as_str())));
+        assert_eq!(kept.as_deref(), codes);
+    }
+}

@@ -85,8 +85,12 @@ pub(super) fn describe(remedy: &Remedy, reader: Reader) -> Sentence {
             Code::DraftInHistory
         ),
         Remedy::IfRegistered(fixes) => sentence!("if that commit is registered, {}", Sentence::join(fixes, "; ")),
-        Remedy::PinProducers(Some(id)) => sentence!("replace that setting with use.schema.id={id}"),
-        Remedy::PinProducers(None) => "replace that setting with use.schema.id and the id that lookup prints".into(),
+        // Under this id, a Java producer of the reverted Avro text would write its values into the wrong fields.
+        Remedy::PinProducers(id) => sentence!(
+            "build them from this text, and give them its id: in Java use.schema.id{}, for JSON Schema with \
+             id.compatibility.strict=false",
+            id.map_or(" from lookup".to_owned(), |id| format!("={id}"))
+        ),
         Remedy::MergeForeignText => "for apply, merge that version's text first, in a pull request of its own".into(),
         Remedy::Adopt(gap) => close_gap(
             gap,

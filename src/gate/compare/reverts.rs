@@ -102,11 +102,8 @@ fn reverted(history: &[Version]) -> Option<&Version> {
     (!is_same_version(&newest.snapshot, &history.last()?.snapshot)).then_some(newest)
 }
 
-/// The versions that the last one has undone, if it returns to an earlier text.
-pub fn undone_versions(history: &[Version]) -> &[Version] {
-    let Some((last, earlier)) = history.split_last() else { return &[] };
-    match earlier.iter().position(|version| is_same_version(&version.snapshot, &last.snapshot)) {
-        Some(first) => &earlier[first + 1..],
-        None => &[],
-    }
+/// Whether the last version has returned to an earlier text, and so has undone another.
+pub fn ends_with_a_revert(history: &[Version]) -> bool {
+    let [earlier @ .., _, last] = history else { return false };
+    earlier.iter().any(|version| is_same_version(&version.snapshot, &last.snapshot))
 }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::consumers::ConsumerImpact;
-use super::engine::{Assumptions, Compatibility, EngineResult, SchemaReview, compare, passes_after};
+use super::engine::{Assumptions, EngineResult, SchemaReview, compare, passes_after};
 use super::fingerprints::{Fingerprints, fingerprints_of_change};
 use super::invalid::{SchemaError, SchemaErrorCause};
 use super::reverts::AcceptedTexts;
@@ -179,12 +179,18 @@ impl SchemaReview<'_> {
         let EngineResult { latest, work, evaluation } =
             if drafts.is_empty() { with_drafts } else { self.evaluate_against_base(&other_versions) };
 
-        let permission = self.override_effect(latest, &work);
-        let accepted = self.accepted_texts(evaluation.answer);
+        let accepted = self.accepted_texts();
+        let reverted = accepted.as_ref().and_then(AcceptedTexts::reverted);
+        let replaced = reverted.filter(|reverted| self.stays_latest(reverted)).or(latest);
+        // Some registries make no revert their latest version, so an override may name the reverted text in any case.
+        let permission = match self.override_effect(replaced, &work) {
+            OverrideEffect::Absent => self.override_effect(reverted, &work),
+            effect => effect,
+        };
         let reverted_to = accepted.as_ref().and_then(|accepted| accepted.readable_revert(&self.snapshot));
         let mut questions = self.open_questions(&evaluation);
         let losses = self.losses(&evaluation, &questions);
-        let outcome = rules::outcome(&Situation {
+        let mut outcome = rules::outcome(&Situation {
             earlier: self.what_the_base_has(),
             level: work.level,
             answer: evaluation.answer,
@@ -199,7 +205,16 @@ impl SchemaReview<'_> {
             undoes_rejected_commits: accepted.ends_with(&self.snapshot),
             doubt: accepted.doubt_about(earlier, outcome == Outcome::EarlierVersion),
         });
-        let reverted = accepted.as_ref().filter(|_| outcome == Outcome::Compatible && revert.is_none());
+        let mut conflict = match reverted {
+            Some(reverted) if outcome == Outcome::Compatible && revert.is_none() => self.conflict_with(reverted),
+            _ => None,
+        };
+        if let Some(permitted) = conflict.take_if(|_| permission == OverrideEffect::Granted)
+            && permitted.override_for.is_some()
+            && self.override_effect(reverted, &work) == OverrideEffect::Granted
+        {
+            outcome = Outcome::Overridden;
+        }
         let losses = if outcome == Outcome::LosesData { losses } else { Vec::new() };
         questions.retain(|_| !losses.is_empty());
         // The advice on a change does not apply if no version is registered.
@@ -209,7 +224,7 @@ impl SchemaReview<'_> {
         let is_incompatible = matches!(outcome, Outcome::Incompatible | Outcome::LosesData) || consumers.blocks();
         let policy_without_override = if outcome == Outcome::Incompatible { self.logical_policy() } else { None };
         let can_be_overridden = is_incompatible && policy_without_override.is_none() && !self.lacks_fingerprints();
-        let replaced = if can_be_overridden { latest } else { None };
+        let replaced = if can_be_overridden { replaced } else { None };
         ChangedText {
             outcome,
             old: latest.map(|old| old.snapshot.clone()),
@@ -224,7 +239,7 @@ impl SchemaReview<'_> {
             fingerprints: replaced.and_then(|old| fingerprints_of_change(&self.snapshot, &old.snapshot, &work)),
             policy_without_override,
             revert,
-            conflict_with_reverted: reverted.and_then(|accepted| self.conflict_with_reverted(accepted.reverted()?)),
+            conflict_with_reverted: conflict,
             consumers,
             work: Arc::new(work),
         }
@@ -323,17 +338,19 @@ impl SchemaReview<'_> {
         impact
     }
 
-    /// Replays git history, if the change is a revert, or passes although it conflicts with a reverted text.
-    fn accepted_texts(&self, answer: Answer) -> Option<AcceptedTexts> {
-        let history = self.earlier_versions();
-        let conflicts_with = |undone: &Version| {
-            matches!(self.compatibility_with(std::slice::from_ref(undone), None), Compatibility::Incompatible(_))
-        };
-        let is_needed = || {
-            self.is_in_history()
-                || (answer == Answer::Compatible && reverts::undone_versions(history).iter().any(conflicts_with))
-        };
+    /// Replays git history, if the change or its base is a revert.
+    fn accepted_texts(&self) -> Option<AcceptedTexts> {
+        let is_needed = || self.is_in_history() || reverts::ends_with_a_revert(self.earlier_versions());
         (self.may_involve_revert() && is_needed()).then(|| self.replay_history())
+    }
+
+    /// Whether the level has kept the base, which reverts this text, from becoming the latest version.
+    fn stays_latest(&self, reverted: &Version) -> bool {
+        let Some(base) = self.earlier_versions().last() else { return false };
+        let may_be_overridden = base.placed.resource.schema().is_some_and(|it| it.spec.breaking_change.is_some());
+        !may_be_overridden
+            && compare(&base.placed, &base.snapshot, reverted, self.assumptions)
+                .is_some_and(|(_, going_back)| going_back.answer == Answer::Incompatible)
     }
 
     fn replay_history(&self) -> AcceptedTexts {
@@ -346,12 +363,9 @@ impl SchemaReview<'_> {
     }
 
     /// The violations against a reverted text, or the losses that the revert did not have itself.
-    fn conflict_with_reverted(&self, reverted: &Version) -> Option<Conflict> {
+    fn conflict_with(&self, reverted: &Version) -> Option<Conflict> {
         let versions = std::slice::from_ref(reverted);
         let EngineResult { work, evaluation, .. } = self.evaluate_levels(versions, self.levels_to_pass());
-        if self.override_effect(Some(reverted), &work) == OverrideEffect::Granted {
-            return None;
-        }
         if evaluation.answer == Answer::Incompatible {
             let can_be_overridden = self.logical_policy().is_none() && !self.lacks_fingerprints();
             let fingerprints = fingerprints_of_change(&self.snapshot, &reverted.snapshot, &work);

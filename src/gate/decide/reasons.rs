@@ -77,5 +77,8 @@ pub fn kept_break(case: &Case<'_>) -> Option<Diagnostic> {
         violation.message
     );
     let warning = Diagnostic::warning(Code::DraftInHistory, message, violation.location.clone());
-    Some(warning.tentative_if(true).with_remedies([Remedy::SettleKeptBreak(violation.remedies.clone())]))
+    // Without a project file, another tool registers these files, if any does, and at a level that is only a guess.
+    let is_unmanaged = case.resource().source.project.as_ref().is_some_and(|it| it.file.as_os_str().is_empty());
+    let warning = warning.tentative_if(true).old_if(is_unmanaged && case.assessed.is_level_assumed);
+    Some(warning.with_remedies([Remedy::SettleKeptBreak(violation.remedies.clone())]))
 }

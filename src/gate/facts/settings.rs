@@ -23,6 +23,8 @@ pub enum GlobalPlan {
         loosening: Option<LevelChange>,
         /// None if there is nothing to write.
         prediction: Option<Box<Prediction>>,
+        /// About the subjects that would inherit the level.
+        warnings: Vec<Warning>,
     },
 }
 

@@ -4,7 +4,8 @@ use crate::gate::facts::resource::ResourceFacts;
 use crate::gate::facts::settings::GlobalPlan;
 use crate::gate::progress::progress_bar;
 use crate::gate::remote::RegistryConnection;
-use crate::reconcile::interface::{Manifests, Planned, Prediction, Predictions, Tracker, global, one_shot};
+use crate::reconcile::interface::{Manifests, Planned, Prediction, Predictions, Tracker, global, new_level, one_shot};
+use crate::repository::coverage::other_rules::declarations_for;
 use crate::repository::error::CommandError;
 
 /// Runs the operator's dry run. `assumes_ownership` lets a Schema without a status own its subject's latest version.
@@ -56,14 +57,21 @@ pub async fn plan_global_settings(
     }
 
     // In a dry run, a pending write is an obstacle too, and becomes the prediction of an update.
-    let (changes, loosening, obstacle) = match global::task(&remote.session, &registry.spec) {
+    let (changes, level_change, obstacle) = match global::task(&remote.session, &registry.spec) {
         Ok(task) => {
             let assessment = task.assess(&mut Tracker::default()).await?;
             let changes = assessment.changes.requested.iter().map(|(name, value)| format!("{name}: {value}")).collect();
-            (changes, assessment.level_change.filter(|change| change.is_loosening()), task.obstacle(&assessment))
+            (changes, assessment.level_change, task.obstacle(&assessment))
         }
         Err(failure) => (Vec::new(), None, Some(failure)),
     };
     let prediction = obstacle.map(|failure| Box::new(Prediction::of(crate::reconcile::Verdict::of(&failure), None)));
-    Ok(Some(GlobalPlan::Compared { changes, loosening, prediction }))
+    let mut warnings = Vec::new();
+    if let Some(change) = level_change {
+        let declared = declarations_for(resource, catalog);
+        let is_declared = |subject: &str| declared.contains_key(subject);
+        warnings = Box::pin(new_level::of_global(&remote.session, registry, change, is_declared)).await;
+    }
+    let loosening = level_change.filter(|change| change.is_loosening());
+    Ok(Some(GlobalPlan::Compared { changes, loosening, prediction, warnings }))
 }

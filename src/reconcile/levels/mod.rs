@@ -5,7 +5,7 @@
 //! may lack that right: it asks for it through `state`. `removed` deals with the entries and resources that are gone.
 
 mod copies;
-mod listing;
+pub mod listing;
 pub mod new_levels;
 pub mod owner;
 pub mod plan;

@@ -22,12 +22,17 @@ pub struct NewLevel {
     pub warning: Option<Warning>,
 }
 
+/// Whether the new level compares with versions that the old one did not.
+pub fn depends_on_history(change: LevelChange) -> bool {
+    change.to.is_transitive() && !change.from.implies(change.to)
+}
+
 impl NewLevels {
     /// Records a change, unless the history does not matter to it.
     pub fn expect(&self, subject: &Subject, change: LevelChange) {
         let mut all = lock(&self.0);
         let is_known = all.get(subject).is_some_and(|known| known.change == change);
-        if change.to.is_transitive() && !change.from.implies(change.to) && !is_known {
+        if depends_on_history(change) && !is_known {
             all.insert(subject.clone(), NewLevel { change, input: None, warning: None });
         }
     }

@@ -15,18 +15,22 @@ use super::owner;
 use super::plan::{Cause, SubjectOutcome, replaceable};
 use super::summary::Summary;
 use crate::api::{Level, ManagedKind, Reason, Schema, SchemaRegistry};
+use crate::codes::Code;
 use crate::findings::Warning;
 use crate::reconcile::bindings::entries::MatchedEntry;
 use crate::reconcile::history::new_level;
 use crate::reconcile::schema::overrides;
 use crate::reconcile::settings::task::planned_parent;
 use crate::reconcile::settings::{CopyRecord, Decision, LevelChange, SettingsGoal, Task, Tracker, only_level};
-use crate::reconcile::{Connection, Env, RegistryFailure, Result, Session, is_paused};
+use crate::reconcile::{Connection, Env, RegistryFailure, Result, Session, is_paused, one_line};
 use crate::registry::Priority;
 use crate::registry::admin::{SettingsScope, level_of};
 use crate::registry::settings::Settings;
 use crate::schema::Subject;
 use crate::sync::lock;
+
+/// Below the CRD's limit for the path of an advice.
+const MAX_PATH: usize = 200;
 
 /// On the command line, what the input files declare for a subject. Those resources are not in [`Env`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -147,6 +151,15 @@ impl Sweep {
         outcome: &SubjectOutcome,
     ) -> Option<Warning> {
         let new_levels = &self.connection.levels.new_levels;
+        let path = one_line(subject.as_str(), MAX_PATH);
+        // After a restart, only the status shows that the level was new.
+        let mut recorded = self.connection.resource.status.iter().flat_map(|status| &status.advice);
+        if !new_levels.has(subject, entry.level)
+            && recorded.any(|it| it.code() == Some(Code::HistoryFailsLevel) && it.path.as_ref() == Some(&path))
+        {
+            let to = entry.level;
+            new_levels.expect(subject, LevelChange { from: to.of_latest(), to, was_inherited: false });
+        }
         if !new_levels.has(subject, entry.level) || matches!(outcome, SubjectOutcome::LeftAlone(_)) {
             return None;
         }
@@ -155,7 +168,7 @@ impl Sweep {
         if warning.is_none() && matches!(outcome, SubjectOutcome::InSync) {
             new_levels.forget(subject);
         }
-        warning
+        warning.map(|warning| warning.at(path))
     }
 
     async fn reconcile(&self, subject: &Subject, entry: &MatchedEntry) -> Result<SubjectOutcome> {

@@ -29,7 +29,7 @@ impl<'a> Parser<'a> {
         if self.consume(sign)? {
             Ok(())
         } else {
-            Err(self.invalid_here(format!("the registry's parser, which is not protoc, expected {}", char::from(sign))))
+            Err(self.invalid_here(format!("the registry's parser expected {}", char::from(sign))))
         }
     }
 

@@ -148,7 +148,7 @@ fn syntax_value_may_use_escapes_and_concatenated_strings(#[case] syntax: &str) {
 )]
 #[case::unknown_in_a_service("service S { rpc M (B) returns (B); }", "unknown type \"B\" at line 1, column 20")]
 #[case::unknown_extended("extend B { optional int32 a = 1; }", "unknown type \"B\" at line 1, column 8")]
-#[case::not_ascii("message Größe {}", "the registry's parser, which is not protoc, expected { at line 1, column 11")]
+#[case::not_ascii("message Größe {}", "the registry's parser expected { at line 1, column 11")]
 #[case::empty_extension_range("message A { extensions ; }", "expected a word at line 1, column 24")]
 fn invalid_file_is_rejected_with_a_reason_and_position(#[case] text: &str, #[case] why: &str) {
     assert_eq!(refused(text), why);

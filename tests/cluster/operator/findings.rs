@@ -65,7 +65,7 @@ async fn revert_names_the_id_for_the_producers_that_use_the_latest_version() {
 
     let schema = stage.until_schema_is("orders", "True", "EarlierVersion").await;
     assert!(
-        schema.advice("LatestClients").is_some_and(|advice| advice.ends_with(&format!("use.schema.id={id}"))),
+        schema.advice("EarlierVersion").is_some_and(|advice| advice.contains(&format!("use.schema.id={id},"))),
         "{schema}"
     );
     stage.end_without_vetting().await;

@@ -20,7 +20,8 @@ pub fn assess(facts: &ResourceFacts<'_>) -> Assessment {
         Some(GlobalPlan::Denied(denial)) => {
             findings.push(Diagnostic::error(denial.reason, &denial.message, at("/spec/global")))
         }
-        Some(GlobalPlan::Compared { changes: differences, prediction, .. }) => {
+        Some(GlobalPlan::Compared { changes: differences, prediction, warnings, .. }) => {
+            findings.extend(warnings.iter().map(|warning| Diagnostic::from_warning(warning, at("/spec/global"))));
             changes.extend(differences.iter().map(|difference| format!("~ {difference}")));
             let verdict = prediction.as_ref().map(|prediction| &prediction.verdict).filter(|_| of_global.stops());
             findings

@@ -76,7 +76,7 @@ fn change_advice(observed: &Observed, plan: &Plan, still_valid: Option<&SchemaSt
                 && !is_accepted(advice, &observed.acknowledged)
         };
         let advice = observed.judged.iter().flat_map(|evaluation| &evaluation.advice);
-        let of_producers = earlier_version::producers(observed).map(|cause| Warning::new(Code::LatestClients, cause));
+        let of_producers = earlier_version::producers(observed).map(|cause| Warning::new(Code::EarlierVersion, cause));
         return advice.filter(misreads).map(Advice::warning).chain(of_producers).collect();
     }
     // The registry takes the spec for its latest version, although the two differ.

@@ -51,6 +51,7 @@ const BROKEN_HISTORY: [&str; 3] = ["id:string n:int=0", "id:string", "id:string 
 
 #[rstest]
 #[case::pattern("SchemaRegistry", "urls: ['http://a'], levels: [{subjects: ['cdc.*'], compatibility: LEVEL}]")]
+#[case::global("SchemaRegistry", "urls: ['http://a'], global: {compatibility: LEVEL}")]
 #[case::config("SubjectConfig", "subject: cdc.orders, compatibility: LEVEL")]
 #[case::schema("Schema", "subject: cdc.orders, compatibility: LEVEL, schema: 'TEXT'")]
 #[tokio::test]
@@ -68,10 +69,25 @@ async fn plan_warns_of_a_level_that_the_history_fails(#[case] kind: &str, #[case
 
     assert!(output.contains("declare BACKWARD for this subject"), "{output}");
     declare("BACKWARD");
-    setting.plan("", 3, "0 warnings").await;
+    setting.plan("", if spec.contains("global") { 0 } else { 3 }, "0 warnings").await;
     declare("BACKWARD_TRANSITIVE");
     setting.fake.behind("DELETE", "/subjects/cdc.orders/versions/1", Value::Null);
     setting.plan("", 3, "0 warnings").await;
+}
+
+#[tokio::test]
+async fn plan_says_that_it_cannot_read_the_history_for_a_new_level() {
+    let setting = Setting::new().await;
+    BROKEN_HISTORY.iter().for_each(|fields| setting.register("cdc.orders", "Order", fields));
+    let spec = "urls: ['http://a'], levels: [{subjects: ['cdc.*'], compatibility: BACKWARD_TRANSITIVE}]";
+    setting.workspace.write("a.yaml", resource("SchemaRegistry", "default", spec));
+    setting.fake.fail(
+        "GET /subjects/{}/versions",
+        usize::MAX,
+        Fault::Reply(Answer::text(500, "text/plain", "Internal Server Error")),
+    );
+
+    setting.plan("", 3, r#"may reject the next change of subject "cdc.orders", whose history is unknown"#).await;
 }
 
 #[tokio::test]
@@ -81,7 +97,7 @@ async fn revert_of_a_dropped_field_names_the_producers_that_keep_dropping_it() {
     setting.commit_orders("id:string total:int");
 
     let cause =
-        "producers with use.latest.version keep writing the reverted version; replace that setting with use.schema.id";
+        "keep writing the reverted version; build them from this text, and give them its id: in Java use.schema.id";
     setting.workspace.expect("check --against-git HEAD~1", 0, cause).await;
     setting.apply("", 0, &format!("{cause}={id}")).await;
 }

@@ -78,6 +78,29 @@ async fn line_for_a_change_that_lands_again_after_its_revert_works(#[case] first
     setting.workspace.expect("check --against-git HEAD", 1, "BreaksRevertedVersion").await;
 
     assert_lines_work(&setting, 1).await;
+    setting.workspace.commit();
+    setting.apply("", 0, "registered").await;
+}
+
+/// The revert cannot become the latest version, so the override has to name the reverted text.
+#[rstest]
+#[case::breaks_both_texts("id:string total:int")]
+#[case::breaks_the_reverted_text("id:int total:int a:int=0")]
+#[tokio::test]
+async fn override_after_a_revert_that_stays_an_earlier_version_works(#[case] fields: &str) {
+    let setting = Setting::new().await;
+    setting.workspace.write("registrar.yaml", "include: [schemas]\ncompatibility: BACKWARD\n");
+    for (fields, flags) in [("id:int total:int", "--new-registry"), ("id:int", ""), ("id:int total:int", "")] {
+        setting.commit_orders(fields);
+        setting.apply(flags, 0, "").await;
+    }
+    setting.workspace.write(ORDERS, record("Order", fields));
+
+    assert_lines_work(&setting, 1).await;
+
+    setting.workspace.expect("check --against-git HEAD", 0, "but permitted by the override").await;
+    setting.workspace.commit();
+    setting.apply("", 0, "registered").await;
 }
 
 #[rstest]

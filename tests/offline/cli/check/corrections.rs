@@ -119,6 +119,18 @@ async fn change_gets_no_line(#[case] texts: &[&str], #[case] code: i32, #[case] 
 }
 
 #[tokio::test]
+async fn kept_break_is_only_counted_without_a_project_file() {
+    let workspace = committed(&[(ORDERS, &avro(INT))]);
+    workspace.write(ORDERS, avro(STRING));
+    workspace.commit();
+    workspace.write(ORDERS, avro("id:string a:int=0"));
+
+    let output = workspace.expect("check schemas --against-git HEAD", 0, "before this change: 1 DraftInHistory").await;
+
+    assert!(!output.contains("warning[DraftInHistory]"), "{output}");
+}
+
+#[tokio::test]
 async fn entry_without_a_hash_silences_the_warning() {
     let workspace = history("", &[INT, STRING, "id:string a:int=0"]);
     workspace.expect(CHECK, 0, "1 warning").await;

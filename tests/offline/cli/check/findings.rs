@@ -130,5 +130,5 @@ async fn idl_without_a_record_says_where_it_is_checked() {
 async fn syntax_error_in_protobuf_says_whose_parser_it_is() {
     let workspace = committed(&[("m-value.proto", &changes::proto(2, r#"optional string a = 1 [default = "a"] x;"#))]);
 
-    workspace.expect("check m-value.proto", 1, "the registry's parser, which is not protoc, expected ;").await;
+    workspace.expect("check m-value.proto", 1, "the registry's parser expected ;").await;
 }
