@@ -85,7 +85,7 @@ async fn converge(schema: &Schema, context: &Arc<Context>, state: &mut ObjectSta
             Action::requeue(finalizer::RETRY)
         }
         _ => {
-            let writes = state.own.settings.unanswered.all();
+            let writes = state.own.writes.settings.unanswered.all();
             outcome::while_unanswered(action, writes, &schema.metadata, &mut state.waits, context)
         }
     }

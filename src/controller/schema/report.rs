@@ -51,7 +51,7 @@ pub async fn report(
     let is_new_subject = state.own.is_subject_new || outcome.registered == Some(Change::First);
     state.own.is_subject_new = is_new_subject && !matches!(plan, Plan::InSync(_));
     // Undoing another client's change of the level leaves the status as it was.
-    while let Some(write) = state.own.settings.take_level_write() {
+    while let Some(write) = state.own.writes.settings.take_level_write() {
         if let Ok(subject) = &observed.spec.subject
             && let Some(event) =
                 level_events::of_write(write, &SettingsScope::Subject(subject).to_string(), is_new_subject)

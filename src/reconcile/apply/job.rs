@@ -200,7 +200,7 @@ impl Job<Schema, SchemaState> {
     /// Starts with versions that are already read. A reconcile drops them if the latest version contradicts them.
     pub fn with_texts(mut self, texts: Texts) -> Self {
         if !texts.is_empty() {
-            self.state.get_or_insert_default().own.texts = texts;
+            self.state.get_or_insert_default().own.caches.texts = texts;
         }
         self
     }
@@ -236,7 +236,7 @@ impl Job<Schema, SchemaState> {
                 obstacles: outcome.observed.settings.findability.as_ref().map(|found| found.obstacles.clone()),
             };
             // The status now records the write, so the reconciler's state no longer has to.
-            self.state.get_or_insert_default().own.confirm_reported(applied_from(&status).as_ref());
+            self.state.get_or_insert_default().own.writes.confirm_reported(applied_from(&status).as_ref());
             self.object.status = Some(status);
             // Hide a version that is about to be replaced from the Schemas that reference this one.
             if !outcome.is_provisional() {
@@ -252,7 +252,7 @@ impl Job<Schema, SchemaState> {
             // A reference with `follow: Always` has yet to move to its target's new version.
             self.stage = Stage::Waiting;
         } else if self.stage == Stage::InSync {
-            self.release_state(|state| &mut state.settings);
+            self.release_state(|state| &mut state.writes.settings);
         }
     }
 }

@@ -129,7 +129,9 @@ impl Run {
             _no_override = interrupted => {}
         }
         let configs = self.configs.into_iter().map(|job| job.into_applied(|state| &mut state.settings));
-        configs.chain(self.schemas.into_iter().map(|job| job.into_applied(|state| &mut state.settings))).collect()
+        configs
+            .chain(self.schemas.into_iter().map(|job| job.into_applied(|state| &mut state.writes.settings)))
+            .collect()
     }
 
     /// Runs passes until nothing is due, the remaining resources only wait for others, or the retries time out.

@@ -154,7 +154,7 @@ async fn plan_schemas(
             let mut state = ObjectState::<SchemaState>::default();
             state.own.has_pending_edit = edited.contains(&key_of(schema));
             let outcome = schema::drive::drive(schema, env, &mut state, None).await;
-            (outcome, schema, std::mem::take(&mut state.own.texts))
+            (outcome, schema, std::mem::take(&mut state.own.caches.texts))
         };
         let mut pass = stream::iter(std::mem::take(&mut waiting)).map(drive).buffer_unordered(CONCURRENCY);
         while let Some((outcome, schema, read)) = pass.next().await {

@@ -92,7 +92,7 @@ pub async fn of_candidate(
     let mut verdicts = ConsumerVerdicts::default();
     if needs_risk || !consumers.present.is_empty() || !consumers.missing.is_empty() {
         let predecessors = match observed.latest() {
-            Some(latest) => Some(live_predecessors(latest.version, observed, target, &mut state.texts).await?),
+            Some(latest) => Some(live_predecessors(latest.version, observed, target, &mut state.caches.texts).await?),
             None => deleted_predecessors(&mut consumers, observed, target).await?,
         };
         if let Some(predecessors) = predecessors {
@@ -146,9 +146,9 @@ fn add_recorded_blockers(
 
     // A missing consumer blocks only for a limited time.
     if consumers.missing.is_empty() {
-        state.blocker_missing_since = None;
+        state.timers.blocker_missing_since = None;
     } else {
-        let missing_for = state.blocker_missing_since.get_or_insert_with(Instant::now).elapsed();
+        let missing_for = state.timers.blocker_missing_since.get_or_insert_with(Instant::now).elapsed();
         match timings.missing_holder.checked_sub(missing_for) {
             Some(left) => waits.push(left),
             None => consumers.missing.clear(),
@@ -250,7 +250,7 @@ pub async fn of_latest(
     let all = find(schema, &target.subject, &target.session);
     let latest = observed.latest().map(|latest| (latest.version, latest.id));
     let key = (latest, all.clone());
-    if let Some((cached_key, known)) = state.consumers.as_deref()
+    if let Some((cached_key, known)) = state.caches.consumers.as_deref()
         && *cached_key == key
     {
         return Ok(known.clone());
@@ -266,7 +266,7 @@ pub async fn of_latest(
         ..SubjectConsumers::default()
     };
     let verdicts = judge(consumers, predecessors, Reading::Stored, target).await?;
-    state.consumers = if verdicts.affected.is_empty() { None } else { Some(Box::new((key, verdicts.clone()))) };
+    state.caches.consumers = if verdicts.affected.is_empty() { None } else { Some(Box::new((key, verdicts.clone()))) };
     Ok(verdicts)
 }
 

@@ -196,7 +196,7 @@ pub async fn drive(
             WriteResult::ReadOnly(_) if !state.own.was_read_only => state.own.was_read_only = true,
             result => {
                 sent.push(step);
-                state.own.deleted = accepted(step, result, &session)?;
+                state.own.writes.deleted = accepted(step, result, &session)?;
             }
         }
     }
@@ -230,7 +230,7 @@ async fn observe(
     let connection = &session.connection;
     let is_hard = schema.spec.deletion_policy == Some(DeletionPolicy::HardDelete);
     // Taken, so that a failed read restarts the timer.
-    let absent_since = state.absent_since.take();
+    let absent_since = state.timers.absent_since.take();
     // This read also fails for an alias, whose deletion would delete its target.
     let latest = connection.latest(subject).await?;
     let version = match &latest {
@@ -239,7 +239,7 @@ async fn observe(
         None => None,
     };
 
-    let was_deleted_by_us = latest.is_none() && state.deleted.is_some();
+    let was_deleted_by_us = latest.is_none() && state.writes.deleted.is_some();
     // A wiped registry reuses numbers and ids, so the schema behind the id is compared too.
     let is_applied = version == Some(applied.version)
         && latest.as_ref().is_none_or(|latest| latest.id.0 == applied.id)
@@ -252,9 +252,9 @@ async fn observe(
     let mode = if state.was_read_only { connection.mode(subject).await? } else { Mode::Readwrite };
 
     if version.is_none() {
-        state.absent_since = Some(absent_since.unwrap_or_else(Instant::now));
+        state.timers.absent_since = Some(absent_since.unwrap_or_else(Instant::now));
     }
-    let absent_for = state.absent_since.map(|since| since.elapsed()).unwrap_or_default();
+    let absent_for = state.timers.absent_since.map(|since| since.elapsed()).unwrap_or_default();
     Ok(Observed {
         is_hard,
         is_live: latest.is_some(),
@@ -265,7 +265,7 @@ async fn observe(
         awaits_replacement: session.env.replacement_wait(subject).is_some(),
         has_twin: has_twin(applied, subject, session),
         frozen_by: Some(mode).filter(|mode| matches!(mode, Mode::Readonly | Mode::ReadonlyOverride)),
-        accepted: state.deleted,
+        accepted: state.writes.deleted,
         absent_for,
         is_purge_unrecorded: is_hard && writer.is_purge_unrecorded(subject),
         timings: Timings::of(&schema.metadata),

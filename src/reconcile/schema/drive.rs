@@ -65,7 +65,7 @@ pub async fn drive(
     state.own.has_open_request |= state.is_requested;
     // The writes in a restored status are another object's.
     let own = if before.observed_uid == schema.metadata.uid { &before } else { &SchemaStatus::default() };
-    state.own.settings.resume(own.applied_settings, &own.unanswered_writes, &env.now());
+    state.own.writes.settings.resume(own.applied_settings, &own.unanswered_writes, &env.now());
 
     let mut recorder = Recorder::new(store, &before.unanswered_writes);
     let restore_error = overrides::recover(schema, &before, env, &mut state.own).await.err();
@@ -78,7 +78,7 @@ pub async fn drive(
     }
     let Some((target, mut writer)) = opened else {
         before.unanswered_writes = recorder.into_stored();
-        observed.update(Update::Unanswered(state.own.settings.unanswered.all().to_vec()));
+        observed.update(Update::Unanswered(state.own.writes.settings.unanswered.all().to_vec()));
         start_or_continue_wait(&before, &mut observed, env, &mut state.own);
         return SchemaOutcome {
             before,
@@ -95,13 +95,13 @@ pub async fn drive(
     before.unanswered_writes = recorder.into_stored();
     // This reconcile only records the level that an override will lower, so there is nothing to restore yet.
     if plan == Plan::RecordOverride {
-        state.journal = Journal::Closed;
+        state.writes.journal = Journal::Closed;
     }
     timeouts::count(&target.timed_out, &observed, &plan, state);
     start_or_continue_wait(&before, &mut observed, env, state);
 
     // `shown` is the write that this reconcile has read back.
-    let registered = state.shown.take();
+    let registered = state.writes.shown.take();
     let has_result = registered.is_some() || matches!(plan, Plan::InSync(_) | Plan::Refused(_) | Plan::Blocked(_));
     state.has_open_request &= !has_result;
     for update in observe_for_status(schema, &before, &observed, &plan, registered, &target, state).await {
@@ -114,10 +114,10 @@ pub async fn drive(
     }
     // Versions stay cached only while a change is pending.
     if observed.judged.is_none() && observed.provenance.takeover.is_none() {
-        state.texts.forget();
+        state.caches.texts.forget();
     } else if env.run.watches_resources {
         // A change can stay pending for days. A command needs all versions again for its write.
-        state.texts.trim();
+        state.caches.texts.trim();
     }
 
     if matches!(plan, Plan::Planned(_)) && !env.run.carries_out_plans {
@@ -166,14 +166,15 @@ async fn run_steps(
 ) -> Plan {
     let mut steps = 0;
     loop {
-        writer.log_arrivals(SettingsScope::Subject(&target.subject), state.settings.unanswered.take_arrivals());
-        let last_failure = state.failed(observed, Instant::now());
-        observed.update(Update::Attempts { last_failure, has_unread_write: state.unread_write.is_some() });
-        observed.update(Update::Unanswered(state.settings.unanswered.all().to_vec()));
+        writer.log_arrivals(SettingsScope::Subject(&target.subject), state.writes.settings.unanswered.take_arrivals());
+        let last_failure = state.timers.failed(observed, Instant::now());
+        observed.update(Update::Attempts { last_failure, has_unread_write: state.writes.unread_write.is_some() });
+        observed.update(Update::Unanswered(state.writes.settings.unanswered.all().to_vec()));
         let plan = plan_and_log(schema, observed);
 
         // Write a registered version to status before registering another one.
-        let is_second_write = state.shown.is_some() && matches!(plan, Plan::Act(Step::Register(_)) | Plan::Override(_));
+        let is_second_write =
+            state.writes.shown.is_some() && matches!(plan, Plan::Act(Step::Register(_)) | Plan::Override(_));
         if !plan.is_step() || plan.is_record() || is_second_write || steps == MAX_STEPS {
             return plan;
         }
@@ -278,7 +279,7 @@ async fn observe_for_status(
     }
 
     if matches!(plan, Plan::InSync(_) | Plan::Planned(_) | Plan::Refused(_))
-        && let Ok(broken) = dependents::broken(schema, observed, target, &mut state.dependents).await
+        && let Ok(broken) = dependents::broken(schema, observed, target, &mut state.caches.dependents).await
     {
         updates.push(Update::Dependents(broken));
     }

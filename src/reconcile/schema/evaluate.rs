@@ -71,11 +71,11 @@ pub fn needs_own_comparison(declared: Level, enforced: Level) -> bool {
 pub async fn evaluate_latest(observed: &Observed, target: &Target, state: &mut SchemaState) -> Result<Update> {
     let history = match observed.latest() {
         Some(latest) if latest.version != Version::FIRST => {
-            target.history(&mut state.texts).await?.before(latest.version)
+            target.history(&mut state.caches.texts).await?.before(latest.version)
         }
         _ => History::default(),
     };
-    state.texts.forget();
+    state.caches.texts.forget();
     let evaluation = compare(effective_level(observed), observed, target, history).await?;
     Ok(Update::Evaluation { evaluation, unenforced_level: None })
 }
@@ -92,7 +92,7 @@ async fn cached(
     target: &Target,
     state: &mut SchemaState,
 ) -> Result<Evaluation> {
-    let history = target.history(&mut state.texts).await?;
+    let history = target.history(&mut state.caches.texts).await?;
     let key = EvaluationKey {
         candidate: observed.spec.fingerprint.clone().ok(),
         history: history.key(),
@@ -100,11 +100,11 @@ async fn cached(
         policy: history.policy,
         profile: profile(target).name,
     };
-    let evaluation = match state.judged.take() {
+    let evaluation = match state.caches.judged.take() {
         Some((cached_key, evaluation)) if cached_key == key => evaluation,
         _ => compare(to_check, observed, target, history).await?,
     };
-    state.judged = Some((key, evaluation.clone()));
+    state.caches.judged = Some((key, evaluation.clone()));
     let is_only_check = evaluation.is_only_check && target.session.verdict != VerdictChoice::Registry;
     Ok(Evaluation { is_only_check, ..evaluation })
 }

@@ -36,7 +36,7 @@ pub async fn hold(
     if session.connection.is_replica() {
         return;
     }
-    state.own.settings.begin(&session.connection, state.is_requested);
+    state.own.writes.settings.begin(&session.connection, state.is_requested);
     let state = &mut state.own;
     version_in_use::watch(before, observed, &session.connection, subject, state).await;
     let target = LevelTarget {
@@ -54,7 +54,7 @@ pub async fn hold(
     };
     let update = read.await.unwrap_or_else(Update::LevelFailed);
     observed.update(update);
-    writer.log_arrivals(SettingsScope::Subject(subject), state.settings.unanswered.take_arrivals());
+    writer.log_arrivals(SettingsScope::Subject(subject), state.writes.settings.unanswered.take_arrivals());
 
     for _ in 0..MAX_WRITES {
         if !matches!(plan(observed), Plan::SetLevel(_)) || !session.may_write(schema, subject) {

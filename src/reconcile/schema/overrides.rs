@@ -4,7 +4,7 @@
 //! record stays until reads confirm the level and no request can still arrive, so neither a crash nor a timeout leaves
 //! the subject unprotected.
 //!
-//! `state.journal` is what this process knows about that record: `Inherited` from an earlier process, `Open` while the
+//! `state.writes.journal` is what this process knows about that record: `Inherited` from an earlier process, `Open` while the
 //! level may be NONE, and `Closed` otherwise.
 
 use std::sync::Arc;
@@ -128,14 +128,14 @@ pub async fn restore(
         let task = Task::of(session, subject, goal);
         let late_writes = &session.env.late_writes;
         let result = async {
-            let assessment = task.assess(&mut state.settings).await?;
+            let assessment = task.assess(&mut state.writes.settings).await?;
             // NONE may still appear: an earlier process may have a request in flight, or a lagging node does not show
             // our own write yet. So keep the record open and check again.
-            if state.journal == Journal::Inherited || (was_lowered && assessment.changes.config.is_none()) {
+            if state.writes.journal == Journal::Inherited || (was_lowered && assessment.changes.config.is_none()) {
                 late_writes.expect(subject.as_str(), session.connection.timings.late_write_window);
-                state.journal = Journal::Open;
+                state.writes.journal = Journal::Open;
             }
-            task.converge(assessment, writer, &mut state.settings).await
+            task.converge(assessment, writer, &mut state.writes.settings).await
         };
         result.await.map_err(|failure| not_restored(level, &failure.message))?;
         if late_writes.is_expected(subject.as_str()) {
@@ -144,7 +144,7 @@ pub async fn restore(
             return Err(RegistryFailure::transient(Reason::AwaitingReadback, message));
         }
     }
-    state.journal = Journal::Closed;
+    state.writes.journal = Journal::Closed;
     Ok(())
 }
 
@@ -158,7 +158,7 @@ fn not_restored(level: Level, why: impl Phrase) -> RegistryFailure {
 /// Restores a level that an earlier reconcile may have left at NONE, even if the resource is now paused, invalid or denied.
 pub async fn recover(schema: &Schema, status: &SchemaStatus, env: &Arc<Env>, state: &mut SchemaState) -> Result<()> {
     let is_own_status = status.observed_uid == schema.metadata.uid;
-    if state.journal == Journal::Closed || !is_own_status || !env.run.carries_out_plans {
+    if state.writes.journal == Journal::Closed || !is_own_status || !env.run.carries_out_plans {
         return Ok(());
     }
     let Some(record) = in_progress(status) else { return Ok(()) };

@@ -36,7 +36,7 @@ impl TimedOut {
 pub fn observe(observed: &Observed, quirks: Quirks, state: &SchemaState) -> (bool, Option<Duration>) {
     let key = (state.text_digest, observed.generation);
     // The time since the last timeout. None until there have been `MAX_TIMEOUTS`.
-    let since_last = state.timeouts.elapsed(&key, MAX_TIMEOUTS, Instant::now());
+    let since_last = state.timers.timeouts.elapsed(&key, MAX_TIMEOUTS, Instant::now());
     pause(since_last, may_freeze(observed, quirks))
 }
 
@@ -66,9 +66,9 @@ pub fn count(timed_out: &TimedOut, observed: &Observed, plan: &Plan, state: &mut
         // Only the count and the time are used.
         let no_message = String::new();
         let no_jitter = 0.0;
-        state.timeouts.add((state.text_digest, observed.generation), no_message, Instant::now(), no_jitter);
+        state.timers.timeouts.add((state.text_digest, observed.generation), no_message, Instant::now(), no_jitter);
     } else if is_final_result && !observed.inputs.times_out {
-        state.timeouts.forget();
+        state.timers.timeouts.forget();
     }
 }
 

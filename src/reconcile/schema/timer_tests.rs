@@ -60,9 +60,9 @@ async fn read_again(observed: &Observed, seconds: u64, state: &mut SchemaState) 
     let RegistryView::Read(snapshot) = &observed.registry else { panic!("not read") };
     let now = Instant::now();
     let mut next = observed.clone();
-    next.unread_write = state.unread(observed, snapshot, now);
-    next.missing = state.missing_for(snapshot, now);
-    next.provenance.regressed_for = state.regressed_for(snapshot, observed.provenance.last_read, now);
+    next.unread_write = state.writes.unread(observed, snapshot, now);
+    next.missing = state.timers.missing_for(snapshot, now);
+    next.provenance.regressed_for = state.timers.regressed_for(snapshot, observed.provenance.last_read, now);
     plan(&next)
 }
 
@@ -82,7 +82,7 @@ async fn an_unanswered_write_is_not_repeated_for_ten_seconds() {
     let observed = timed::new_subject();
     let mut state = SchemaState::default();
     let fingerprint = observed.spec.fingerprint.clone().unwrap();
-    state.unread_write = Some(UnreadWrite {
+    state.writes.unread_write = Some(UnreadWrite {
         fingerprint,
         id: None,
         said: None,
@@ -107,8 +107,8 @@ async fn older_latest_version_is_accepted_after_ten_seconds() {
 #[tokio::test(start_paused = true)]
 async fn level_age_is_measured_from_the_last_level_change() {
     let mut state = SchemaState::default();
-    assert_eq!(state.level_age(Level::Full, Instant::now()), None, "the first read is no change");
-    assert_eq!(state.level_age(Level::None, Instant::now()), Some(Duration::ZERO));
+    assert_eq!(state.timers.level_age(Level::Full, Instant::now()), None, "the first read is no change");
+    assert_eq!(state.timers.level_age(Level::None, Instant::now()), Some(Duration::ZERO));
     advance(Duration::from_secs(4)).await;
-    assert_eq!(state.level_age(Level::None, Instant::now()), Some(Duration::from_secs(4)));
+    assert_eq!(state.timers.level_age(Level::None, Instant::now()), Some(Duration::from_secs(4)));
 }

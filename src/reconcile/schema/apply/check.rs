@@ -70,7 +70,7 @@ impl Application<'_, '_> {
             Check::Invalid { message } => invalid(message, target).await,
             // An error instead of a verdict. It is counted, and retried with backoff.
             Check::CandidateFailed { message } => {
-                self.state.fail(observed, explain_failure(message, target), Instant::now());
+                self.state.timers.fail(observed, explain_failure(message, target), Instant::now());
                 return Ok(());
             }
         };
@@ -81,7 +81,7 @@ impl Application<'_, '_> {
     /// Records a verdict, which resets the candidate's failure count. If the engine disagrees, the cached global level
     /// may be stale.
     pub(super) fn answered(&mut self, answer: Answer) -> Update {
-        self.state.failures.forget();
+        self.state.timers.failures.forget();
         let engine = self.observed.judged_like_registry().map(|evaluation| evaluation.answer);
         let disagrees = matches!(
             (&answer, engine),

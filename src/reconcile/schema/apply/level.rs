@@ -19,11 +19,11 @@ pub async fn write(
 ) -> Update {
     *lock(target.own_config) = None;
     if let Levels { due: Some(level), step: Some(step), found, owner, .. } = &observed.settings.levels {
-        match levels::task(target, *level, None).apply(step, found, writer, &mut state.settings).await {
+        match levels::task(target, *level, None).apply(step, found, writer, &mut state.writes.settings).await {
             Ok(_) => {}
             // The operator can enforce a declared level itself, but not the reset of a removed one.
             Err(failure) if failure.is_denial() && *owner == Some(Declarer::Schema) => {
-                state.level_denial = Some(LevelDenial::now(schema));
+                state.timers.level_denial = Some(LevelDenial::now(schema));
             }
             Err(failure) => return Update::LevelFailed(failure),
         }

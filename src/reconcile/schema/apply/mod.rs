@@ -117,8 +117,8 @@ impl Application<'_, '_> {
         let latest = if let Update::Subject(read) = &update { read.snapshot.latest.as_ref() } else { None };
         self.writer.note_read_back(latest.map(|latest| (latest.id, latest.version)));
         // `shown` is set if this read confirmed the write.
-        if self.state.shown.is_some() {
-            self.state.failures.forget();
+        if self.state.writes.shown.is_some() {
+            self.state.timers.failures.forget();
         }
         update
     }
@@ -161,9 +161,9 @@ impl Application<'_, '_> {
         self.state.rejection = None;
         *lock(&self.target.own_config) = None;
         // From here on, a later reconcile has to restore the level if this one does not.
-        self.state.journal = Journal::Open;
+        self.state.writes.journal = Journal::Open;
 
-        let lowered = overrides::lower(session, subject, record, self.writer, &mut self.state.settings).await;
+        let lowered = overrides::lower(session, subject, record, self.writer, &mut self.state.writes.settings).await;
         let is_lowered = matches!(lowered, Ok(true));
         let sent = match lowered {
             Ok(_) => self.register(change, Checks::Enforced, &mut updates).await,
@@ -184,7 +184,7 @@ impl Application<'_, '_> {
                 if is_lowered && !failure.is_transient() && self.target.session.env.run.watches_resources {
                     let pause = OverridePause::after(failure, self.observed.generation);
                     failure = pause.failure();
-                    self.state.override_pause = Some(Box::new(pause));
+                    self.state.timers.override_pause = Some(Box::new(pause));
                 }
                 updates.push(Update::Answer(Answer::Away(failure)));
             }

@@ -45,5 +45,5 @@ pub async fn before_sending(
     }
     let observed_uid = observed.provenance.uid.clone();
     let status_with = |unanswered_writes| SchemaStatus { unanswered_writes, observed_uid, ..before.clone() };
-    recorder.record(planned, &state.settings.unanswered, &mut state.written, status_with).await
+    recorder.record(planned, &state.writes.settings.unanswered, &mut state.written, status_with).await
 }

@@ -27,7 +27,7 @@ impl Application<'_, '_> {
 
         // With an unconfirmed write, the planner chooses this step only after the read-back has timed out. That write
         // counts as failed, and is retried with backoff.
-        if let Some(write) = self.state.unread_write.take() {
+        if let Some(write) = self.state.writes.unread_write.take() {
             if write.timed_out && timeouts::may_freeze(observed, target.session.quirks()) {
                 target.timed_out.set();
             } else if write.timed_out {
@@ -37,7 +37,7 @@ impl Application<'_, '_> {
             // A command cannot outlast an outage.
             let is_outage = write.said.is_some() && target.session.env.run.watches_resources;
             let message = write.said.unwrap_or_else(|| "it accepts the schema but does not return it".to_owned());
-            self.state.record_failure(observed, message, Instant::now(), is_outage);
+            self.state.timers.record_failure(observed, message, Instant::now(), is_outage);
             return Ok(ReadBack::NotNeeded);
         }
         if let Some(rejection) = &self.state.rejection
@@ -54,7 +54,7 @@ impl Application<'_, '_> {
             self.record(entry.as_slice()).await?;
         }
         if let Ok(fingerprint) = &observed.spec.fingerprint {
-            self.state.settings.unanswered.send(Content::Version(fingerprint.as_str()));
+            self.state.writes.settings.unanswered.send(Content::Version(fingerprint.as_str()));
         }
         let submission = Submission { contract: Some(&contract), ..target.submission() };
         let answer = match self.writer.register(&target.subject, submission, change.placement(), checks).await? {
@@ -82,7 +82,7 @@ impl Application<'_, '_> {
             },
             Ok(Register::Refused { message }) => Answer::Refused { message },
             Ok(Register::CandidateFailed { message }) => {
-                self.state.fail(observed, explain_failure(message, target), Instant::now());
+                self.state.timers.fail(observed, explain_failure(message, target), Instant::now());
                 return Ok(ReadBack::NotNeeded);
             }
             Err(error) => return Err(connection.describe(&error)),
@@ -96,9 +96,9 @@ impl Application<'_, '_> {
     /// While reads lag, this entry is all that tells a later process that the version is its own.
     fn record_until_read_back(&mut self, entry: Option<UnansweredWrite>, contract: Contract) {
         let Ok(fingerprint) = &self.observed.spec.fingerprint else { return };
-        if !self.state.settings.unanswered.has_version(fingerprint.as_str()) {
+        if !self.state.writes.settings.unanswered.has_version(fingerprint.as_str()) {
             self.record_unanswered(entry, contract);
-            self.state.unread_entry = self.state.settings.unanswered.all().last().cloned();
+            self.state.writes.unread_entry = self.state.writes.settings.unanswered.all().last().cloned();
         }
     }
 
@@ -111,9 +111,9 @@ impl Application<'_, '_> {
             form.fingerprint().as_str().to_owned()
         });
         let entry = UnansweredWrite::of_version(fingerprint.as_str(), &text, &session.env.now());
-        self.state.settings.unanswered.add(entry);
+        self.state.writes.settings.unanswered.add(entry);
 
-        let requests = &mut self.state.unanswered_requests;
+        let requests = &mut self.state.writes.unanswered_requests;
         requests.retain(|sent| sent.fingerprint != fingerprint);
         requests.push(SentSchema {
             fingerprint,
@@ -133,7 +133,7 @@ impl Application<'_, '_> {
     ) {
         let replaces_missing_version = self.observed.reading().is_some_and(|snapshot| snapshot.lacks_own_version());
         if matches!(change, Change::Revert(_)) || replaces_missing_version {
-            self.state.reverts.push(self.observed.now.clone());
+            self.state.writes.reverts.push(self.observed.now.clone());
             updates.push(Update::Reverted);
         }
         let Ok(fingerprint) = self.observed.spec.fingerprint.clone() else { return };
@@ -141,9 +141,10 @@ impl Application<'_, '_> {
         let id = answer.as_ref().ok().copied();
         let said = answer.err().map(|why| why.to_string());
         if let Some(id) = id {
-            self.state.taken_as = Some((fingerprint.clone(), id));
+            self.state.writes.taken_as = Some((fingerprint.clone(), id));
         }
-        self.state.unread_write = Some(UnreadWrite { fingerprint, id, said, timed_out, change, absent_since: None });
+        self.state.writes.unread_write =
+            Some(UnreadWrite { fingerprint, id, said, timed_out, change, absent_since: None });
     }
 }
 

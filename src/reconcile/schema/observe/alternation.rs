@@ -57,7 +57,8 @@ pub async fn observe(observed: &Observed, target: &Target, state: &mut SchemaSta
     }
 
     let connection = &target.session.connection;
-    let Some(stored) = history::stored(connection, &target.subject, latest.version, &mut state.texts).await? else {
+    let Some(stored) = history::stored(connection, &target.subject, latest.version, &mut state.caches.texts).await?
+    else {
         return Ok(None);
     };
     let only_follows_references = latest.has_same_text
@@ -68,11 +69,11 @@ pub async fn observe(observed: &Observed, target: &Target, state: &mut SchemaSta
     }
 
     let key = (observed.generation, latest.version, latest.id);
-    let is_alternating = match state.alternates {
+    let is_alternating = match state.caches.alternates {
         Some((known, is_alternating)) if known == key => is_alternating,
         _ => alternates(&read_history(observed, target, state).await?),
     };
-    state.alternates = Some((key, is_alternating));
+    state.caches.alternates = Some((key, is_alternating));
     let alternation = if state.has_open_request { Alternation::Permitted } else { Alternation::Stopped };
     Ok(is_alternating.then_some(Update::Alternation(alternation)))
 }
@@ -82,7 +83,7 @@ async fn read_history(observed: &Observed, target: &Target, state: &mut SchemaSt
     let versions = target.versions().await?;
     let mut all = Vec::new();
     for &version in &versions[versions.len().saturating_sub(MAX_VERSIONS)..] {
-        let Some(stored) = history::stored(connection, &target.subject, version, &mut state.texts).await? else {
+        let Some(stored) = history::stored(connection, &target.subject, version, &mut state.caches.texts).await? else {
             continue;
         };
         let Some(form) = form_in(target, &stored).await else { continue };

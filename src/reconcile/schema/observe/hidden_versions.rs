@@ -86,7 +86,7 @@ async fn recent_versions(
 ) -> LookupResult<Vec<ComparedVersion>> {
     let live = target.versions().await?;
     let numbers = live[live.len().saturating_sub(RECENT_VERSIONS)..].to_vec();
-    if let Some(known) = &state.recent_versions
+    if let Some(known) = &state.caches.recent_versions
         && known.latest_id == latest.id
         && known.numbers == numbers
     {
@@ -98,7 +98,7 @@ async fn recent_versions(
         let stored = target.version(number).await?.ok_or(NoAnswerReason::NotAskable)?;
         versions.push(lookup_identity(stored, target.stored_contract(number).await?, target).await?);
     }
-    state.recent_versions =
+    state.caches.recent_versions =
         Some(Box::new(RecentVersions { latest_id: latest.id, numbers, versions: versions.clone() }));
     Ok(versions)
 }

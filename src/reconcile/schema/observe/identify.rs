@@ -33,7 +33,7 @@ pub async fn find_in_history(
         *lock(&target.known_versions) = Some(versions.clone());
     }
     let key = SearchKey { spec: target.form.fingerprint(), latest_id: latest.id, versions, compares_content };
-    if let Some((cached_key, found)) = &state.search
+    if let Some((cached_key, found)) = &state.caches.search
         && *cached_key == key
     {
         return Ok(*found);
@@ -42,7 +42,7 @@ pub async fn find_in_history(
     let connection = &target.session.connection;
     // Newest first, so the newest match wins.
     for &version in key.versions.iter().rev().take(MAX_VERSIONS).filter(|version| **version < latest.version) {
-        let Some(stored) = history::stored(connection, &target.subject, version, &mut state.texts).await? else {
+        let Some(stored) = history::stored(connection, &target.subject, version, &mut state.caches.texts).await? else {
             continue;
         };
         let equality = equality::compare(baseline, &stored).await?;
@@ -67,7 +67,7 @@ pub async fn find_in_history(
             found.content = Some(version);
         }
     }
-    state.search = Some((key, found));
+    state.caches.search = Some((key, found));
     Ok(found)
 }
 

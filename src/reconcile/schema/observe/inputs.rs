@@ -82,7 +82,7 @@ pub async fn observe(
     }
 
     // A version that was registered, but is not in status yet, takes precedence.
-    let mut last_applied = state.own.unreported.clone().or_else(|| applied_from(before));
+    let mut last_applied = state.own.writes.unreported.clone().or_else(|| applied_from(before));
     let mut fingerprint = form.clone().map(|(_, fingerprint)| fingerprint);
     let mut declared = Vec::new();
     let mut valid_spec = None;
@@ -134,7 +134,7 @@ pub async fn observe(
         env.run.stores_statuses && provenance.stalled_for.is_some() && !is_unsettled(before) && has_same_text;
 
     let error_age = match &error {
-        Some(error) => state.own.input_error_age(error, env.run),
+        Some(error) => state.own.timers.input_error_age(error, env.run),
         None => Duration::ZERO,
     };
     let SchemaSpec { schema_type, adoption, drift_policy, .. } = *spec;
@@ -151,7 +151,7 @@ pub async fn observe(
         spec: Spec { subject, schema_type, fingerprint, adoption, drift_policy, ready_when, is_key },
         last_applied,
         unsettled_before: provenance.is_restored || is_unsettled(before) || is_edited,
-        reverts: within_the_hour(before.reverts.iter().chain(&state.own.reverts), &env.now()),
+        reverts: within_the_hour(before.reverts.iter().chain(&state.own.writes.reverts), &env.now()),
         registry_name: spec.registry_ref.name.clone(),
         registry,
         // Right after an edit, the same `kubectl apply` may still bring a stricter level.
@@ -265,7 +265,7 @@ fn subject_name(schema: &Schema, before: &SchemaStatus, text: &str, env: &Env) -
 /// Decides whether the stored status can be trusted. A status from release 0.1.0 has no UID; it is trusted unless it
 /// replaced one that this process wrote.
 fn provenance(schema: &Schema, before: &SchemaStatus, env: &Env, state: &SchemaState) -> Provenance {
-    let is_replaced = state.unreported.is_none()
+    let is_replaced = state.writes.unreported.is_none()
         && state
             .written
             .as_ref()

@@ -103,7 +103,7 @@ pub async fn observe(
         .is_some_and(|config| is_converged(config) && Comparison::of(&declared(&config.spec)).is_lenient);
     // After a write, the status no longer has the newest record.
     let applied = observed.settings.levels.applied.or(before.applied_settings);
-    let applied = applied.or_else(|| overrides::late_level_record(before, &state.settings));
+    let applied = applied.or_else(|| overrides::late_level_record(before, &state.writes.settings));
     let is_undeclared = declarations.written.is_none() && entry.is_none();
     let applied = applied.or_else(|| records::left_by_deleted(target.subject, registry, env).filter(|_| is_undeclared));
     // The level that a first declaration replaces may be a copy that the SubjectConfig keeps.
@@ -128,13 +128,13 @@ pub async fn observe(
     if let Some(own_task) = own_task {
         let known_config = lock(target.own_config).clone().or_else(|| settled_config(&own_task, level, state));
         let own_task = Task { known_config, known_mode: known_mode(observed, target), ..own_task };
-        match own_task.assess(&mut state.settings).await {
+        match own_task.assess(&mut state.writes.settings).await {
             Ok(assessment) => {
                 level = record_assessment(&mut levels, schema.spec.compatibility, &own_task, assessment, observed);
                 is_assessed = true;
                 let drift_check = target.session.connection.drift_check;
-                state.level_denial.take_if(|denial| !denial.stands(schema, drift_check));
-                if state.level_denial.is_some() && levels.step.is_some() {
+                state.timers.level_denial.take_if(|denial| !denial.stands(schema, drift_check));
+                if state.timers.level_denial.is_some() && levels.step.is_some() {
                     (levels.step, levels.change, is_assessed) = (None, None, false);
                     levels.denied = levels.due.take();
                 }
@@ -193,7 +193,7 @@ pub async fn observe(
         .and_then(|in_force| bypassed_global(schema, target.subject, in_force.level, env));
 
     // Start the grace period when the level changes, because the same apply may also change the spec.
-    let age = level.and_then(|in_force| state.level_age(in_force.level, Instant::now()));
+    let age = level.and_then(|in_force| state.timers.level_age(in_force.level, Instant::now()));
     let grace_left = age.and_then(|age| observed.timings.grace.checked_sub(env.run.waited(age)));
     Ok(Update::Levels(Box::new(levels), view, level, grace_left))
 }
@@ -215,7 +215,7 @@ fn settled_config(task: &Task<'_>, in_force: Option<LevelInForce>, state: &Schem
     let is_settled = task.session.quirks().merging == Merging::Always
         && task.goal.names_level(own)
         && task.goal.copies().is_empty()
-        && !state.settings.has_unread();
+        && !state.writes.settings.has_unread();
     is_settled.then(|| OwnConfig::with_level(own))
 }
 

@@ -70,13 +70,13 @@ pub async fn observe(
     // A user can request a reconcile with an annotation. That clears every backoff and the cached rejection.
     let is_requested = state.is_requested;
     let state = &mut state.own;
-    state.failures.begin(&session.connection, is_requested);
-    state.settings.begin(&session.connection, is_requested);
-    state.timeouts.begin(&session.connection, is_requested);
+    state.timers.failures.begin(&session.connection, is_requested);
+    state.writes.settings.begin(&session.connection, is_requested);
+    state.timers.timeouts.begin(&session.connection, is_requested);
     if is_requested {
         state.rejection = None;
     }
-    state.override_pause.take_if(|pause| is_requested || pause.is_over(observed.generation));
+    state.timers.override_pause.take_if(|pause| is_requested || pause.is_over(observed.generation));
 
     let (times_out, timeout_pause) = timeouts::observe(&observed, session.quirks(), state);
     let mut target = Target {
@@ -109,7 +109,7 @@ pub async fn observe(
         timeout_pause,
         has_unsupported_draft: !is_replica && target.has_unsupported_draft(),
         override_denied: overrides::denial(schema, &target.session)
-            .or_else(|| Some(OverrideDenial::Always(state.override_pause.as_ref()?.failure()))),
+            .or_else(|| Some(OverrideDenial::Always(state.timers.override_pause.as_ref()?.failure()))),
         consumer_count: env.consumers(&consumers::producer(schema, &target.subject, &target.session)).len(),
         may_hide_subjects: target.session.connection.absence_may_be_a_denial(),
     }));
@@ -178,5 +178,5 @@ async fn read_registry(
 pub async fn unavailable(failure: RegistryFailure, target: &Target, state: &mut SchemaState) -> Update {
     state.nothing_was_read();
     let failure = target.session.connection.classify(failure).await;
-    Update::Unavailable { failure, unread_write: state.still_unread() }
+    Update::Unavailable { failure, unread_write: state.writes.still_unread() }
 }

@@ -16,9 +16,9 @@ pub async fn recognise(
     form: &CanonicalForm,
     state: &mut SchemaState,
 ) -> Result<Option<Applied>> {
-    let unanswered = &state.settings.unanswered;
-    state.unanswered_requests.retain(|sent| unanswered.has_version(sent.fingerprint.as_str()));
-    let is_read_back = state.unread_write.as_ref().is_some_and(|write| write.id == Some(latest.id));
+    let unanswered = &state.writes.settings.unanswered;
+    state.writes.unanswered_requests.retain(|sent| unanswered.has_version(sent.fingerprint.as_str()));
+    let is_read_back = state.writes.unread_write.as_ref().is_some_and(|write| write.id == Some(latest.id));
     if is_read_back || baseline.applied.as_ref().is_some_and(|applied| latest.version <= applied.version) {
         return Ok(None);
     }
@@ -36,7 +36,7 @@ pub async fn recognise(
     }
     let mut sent = earlier.first().copied().map(Fingerprint::from_status);
     if sent.is_none() {
-        sent = sent_in_another_spelling(baseline, latest, &state.unanswered_requests).await?;
+        sent = sent_in_another_spelling(baseline, latest, &state.writes.unanswered_requests).await?;
     }
     if sent.is_none() {
         sent = sent_before_a_crash(baseline, latest, form).await?;

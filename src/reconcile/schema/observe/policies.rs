@@ -136,7 +136,7 @@ async fn judge(
         return Ok(Vec::new());
     }
 
-    let mut reader = PastReader { connection, subject: &target.subject, scope, texts: &mut state.texts };
+    let mut reader = PastReader { connection, subject: &target.subject, scope, texts: &mut state.caches.texts };
     let registered = reader.before_next(observed.latest().map(|latest| latest.version)).await?;
     // The version in git may never have been registered. So the candidate is also checked without it, which can add a warning.
     let uses_version_in_git = registered.previous.is_none() && previous_version_in_git.is_some();

@@ -88,10 +88,10 @@ pub async fn observe(
     keep_highest(&mut found.missing_versions);
 
     if is_newly_gone {
-        let lasted = state.id_gone_since.get_or_insert_with(Instant::now).elapsed();
+        let lasted = state.timers.id_gone_since.get_or_insert_with(Instant::now).elapsed();
         found.is_unconfirmed = env.run.waited(lasted) < observed.timings.readback_timeout;
     } else {
-        state.id_gone_since = None;
+        state.timers.id_gone_since = None;
     }
     Ok(Update::RecordedIds(found))
 }

@@ -73,14 +73,14 @@ pub async fn resolve(
     state: &mut SchemaState,
 ) -> Result<Resolution> {
     let mut resolution = Resolution { declared: observed.inputs.declared.clone(), ..Resolution::default() };
-    let replaces_lost_version = state.misses_applied() && observed.replaces_missing_version();
+    let replaces_lost_version = state.timers.misses_applied() && observed.replaces_missing_version();
     // If the registry lost the referenced versions too, they may come back under other numbers. So resolve the
     // references afresh, as after an edit.
     let is_pending = observed.is_pending() || (replaces_lost_version && !are_intact(target, applied).await?);
     match choose_versions(&mut resolution, observed, target, applied, age, is_pending).await {
-        Ok(()) => state.input_error = None,
+        Ok(()) => state.timers.input_error = None,
         Err(Unresolved::Input(error)) => {
-            resolution.error = Some((error.clone(), state.input_error_age(&error, target.session.env.run)))
+            resolution.error = Some((error.clone(), state.timers.input_error_age(&error, target.session.env.run)))
         }
         Err(Unresolved::Settling(left)) => resolution.settling = Some(left),
         Err(Unresolved::Registry(failure)) => return Err(failure),

@@ -57,7 +57,7 @@ pub async fn read(
             && let Some(version) = located.older.spec.or(located.older.content)
         {
             (earlier_match, earlier_schema) =
-                earlier::describe(&baseline, version, stored, &mut state.texts).await?.unzip();
+                earlier::describe(&baseline, version, stored, &mut state.caches.texts).await?.unzip();
         }
         // For a new resource, an older version that differs only in its contract counts as the spec, so stale YAML is
         // not registered again.
@@ -72,8 +72,8 @@ pub async fn read(
 
     let is_spec = latest.as_ref().is_some_and(Latest::is_spec);
     if is_spec || latest.is_none() {
-        state.texts.forget();
-        state.judged = None;
+        state.caches.texts.forget();
+        state.caches.judged = None;
     }
     let is_new_text = !is_spec && spec_at.is_none();
     let applied_is_there = is_spec || applied_is_there(&baseline, stored.as_ref(), spec_at).await?;
@@ -124,7 +124,7 @@ pub async fn read(
         lost: review.lost,
     };
     // The latest version also counts as the spec if registering the spec returned its id.
-    let mut snapshot = state.as_taken(observed, snapshot);
+    let mut snapshot = state.writes.as_taken(observed, snapshot);
 
     let is_candidate = is_new_text && baseline.is_pending() && !snapshot.latest.as_ref().is_some_and(Latest::is_spec);
     let type_clash = if is_candidate { type_clash::find(target, stored.as_ref()).await } else { None };
@@ -136,9 +136,9 @@ pub async fn read(
     let last_applied = own_write(&baseline, &mut snapshot, state).await?.or(baseline.applied);
     let now = Instant::now();
     mark_seen(observed, &snapshot, last_applied.as_ref(), state);
-    let unread_write = state.unread(observed, &snapshot, now);
-    let regressed_for = state.regressed_for(&snapshot, observed.provenance.last_read, now);
-    let missing_for = state.missing_for(&snapshot, now);
+    let unread_write = state.writes.unread(observed, &snapshot, now);
+    let regressed_for = state.timers.regressed_for(&snapshot, observed.provenance.last_read, now);
+    let missing_for = state.timers.missing_for(&snapshot, now);
     Ok(Update::Subject(Box::new(SubjectRead {
         last_applied,
         unread_write,
@@ -162,7 +162,7 @@ fn mark_seen(observed: &Observed, snapshot: &SubjectSnapshot, applied: Option<&A
     let has_spec = snapshot.latest.as_ref().is_some_and(Latest::is_spec) || snapshot.spec_at > known;
     let spec = observed.spec.fingerprint.as_ref().ok().filter(|_| has_spec);
     let earlier_spec = applied.filter(|applied| Some(applied.version) > known).map(|applied| &applied.fingerprint);
-    let unanswered = &mut state.settings.unanswered;
+    let unanswered = &mut state.writes.settings.unanswered;
     for fingerprint in spec.into_iter().chain(earlier_spec) {
         unanswered.mark_seen(Content::Version(fingerprint.as_str()));
     }
@@ -184,8 +184,8 @@ async fn correct_last_applied<'a>(
 ) -> Result<Baseline<'a>> {
     let mut baseline = Baseline { observed, target, applied: observed.last_applied.clone() };
     if let Some(latest) = latest
-        && state.has_earlier_write(observed)
-        && let Some(confirmed) = state.confirm_earlier_write(latest, latest_form)
+        && state.writes.has_earlier_write(observed)
+        && let Some(confirmed) = state.writes.confirm_earlier_write(latest, latest_form)
     {
         baseline.applied = Some(confirmed);
     }
@@ -195,7 +195,7 @@ async fn correct_last_applied<'a>(
     if let (Some(latest), Some(form)) = (latest, latest_form)
         && let Some(recovered) = own_versions::recognise(&baseline, latest, form, state).await?
     {
-        state.unreported = Some(recovered.clone());
+        state.writes.unreported = Some(recovered.clone());
         baseline.applied = Some(recovered);
     }
     Ok(baseline)
@@ -239,7 +239,7 @@ async fn own_write(
     snapshot: &mut SubjectSnapshot,
     state: &mut SchemaState,
 ) -> Result<Option<Applied>> {
-    let Some(write) = &state.unread_write else { return Ok(None) };
+    let Some(write) = &state.writes.unread_write else { return Ok(None) };
     if write.id.is_none() || baseline.observed.spec.fingerprint.as_ref() != Ok(&write.fingerprint) {
         return Ok(None);
     }
@@ -264,7 +264,7 @@ async fn own_write(
         }
         _ => return Ok(None),
     };
-    state.unreported = Some(applied.clone());
+    state.writes.unreported = Some(applied.clone());
     Ok(Some(applied))
 }
 
@@ -377,7 +377,7 @@ async fn find_older(
     looked_up: Option<Version>,
     state: &mut SchemaState,
 ) -> Result<MatchingVersions> {
-    state.texts.keep(latest);
+    state.caches.texts.keep(latest);
     let mut found = MatchingVersions {
         schema: looked_up.filter(|version| *version != latest.version),
         ..MatchingVersions::default()

@@ -27,7 +27,8 @@ pub async fn observe(observed: &Observed, target: &Target, state: &mut SchemaSta
 async fn read(latest: Version, observed: &Observed, target: &Target, state: &mut SchemaState) -> Result<Takeover> {
     let session = &target.session;
     Ok(Takeover {
-        may_break_readers: consumers::may_break_unknown_reader(latest, observed, target, &mut state.texts).await?,
+        may_break_readers: consumers::may_break_unknown_reader(latest, observed, target, &mut state.caches.texts)
+            .await?,
         deleted_as: find_among_deleted(target).await?,
         violated_level: violated_level(observed, target, state).await?,
         may_be_rolled_back: session.env.with_registry(&session.connection.registry, reports_missing_ids) == Some(true),
