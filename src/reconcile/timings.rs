@@ -59,6 +59,9 @@ pub struct Timings {
     pub backup_poll: Duration,
     /// The interval for listing a consumer's pods during a rollout. At other times it is six times as long.
     pub pod_poll: Duration,
+
+    /// False only in the tests which prove that no decision rests on a Schema's caches.
+    pub keeps_caches: bool,
 }
 
 impl Timings {
@@ -85,6 +88,7 @@ impl Timings {
         idle_ping: Duration::from_secs(60),
         backup_poll: Duration::from_secs(20),
         pod_poll: Duration::from_secs(5),
+        keeps_caches: true,
     };
 
     /// The annotation that holds a resource's timings, as JSON.

@@ -46,7 +46,7 @@ impl Route {
         self.method() != "GET" && !matches!(self, Route::LOOKUP | Route::CHECK_ALL | Route::CHECK_ONE)
     }
 
-    /// Whether the route only detects the implementation. A gateway may answer 401 there for valid credentials.
+    /// Whether the route only detects the implementation.
     pub(super) fn is_detection(self) -> bool {
         matches!(
             self,

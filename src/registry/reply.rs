@@ -46,6 +46,22 @@ struct ErrorBody {
 }
 
 impl Reply {
+    /// A response of the same server with another body.
+    pub fn with_body(&self, body: &str) -> Reply {
+        Reply {
+            host: self.host.clone(),
+            route: self.route,
+            status: self.status,
+            retry_after: None,
+            redirect_to: None,
+            server: self.server.clone(),
+            content_type: self.content_type.clone(),
+            body: body.into(),
+            missing_right: String::new(),
+            rejected_login: None,
+        }
+    }
+
     /// Parses the body as an object. Unknown keys are ignored.
     pub fn object<T: DeserializeOwned>(&self) -> Result<T, RegistryError> {
         self.json(b'{')

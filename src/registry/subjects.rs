@@ -2,13 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
 
 use super::base_url::segment;
 use super::calls::Route;
 use super::client::{Client, Placement, Submission};
 use super::error::{Problem, RegistryError};
-use super::products::dialect::ListMethod;
 use super::reply::Reply;
 use super::transport::versions_path;
 use super::wire::{MetadataBody, ReferenceBody, StoredBody};
@@ -67,46 +65,6 @@ impl Client {
         self.stored(Route::LATEST, subject, "latest").await
     }
 
-    /// One page of the latest versions of a context's subjects. Only Confluent and Karapace support this.
-    pub(crate) async fn latest_page(
-        &self,
-        context: Option<&str>,
-        offset: usize,
-        limit: usize,
-    ) -> Result<Vec<Stored>, RegistryError> {
-        let prefix = context
-            .map(|context| format!("&subjectPrefix={}", segment(&Subject::context_prefix(context))))
-            .unwrap_or_default();
-        let listing = self.dialect().listing;
-        let is_too_large = &self.inner.is_listing_too_large;
-        if listing.method == ListMethod::Whole && (offset > 0 || is_too_large.load(Ordering::Relaxed)) {
-            return Ok(Vec::new());
-        }
-        let live = if listing.inverts_deleted { "&deleted=true" } else { "" };
-        match self.listed(&format!("latestOnly=true&offset={offset}&limit={limit}{prefix}{live}")).await {
-            // A smaller page would be the same download, and so would the next drift check's.
-            Err(RegistryError::ReplyTooLarge { host, .. }) if listing.method == ListMethod::Whole => {
-                tracing::info!(host, "the list of all schemas is too large, so each subject is read by itself");
-                is_too_large.store(true, Ordering::Relaxed);
-                Ok(Vec::new())
-            }
-            result => result,
-        }
-    }
-
-    /// Every version, including the soft-deleted ones, of a registry that lists them at once.
-    pub(crate) async fn all_versions(&self) -> Result<Vec<Stored>, RegistryError> {
-        self.listed(&format!("deleted={}", !self.dialect().listing.inverts_deleted)).await
-    }
-
-    async fn listed(&self, query: &str) -> Result<Vec<Stored>, RegistryError> {
-        let reply = self.get(Route::SCHEMAS, "/schemas", query).await?;
-        if reply.status != 200 {
-            return Err(reply.error());
-        }
-        reply.list()?.into_iter().map(|body| stored(&reply, body)).collect()
-    }
-
     /// One version of a subject. None if it does not exist.
     pub async fn version(&self, subject: &Subject, version: Version) -> Result<Option<Stored>, RegistryError> {
         self.stored(Route::VERSION, subject, &version.to_string()).await
@@ -157,6 +115,7 @@ impl Client {
     /// The live versions in ascending order; empty for an unknown subject. Apicurio lists only the first 500 and the
     /// latest.
     pub async fn versions(&self, subject: &Subject) -> Result<Vec<Version>, RegistryError> {
+        Box::pin(self.prefetch_histories(subject)).await;
         let path = versions_path(subject, None);
         let mut seen = BTreeSet::new();
         let mut query = String::new();
@@ -260,7 +219,7 @@ pub(super) fn another(reply: &Reply, asked: &Subject, answered: &str) -> Registr
     }
 }
 
-fn stored(reply: &Reply, body: StoredBody) -> Result<Stored, RegistryError> {
+pub(super) fn stored(reply: &Reply, body: StoredBody) -> Result<Stored, RegistryError> {
     let version = version_of(reply, body.version)?;
     let schema_type = match body.schema_type.as_deref() {
         None => SchemaType::Avro,

@@ -1,9 +1,14 @@
 //! Sends one request, with rate limiting, authentication, failover and the retries that are safe.
 
+use std::borrow::Cow;
+use std::io::Read;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use reqwest::header::{ACCEPT, CONTENT_TYPE, HeaderMap, HeaderName, LOCATION, RETRY_AFTER, SERVER};
+use flate2::read::MultiGzDecoder;
+use reqwest::header::{
+    ACCEPT, ACCEPT_ENCODING, CONTENT_ENCODING, CONTENT_TYPE, HeaderMap, HeaderName, LOCATION, RETRY_AFTER, SERVER,
+};
 use reqwest::{Method, Response, StatusCode};
 use serde::Serialize;
 use tokio::time::Instant;
@@ -17,7 +22,7 @@ use super::calls::{Outcome, Route};
 use super::client::Client;
 use super::denial::missing_right;
 use super::diagnosis::{Diagnosis, demands_tls, diagnose, speaks_tls};
-use super::error::{Cause, RegistryError, Unknown};
+use super::error::{Cause, Problem, RegistryError, Unknown};
 use super::failover::{self, Failover};
 use super::limits::MAX_RETRY_AFTER;
 use super::network::host_and_port;
@@ -57,6 +62,8 @@ pub(super) struct Call {
     /// The same request at each of the registry's URLs.
     urls: Vec<Url>,
     body: Option<Body>,
+    /// Whether the caller can do without the route. A gateway may answer 401 there for valid credentials.
+    is_optional: bool,
 }
 
 enum Body {
@@ -71,6 +78,17 @@ enum Body {
 }
 
 impl Call {
+    fn new(route: Route, urls: Vec<Url>, body: Option<Body>) -> Call {
+        Call { route, urls, body, is_optional: route.is_detection() }
+    }
+
+    /// Empty if the route has none.
+    fn subject(&self) -> Cow<'_, str> {
+        let position = self.route.template().rsplit('/').position(|segment| segment == "{subject}");
+        let encoded = position.and_then(|position| self.urls[0].path_segments()?.nth_back(position));
+        percent_encoding::percent_decode_str(encoded.unwrap_or_default()).decode_utf8_lossy()
+    }
+
     fn as_question(&self, channel: &Channel) -> Question {
         let headers = channel.headers.iter().map(|(name, value)| (name.to_string(), value.as_bytes().to_vec()));
         let body = self
@@ -91,7 +109,7 @@ impl Client {
         body: Option<serde_json::Value>,
     ) -> Result<Reply, RegistryError> {
         let body = body.map(|body| Body::Json(body.to_string().into_bytes()));
-        self.send(Call { route, urls: self.urls(|base| base.call(path, query)), body }).await
+        self.send(Call::new(route, self.urls(|base| base.call(path, query)), body)).await
     }
 
     /// Sends JSON to Apicurio's native API.
@@ -103,7 +121,7 @@ impl Client {
         body: &serde_json::Value,
     ) -> Result<Reply, RegistryError> {
         let body = Some(Body::PlainJson(body.to_string().into_bytes()));
-        self.send(Call { route, urls: self.urls(|base| base.call(path, query)), body }).await
+        self.send(Call::new(route, self.urls(|base| base.call(path, query)), body)).await
     }
 
     /// Sends a ZIP file to Apicurio's import. It numbers the versions itself, unless the file has their global ids.
@@ -116,12 +134,29 @@ impl Client {
         has_global_ids: bool,
     ) -> Result<Reply, RegistryError> {
         let urls = self.urls(|base| base.call(path, query));
-        self.send(Call { route, urls, body: Some(Body::Zip { bytes, has_global_ids }) }).await
+        self.send(Call::new(route, urls, Some(Body::Zip { bytes, has_global_ids }))).await
     }
 
     /// Makes a call without a body.
     pub(super) async fn get(&self, route: Route, path: &str, query: &str) -> Result<Reply, RegistryError> {
-        self.send(Call { route, urls: self.urls(|base| base.call(path, query)), body: None }).await
+        self.send(Call::new(route, self.urls(|base| base.call(path, query)), None)).await
+    }
+
+    /// Like [`get`](Self::get), for a route that only saves requests. Its answer is too large to keep.
+    pub(super) async fn get_optional(&self, route: Route, path: &str, query: &str) -> Result<Reply, RegistryError> {
+        let call = Call { is_optional: true, ..Call::new(route, self.urls(|base| base.call(path, query)), None) };
+        self.send_with_retries(&call).await
+    }
+
+    /// The key of a GET among the answers that a command shares.
+    pub(super) fn question(&self, path: &str, query: &str) -> Option<Question> {
+        let call = Call::new(Route::VERSION, vec![self.base().call(path, query)], None);
+        Some(call.as_question(&*self.channel().ok()?))
+    }
+
+    pub(super) fn has_answer(&self, path: &str, query: &str) -> bool {
+        let Some(answers) = self.inner.answers.get() else { return false };
+        self.question(path, query).is_some_and(|question| answers.has(&question))
     }
 
     /// Makes a call without a body about a subject, which is in the path.
@@ -137,7 +172,7 @@ impl Client {
 
     /// Requests a path outside the base URL's prefix.
     pub(super) async fn get_at_root(&self, route: Route, path: &str) -> Result<Reply, RegistryError> {
-        self.send(Call { route, urls: self.urls(|base| base.at_root(path, "")), body: None }).await
+        self.send(Call::new(route, self.urls(|base| base.at_root(path, "")), None)).await
     }
 
     /// Makes a call with a JSON body.
@@ -150,7 +185,7 @@ impl Client {
     ) -> Result<Reply, RegistryError> {
         // The bodies are structs of strings and numbers: they always serialize.
         let body = Body::Json(serde_json::to_vec(body).unwrap_or_default());
-        self.send(Call { route, urls: self.urls(|base| base.call(path, query)), body: Some(body) }).await
+        self.send(Call::new(route, self.urls(|base| base.call(path, query)), Some(body))).await
     }
 
     fn urls(&self, at: impl Fn(&BaseUrl) -> Url) -> Vec<Url> {
@@ -159,11 +194,15 @@ impl Client {
 
     /// Returns a response for any HTTP status; the caller interprets it.
     async fn send(&self, call: Call) -> Result<Reply, RegistryError> {
-        let Some(answers) = self.inner.answers.get().filter(|_| !call.route.is_write()) else {
+        let Some(answers) = self.inner.answers.get() else { return self.send_with_retries(&call).await };
+        if call.route.is_write() {
+            answers.outdate(&call.subject());
             return self.send_with_retries(&call).await;
-        };
+        }
         let question = call.as_question(&*self.channel()?);
-        let reply = answers.get_or_ask(question, Box::pin(self.send_with_retries(&call))).await?;
+        let reply = answers
+            .get_or_ask((call.route, &call.subject()), question, Box::pin(self.send_with_retries(&call)))
+            .await?;
         Ok(Reply { route: call.route, ..reply })
     }
 
@@ -198,7 +237,7 @@ impl Client {
 
     async fn send_authenticated(&self, call: &Call) -> Result<Reply, RegistryError> {
         let channel = self.channel()?;
-        let is_rejected = |reply: &Reply| reply.status == 401 && !call.route.is_detection();
+        let is_rejected = |reply: &Reply| reply.status == 401 && !call.is_optional;
         let token = self.admit(&channel).await?;
         let mut reply = self.send_with_failover(call, &channel, token.as_deref()).await?;
         // A token can be revoked before it expires.
@@ -283,11 +322,7 @@ impl Client {
             let explanation = Some("this replica's leader lease has expired".to_owned());
             return Err(RegistryError::Unreachable { host: host_and_port(url), cause: Cause::Other, explanation });
         }
-        let subject = || {
-            let position = call.route.template().rsplit('/').position(|segment| segment == "{subject}");
-            let encoded = position.and_then(|position| url.path_segments()?.nth_back(position));
-            percent_encoding::percent_decode_str(encoded.unwrap_or_default()).decode_utf8_lossy()
-        };
+        let subject = || call.subject();
         let write_requests = self.write_requests.as_ref().filter(|_| call.route.is_write());
         if let Some(write_requests) = write_requests {
             write_requests.begin(WriteRequest {
@@ -343,6 +378,9 @@ impl Client {
             .header(ACCEPT, ACCEPTED)
             .header(ACCEPT_UNKNOWN_PROPERTIES, "true")
             .headers(channel.headers.clone());
+        if call.route == Route::SCHEMAS {
+            request = request.header(ACCEPT_ENCODING, "gzip");
+        }
         if let Some(token) = token {
             request = request.bearer_auth(token);
         }
@@ -378,6 +416,7 @@ impl Client {
     async fn read(&self, route: Route, url: &Url, mut response: Response) -> Result<Reply, RegistryError> {
         let limit = self.inner.config.max_reply_bytes;
         let headers = response.headers();
+        let is_packed = header(headers, CONTENT_ENCODING).is_some_and(|name| name.eq_ignore_ascii_case("gzip"));
         let mut reply = Reply {
             host: host_and_port(url),
             route,
@@ -392,6 +431,7 @@ impl Client {
         };
         loop {
             match response.chunk().await {
+                Ok(None) if is_packed && !route.is_write() => return unpacked(reply, limit),
                 Ok(None) => return Ok(reply),
                 Ok(Some(chunk)) if reply.body.len() + chunk.len() <= limit => reply.body.extend_from_slice(&chunk),
                 Ok(Some(_)) => {
@@ -404,6 +444,16 @@ impl Client {
                 Err(error) => return Err(no_answer(route, url, &error)),
             }
         }
+    }
+}
+
+/// The limit also holds for what a body unpacks to.
+fn unpacked(reply: Reply, limit: usize) -> Result<Reply, RegistryError> {
+    let mut body = Vec::new();
+    match MultiGzDecoder::new(&reply.body[..]).take((limit as u64).saturating_add(1)).read_to_end(&mut body) {
+        Ok(size) if size <= limit => Ok(Reply { body, ..reply }),
+        Ok(_) => Err(RegistryError::ReplyTooLarge { host: reply.host, route: reply.route, limit }),
+        Err(_) => Err(reply.unexpected(Problem::NotTheJson(reply.status, "invalid gzip".to_owned()))),
     }
 }
 

@@ -11,7 +11,9 @@ use std::sync::{Arc, Mutex};
 use futures::{StreamExt, stream};
 use tokio::time::{Instant, sleep, sleep_until};
 
+use crate::api::Level;
 use crate::api::{AppliedSettings, LevelStatus, ManagedKind, Schema, SchemaRegistry, SubjectConfig, UnansweredWrite};
+use crate::codes::Code;
 use crate::controller::context::Context;
 use crate::reconcile::bindings::levels::REGISTRY_LEVELS;
 use crate::reconcile::consumer::owner::needs_polling;
@@ -29,6 +31,9 @@ use crate::sync::lock;
 
 /// A converged subject gets a full reconcile once in this many ticks.
 const FULL_RECONCILE_TICKS: u64 = 6;
+
+/// The same for a Schema whose level is read on every tick, and whose latest version a listing confirms.
+const FULL_RECONCILE_TICKS_WITH_LEVEL: u64 = 30;
 
 /// The resources are listed this often in a tick, so that a new one need not wait for the next tick.
 const SLICES: u32 = 20;
@@ -205,16 +210,18 @@ impl Sweep {
     async fn check_schema(&self, key: ObjectKey) -> Option<(ObjectKey, Vec<Version>)> {
         let object = self.context.cluster.schemas.get(&key)?;
         let Ok(schema) = &object.0 else { return None };
-        if needs_reconcile(schema) || self.is_due_in_full(&key) {
+        let is_confirmed = self.confirmed.contains(&key);
+        let has_level = schema.spec.compatibility.is_some();
+        let ticks = if has_level { FULL_RECONCILE_TICKS_WITH_LEVEL } else { FULL_RECONCILE_TICKS };
+        if needs_reconcile(schema) || (has_level && !is_confirmed) || self.is_due_in_full(&key, ticks) {
             self.context.queues.schemas.enqueue(key);
             return None;
         }
 
         // After a restart, a Schema may have been confirmed only by a bulk read, which shows no levels. Check its level
         // once.
-        let is_unverified =
-            !lock(&self.with_verified_level).contains(&key) && !self.context.states.schemas.contains(&key);
-        let is_confirmed = self.confirmed.contains(&key);
+        let is_unverified = has_level
+            || (!lock(&self.with_verified_level).contains(&key) && !self.context.states.schemas.contains(&key));
         if is_confirmed && !is_unverified {
             return None;
         }
@@ -255,7 +262,8 @@ impl Sweep {
     /// Whether the registry confirms the level in the Schema's status. False if it cannot be read.
     async fn has_level_of_status(&self, schema: &Schema, subject: &Subject) -> bool {
         let Some(server) = self.connection.cached_server() else { return false };
-        let Ok(level) = self.connection.level(subject, &server.global).await else { return false };
+        let read = self.connection.level_and_config(subject, &server.global, schema.spec.compatibility);
+        let Ok((level, _)) = read.await else { return false };
         level.map(level_status) == schema_level(schema)
     }
 
@@ -263,7 +271,7 @@ impl Sweep {
     async fn check_config(&self, key: ObjectKey) {
         let Some(object) = self.context.cluster.configs.get(&key) else { return };
         let Ok(config) = &object.0 else { return };
-        if !is_level_check_sufficient(config) || self.is_due_in_full(&key) {
+        if !is_level_check_sufficient(config) || self.is_due_in_full(&key, FULL_RECONCILE_TICKS) {
             self.context.queues.configs.enqueue(key);
             return;
         }
@@ -287,17 +295,25 @@ impl Sweep {
     }
 
     /// Whether it is this resource's turn for a full reconcile. The hash spreads the resources over the ticks.
-    fn is_due_in_full(&self, key: &ObjectKey) -> bool {
-        self.ticks.wrapping_add(hash_of(key)).is_multiple_of(FULL_RECONCILE_TICKS)
+    fn is_due_in_full(&self, key: &ObjectKey, ticks: u64) -> bool {
+        self.ticks.wrapping_add(hash_of(key)).is_multiple_of(ticks)
     }
 }
 
-/// A list of versions does not show a changed level or a newer referenced version.
+/// Whether neither its versions nor its level would show what has changed, such as a newer referenced version.
 fn needs_reconcile(schema: &Schema) -> bool {
     !schema_is_converged(schema)
         || tracks_latest(&schema.spec)
-        || schema.spec.compatibility.is_some()
+        || schema.spec.compatibility.is_some_and(|declared| !has_only_this_level(schema, declared))
         || schema.status.as_ref().is_some_and(|status| may_change(&status.unanswered_writes, status.applied_settings))
+}
+
+/// A user who follows advice on a setting should see the result at the next tick.
+fn has_only_this_level(schema: &Schema, declared: Level) -> bool {
+    let Some(status) = &schema.status else { return false };
+    schema_level(schema).is_some_and(|reported| reported.level == declared)
+        && status.inherited_settings.is_none()
+        && status.advice.iter().all(|advice| advice.code().is_some_and(Code::is_from_engine))
 }
 
 /// Whether a write of a resource may still arrive.

@@ -152,15 +152,15 @@ async fn write(
     let last_applied = applied_from(&status);
     // The status is the only record of a registration, a revert or a level, so it must then be written even after an edit.
     let has_write = outcome.registered.is_some()
-        || own.unreported.is_some()
-        || !own.reverts.is_empty()
+        || own.writes.unreported.is_some()
+        || !own.writes.reverts.is_empty()
         || status.unanswered_writes != outcome.before.unanswered_writes
         || status.applied_settings != outcome.before.applied_settings;
     let importance = if has_write { Importance::ReportsWrite(&schema.spec.registry_ref) } else { Importance::Current };
     let is_written =
         outcome::write(&api, &schema.metadata, status, importance, &mut own.written, waits, context).await?;
     if is_written {
-        own.confirm_reported(last_applied.as_ref());
+        own.writes.confirm_reported(last_applied.as_ref());
     }
     Ok(is_written)
 }

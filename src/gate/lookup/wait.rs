@@ -1,5 +1,6 @@
 //! Polls the registry until it has every schema, or the time is up.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::time::Instant;
@@ -10,6 +11,8 @@ use crate::gate::matching::local::LocalSchema;
 use crate::gate::matching::outcome::LookupOutcome;
 use crate::gate::matching::search::VersionSearch;
 use crate::reconcile::{Connection, RegistryFailure};
+use crate::registry::answers::Answers;
+use crate::registry::prefetch::SUBJECTS_PER_PAGE;
 use crate::repository::error::CommandError;
 
 /// The longest pause delays the start of a pod, so it is short.
@@ -26,7 +29,13 @@ pub async fn look_up_all(
     let mut lookups: Vec<_> = schemas.iter().map(Lookup::new).collect();
     let mut is_error_announced = false;
     let mut retries = 0;
+    let answers = Arc::<Answers>::default();
+    // Otherwise no answer is kept, because an init container has little memory.
+    if schemas.len() > SUBJECTS_PER_PAGE {
+        connection.share_answers(answers.clone());
+    }
     loop {
+        answers.clear();
         let result = poll(connection, &mut lookups).await;
         let remaining = wait.saturating_sub(start.elapsed());
 
@@ -98,7 +107,13 @@ enum PollError {
 
 /// Searches once for each schema that has not been found.
 async fn poll(connection: &Connection, lookups: &mut [Lookup<'_>]) -> Result<(), PollError> {
-    for lookup in lookups.iter_mut().filter(|lookup| !lookup.is_found()) {
+    let open = Vec::from_iter(lookups.iter_mut().filter(|lookup| !lookup.is_found()));
+    let subjects = Vec::from_iter(open.iter().map(|lookup| lookup.schema.subject.clone()));
+    for (position, lookup) in open.into_iter().enumerate() {
+        // The first search has shown that the credentials work, and which product answers.
+        if position == 1 {
+            connection.prefetch(&subjects[1..]).await;
+        }
         let schema = lookup.schema;
         let outcome =
             lookup.search.run(connection, schema).await.map_err(|failure| classify(failure, schema, connection))?;

@@ -17,6 +17,13 @@ pub struct VersionSearch {
 impl VersionSearch {
     /// Finds the newest version that equals the schema, or else the newest of those that are most like it.
     pub async fn run(&mut self, connection: &Connection, local: &LocalSchema) -> Result<LookupOutcome> {
+        if connection.is_listed(&local.subject)
+            && let Some(stored) = connection.latest(&local.subject).await?
+            && let Match::Found(likeness @ Likeness::Equal) =
+                VersionMatcher::new(connection, local).compare(&stored).await?
+        {
+            return Ok(Ok(FoundVersion { version: stored.version, id: stored.id, latest: stored.version, likeness }));
+        }
         let versions = connection.versions(&local.subject).await?;
         // Only now, so that a wrong password costs one failed login.
         connection.identify().await;

@@ -1,6 +1,6 @@
 //! Lets reconciles share one read of the config that their subjects inherit.
 //!
-//! A reconcile that may write uses only a read that began after the reconcile itself. A dry run accepts any.
+//! A reconcile that needs the current settings uses only a read that began after the reconcile itself.
 
 use std::collections::HashMap;
 

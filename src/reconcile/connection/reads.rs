@@ -183,6 +183,22 @@ impl Connection {
         self.client.latest_page(context_of(&self.resource.spec), offset, limit).await
     }
 
+    /// Prepares a command for reading these subjects.
+    pub(crate) async fn prefetch(&self, subjects: &[Subject]) {
+        Box::pin(self.client.prefetch(subjects)).await;
+    }
+
+    /// Whether [`prefetch`](Self::prefetch) has found the subject's latest version.
+    pub(crate) fn is_listed(&self, subject: &Subject) -> bool {
+        self.client.is_listed(subject)
+    }
+
+    /// Up to `most` of the last versions in `live`, which starts with the subject's first live version.
+    pub(crate) async fn list_versions(&self, subject: &Subject, live: &[Version], most: usize) -> Vec<Stored> {
+        let Some(last) = live.last() else { return Vec::new() };
+        Box::pin(self.client.versions_up_to(subject, *last, live.len(), most)).await
+    }
+
     /// Whether a subject has its own versions. An alias has none.
     pub async fn has_versions(&self, subject: &Subject) -> Result<bool> {
         match self.client.latest(subject).await {

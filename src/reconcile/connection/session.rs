@@ -16,6 +16,7 @@ use crate::findings::sentence;
 use crate::reconcile::common::messages::without_values;
 use crate::reconcile::{Claim, Connection, Env, Managed, ObjectState, RegistryFailure, Result, Writer, key_of};
 use crate::registry::admin::{Section, SettingsScope};
+use crate::registry::products::Merging;
 use crate::registry::products::Quirks;
 use crate::registry::profile::ChosenProfile;
 use crate::registry::settings::Settings;
@@ -54,8 +55,9 @@ impl Session {
         let connection = &self.connection;
         let context = if connection.has_contexts() { subject.context() } else { None };
         let read = connection.inherited(Section::Config, context.map_or(SettingsScope::Global, SettingsScope::Context));
-        // A run that writes needs a read from after this session began. A dry run can reuse any earlier read.
-        let since = self.env.run.carries_out_plans.then_some(self.began);
+        // A write that may copy these settings needs a read from after this session began, and so does the operator.
+        let may_copy = self.env.run.carries_out_plans && self.quirks().merging != Merging::Always;
+        let since = (may_copy || self.env.run.watches_resources).then_some(self.began);
         connection.parent_configs.get(context, since, Box::pin(read)).await
     }
 

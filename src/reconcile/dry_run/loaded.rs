@@ -19,6 +19,7 @@ use crate::reconcile::other_levels::RepositoryLevels;
 use crate::reconcile::{Connection, Env, ObjectKey, RegistryFailure, RunSettings, key_of, registry_name};
 use crate::registry::answers::Answers;
 use crate::registry::credentials::{self, Secrets};
+use crate::schema::Subject;
 
 /// The generation of every loaded resource, since no API server assigns one.
 const GENERATION: i64 = 1;
@@ -115,6 +116,12 @@ pub async fn load(
         let claimant = env.consumer_claimant(consumer);
         env.index().consumers.set(consumer, claimant);
         store(&objects.consumers, consumer.clone().into());
+    }
+    for connection in env.connections.all().into_iter().filter(|connection| connection.failure().is_none()) {
+        let subjects: Vec<_> = (env.index().schemas.of_registry(&connection.registry))
+            .filter_map(|claim| Subject::parse(&claim.subject).ok())
+            .collect();
+        connection.prefetch(&subjects).await;
     }
     Ok(LoadedResources { env, objects, configs, schemas, consumers })
 }

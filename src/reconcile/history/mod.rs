@@ -35,10 +35,15 @@ pub const MAX_BYTES_FOR_WRITES: usize = 64 << 20;
 /// The limit on text that is parsed at once. The parsed form is many times larger.
 const MAX_PARSED_BYTES: usize = 4 << 20;
 
+/// Fewer versions than this are read by name.
+const MIN_LISTED: usize = 3;
+
 /// The versions of one subject that have been read.
 #[derive(Debug, Default)]
 pub struct Texts {
     versions: BTreeMap<Version, Stored>,
+    /// Whether a listing has lacked a version that it should have had.
+    is_unlisted: bool,
 }
 
 /// The live versions that a schema is compared with, oldest first.
@@ -67,6 +72,22 @@ impl Texts {
             self.versions.clear();
         }
         self.versions.insert(latest.version, latest.clone());
+    }
+
+    /// Lists the last version in `live` together with the missing ones before it, up to `most` in all. `live` starts with
+    /// the subject's first live version.
+    pub(crate) async fn list(&mut self, connection: &Connection, subject: &Subject, live: &[Version], most: usize) {
+        let is_missing = |version: &Version| !self.versions.contains_key(version);
+        let Some(last) = live.last().filter(|last| is_missing(last)) else { return };
+        let missing = live.iter().rev().take(most).take_while(|version| is_missing(version)).count();
+        let is_assumed = connection.assumed_versions(subject).iter().any(|assumed| assumed.stored.version == *last);
+        if missing < MIN_LISTED || self.is_unlisted || is_assumed || self.bytes() >= MAX_BYTES {
+            return;
+        }
+        let listed = connection.list_versions(subject, live, missing).await;
+        let wanted = listed.into_iter().filter(|stored| live.binary_search(&stored.version).is_ok());
+        self.versions.extend(wanted.map(|stored| (stored.version, stored)));
+        self.is_unlisted = !self.versions.contains_key(last);
     }
 
     /// Leaves out the versions that a dry run has only assumed. The registry may give their numbers to other texts.
@@ -109,8 +130,18 @@ impl Texts {
 
 /// Reads the given versions, which are listed oldest first, and applies the subject's settings.
 pub async fn read_listed(connection: &Connection, subject: &Subject, live: &[Version]) -> Result<History> {
+    read_newest(connection, subject, live, live.len()).await
+}
+
+/// Like [`read_listed`], for the newest `count` of them.
+pub async fn read_newest(
+    connection: &Connection,
+    subject: &Subject,
+    live: &[Version],
+    count: usize,
+) -> Result<History> {
     let settings = connection.effective_settings(subject).await?;
-    let history = read_versions(connection, subject, live, &mut Texts::default()).await?;
+    let history = read_last(connection, subject, live, count, &mut Texts::default()).await?;
     Ok(history.compared_under(&settings, None, connection.quirks().policy_of_logical()))
 }
 
@@ -121,12 +152,23 @@ pub(crate) async fn read_versions(
     live: &[Version],
     texts: &mut Texts,
 ) -> Result<History> {
+    read_last(connection, subject, live, live.len(), texts).await
+}
+
+async fn read_last(
+    connection: &Connection,
+    subject: &Subject,
+    live: &[Version],
+    wanted: usize,
+    texts: &mut Texts,
+) -> Result<History> {
     texts.versions.retain(|version, _| live.contains(version));
     let mut bytes = 0;
     let mut versions = Vec::with_capacity(live.len());
     // Newest first, so that the limits cut off the oldest versions.
-    for (count, version) in live.iter().rev().enumerate() {
+    for (count, version) in live.iter().rev().take(wanted).enumerate() {
         let resolved = if count < MAX_VERSIONS && bytes < MAX_BYTES {
+            texts.list(connection, subject, &live[..live.len() - count], wanted.min(MAX_VERSIONS) - count).await;
             read_with_references(connection, subject, *version, texts).await?
         } else {
             Err("the version was not read, because the history exceeds the size limit".to_owned())

@@ -99,6 +99,7 @@ async fn look_up_once(
     let subject = Subject::parse(&import.subject).map_err(|_| NoAnswerReason::NotAskable)?;
     let lookup = ImportLookup {
         registry: connection.registry.clone(),
+        version: (import.version, import.id),
         text: import.text.clone(),
         references: references.iter().map(|reference| reference.version).collect(),
         normalize,

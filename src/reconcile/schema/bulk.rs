@@ -15,17 +15,12 @@ use crate::reconcile::connection::LatestVersions;
 use crate::reconcile::levels::owner::entry_for;
 use crate::reconcile::subject_config::readiness;
 use crate::reconcile::{Claim, Connection, Env, key_of, subject_of};
+use crate::registry::bulk::{Pager, VERSIONS_PER_READ};
 use crate::registry::{RegistryError, Stored};
 use crate::schema::{CanonicalForm, Fingerprint, Subject};
 
 /// Below this number of Schemas, a full reconcile of each takes only seconds, so no bulk read is made.
 const MIN_SCHEMAS: usize = 200;
-/// Confluent converts all its versions for each page, so this is the largest page that it returns.
-const PAGE: usize = 1000;
-/// Reading one subject costs Confluent as much processor time as listing this many versions.
-const VERSIONS_PER_READ: usize = 50;
-/// A page whose reply is too large is requested again, this many times smaller.
-const PAGE_DIVISOR: usize = 4;
 /// The listing stops after this many subjects for each Schema.
 const MAX_SUBJECTS_PER_SCHEMA: usize = 10;
 /// The pause before each page of a drift check.
@@ -176,21 +171,16 @@ where
     F: Future<Output = Result<Vec<Stored>, RegistryError>>,
 {
     let mut all = HashMap::new();
-    let mut offset = 0;
-    let mut limit = PAGE;
+    let mut pager = Pager::default();
     // Reading all of a registry that mostly has other subjects would cost more than it saves.
-    while count >= MIN_SCHEMAS && offset < count * MAX_SUBJECTS_PER_SCHEMA {
-        match page(offset, limit).await {
-            Ok(page) if !page.is_empty() => {
-                offset += page.len();
-                let parse = move || page.into_iter().filter_map(entry).collect::<Vec<_>>();
-                // If the parser panics, the subjects of this page stay unlisted.
-                if let Ok(entries) = tokio::task::spawn_blocking(parse).await {
-                    all.extend(entries);
-                }
-            }
-            Err(RegistryError::ReplyTooLarge { .. }) if limit > PAGE_DIVISOR => limit /= PAGE_DIVISOR,
-            _ => break,
+    while count >= MIN_SCHEMAS
+        && pager.offset < count * MAX_SUBJECTS_PER_SCHEMA
+        && let Some(page) = pager.next(&mut page).await
+    {
+        let parse = move || page.into_iter().filter_map(entry).collect::<Vec<_>>();
+        // If the parser panics, the subjects of this page stay unlisted.
+        if let Ok(entries) = tokio::task::spawn_blocking(parse).await {
+            all.extend(entries);
         }
     }
     all
@@ -212,6 +202,7 @@ mod tests {
     use super::*;
     use crate::api::SchemaType;
     use crate::registry::Route;
+    use crate::registry::bulk::PAGE;
     use crate::schema::{SchemaId, Version};
 
     /// A Schema that is in sync at version 2, with one field of one of its sections replaced.

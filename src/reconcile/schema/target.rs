@@ -115,8 +115,8 @@ impl Target {
             return Ok(known);
         }
         let Session { env, server, connection, .. } = &self.session;
-        // A dry run shares the probe's read of the global config. A write rests on a read of its own subject.
-        let is_probed = !env.run.carries_out_plans && self.subject.context().is_none() && server.global.level.is_some();
+        // The Schemas of a command share their reads of the global config.
+        let is_probed = !env.run.watches_resources && self.subject.context().is_none() && server.global.level.is_some();
         let settings = if is_probed {
             self.own_or_parent_settings().await?
         } else {

@@ -99,8 +99,7 @@ async fn from_registry(arguments: &HistoryArguments) -> Result<SubjectHistory, C
     if all.is_empty() {
         warn_if_subjects_may_be_hidden(&session.connection);
     }
-    let newest = &all[all.len().saturating_sub(arguments.last.into())..];
-    let history = history::read_listed(&session.connection, &subject, newest).await?;
+    let history = history::read_newest(&session.connection, &subject, &all, arguments.last.into()).await?;
     let detected = session.profile().profile;
     Ok(SubjectHistory { history, descriptions: Vec::new(), total: all.len(), detected })
 }

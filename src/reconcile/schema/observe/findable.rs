@@ -237,9 +237,9 @@ impl Producer<'_> {
             return Err(NoAnswerReason::NotAskable);
         }
         let session = &self.target.session;
-        // The operator runs for too long to rely on an earlier answer.
-        let known = (!session.env.run.watches_resources).then_some(&session.env.import_lookups);
-        lookup::send(&session.connection, &self.requests, normalize, known).await
+        let known = &session.env.import_lookups;
+        known.expire(session.connection.drift_check);
+        lookup::send(&session.connection, &self.requests, normalize, Some(known)).await
     }
 
     async fn effective_settings(&self) -> LookupResult<Settings> {

@@ -41,7 +41,9 @@ pub async fn find_in_history(
 
     let connection = &target.session.connection;
     // Newest first, so the newest match wins.
-    for &version in key.versions.iter().rev().take(MAX_VERSIONS).filter(|version| **version < latest.version) {
+    let newest = key.versions.iter().enumerate().rev().take(MAX_VERSIONS);
+    for (position, &version) in newest.filter(|(_, version)| **version < latest.version) {
+        state.caches.texts.list(connection, &target.subject, &key.versions[..=position], MAX_VERSIONS).await;
         let Some(stored) = history::stored(connection, &target.subject, version, &mut state.caches.texts).await? else {
             continue;
         };

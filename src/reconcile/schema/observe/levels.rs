@@ -31,8 +31,17 @@ use crate::sync::lock;
 
 /// The effective level; None if the account may not read it.
 pub async fn in_force(target: LevelTarget<'_>) -> Result<Option<LevelInForce>> {
+    read_level(target, target.declared_level).await
+}
+
+/// Like [`in_force`], for a subject that is unlikely to have its declared level yet.
+pub async fn of_new_subject(target: LevelTarget<'_>) -> Result<Option<LevelInForce>> {
+    read_level(target, None).await
+}
+
+async fn read_level(target: LevelTarget<'_>, expected: Option<Level>) -> Result<Option<LevelInForce>> {
     let Session { connection, server, .. } = target.session;
-    match connection.level_and_config(target.subject, &server.global, target.declared_level).await {
+    match connection.level_and_config(target.subject, &server.global, expected).await {
         Err(failure) if failure.reason == Reason::RegistryUnauthorized && failure.is_of_subject => Ok(None),
         Err(failure) => Err(failure),
         Ok((level, config)) => {

@@ -70,6 +70,9 @@ pub async fn observe(
     // A user can request a reconcile with an annotation. That clears every backoff and the cached rejection.
     let is_requested = state.is_requested;
     let state = &mut state.own;
+    if !session.connection.timings.keeps_caches {
+        state.caches = Default::default();
+    }
     state.timers.failures.begin(&session.connection, is_requested);
     state.writes.settings.begin(&session.connection, is_requested);
     state.timers.timeouts.begin(&session.connection, is_requested);

@@ -7,15 +7,16 @@ use tokio::time::Instant;
 use super::equality::{self, Baseline, ContractMatch, is_lookup_reliable};
 use super::review::{Review, review};
 use super::{earlier, identify, levels, migrate, own_versions, spelling, type_clash};
-use crate::api::{Adoption, Level, Management, Mode, VerdictChoice};
-use crate::reconcile::Result;
+use crate::api::{Adoption, Level, ManagedKind, Management, Mode, SchemaType, VerdictChoice};
 use crate::reconcile::connection::id_check::guard;
+use crate::reconcile::levels::owner::entry_for;
 use crate::reconcile::producer::java_strings::has_java_strings;
 use crate::reconcile::schema::observed::{Latest, Sameness, SubjectSnapshot};
 use crate::reconcile::schema::state::MatchingVersions;
 use crate::reconcile::schema::update::SubjectRead;
 use crate::reconcile::schema::{Applied, Observed, SchemaState, Target, Update, evaluate, form_in};
 use crate::reconcile::unanswered::Content;
+use crate::reconcile::{Result, Session};
 use crate::registry::{LevelInForce, LevelSource, Placement, Stored};
 use crate::schema::spelling::is_spelled_alike;
 use crate::schema::{CanonicalForm, Fingerprint, Version};
@@ -86,7 +87,12 @@ pub async fn read(
         guard::expect_readable(connection).await?;
     }
     let needs_mode = was_read_only || needs_mode(latest.as_ref(), target);
-    let (level, mode) = level_and_mode(observed, target, needs_mode).await?;
+    let level = if is_spec && !needs_level(target) { None } else { level(observed, target, stored.is_none()).await? };
+    let mode = match observed.reading() {
+        Some(earlier) => earlier.mode,
+        None if needs_mode => connection.mode(subject).await?,
+        None => Mode::Readwrite,
+    };
 
     let registry_ignores_difference = latest.as_ref().is_some_and(|latest| latest.sameness == Sameness::SameToRegistry);
     // The review shows whether a rollback would only drop another client's Java properties.
@@ -203,34 +209,46 @@ async fn correct_last_applied<'a>(
 
 /// Whether the subject's mode is worth a request.
 fn needs_mode(latest: Option<&Latest>, target: &Target) -> bool {
-    if let Some(latest) = latest {
-        return !latest.is_spec();
-    }
-    // A first version is sent without asking, if a read-only mode is unlikely and the write itself would report it.
+    // A version is sent without asking, if a read-only mode is unlikely and the write itself would report it.
     let session = &target.session;
     let can_try_write = session.quirks().reports_read_only_mode
         && session.server.global.mode.takes_writes()
         && session.connection.management == Management::Full;
-    !can_try_write
+    match latest {
+        Some(latest) if latest.is_spec() => false,
+        // A command has read the mode in its plan.
+        Some(_) => !can_try_write || session.env.run.watches_resources,
+        None => !can_try_write,
+    }
 }
 
-/// Reads the level and the mode, unless this reconcile has read them already.
-async fn level_and_mode(
-    observed: &Observed,
-    target: &Target,
-    needs_mode: bool,
-) -> Result<(Option<LevelInForce>, Mode)> {
-    let level = match observed.reading() {
-        Some(earlier) if earlier.level_is_known => Some(earlier.level),
+/// Whether the level of a subject that has the spec is worth a request. A command neither shows nor writes one that
+/// nothing declares, and no registry lists levels.
+fn needs_level(target: &Target) -> bool {
+    let Session { connection, env, .. } = &target.session;
+    // That may register the same text again.
+    let may_normalize = target.candidate.normalize == Some(true) && target.candidate.schema_type != SchemaType::Avro;
+    env.run.shows_history
+        || !connection.is_listed(&target.subject)
+        || target.declared_level.is_some()
+        || may_normalize
+        || has_config(target)
+        || entry_for(&connection.resource, &target.subject, env).is_some()
+}
+
+fn has_config(Target { session, subject, .. }: &Target) -> bool {
+    let name = subject.without_default_context();
+    !session.env.claimants(ManagedKind::SubjectConfig, name, &session.registry_id()).is_empty()
+}
+
+/// Reads the level, unless this reconcile has read it already.
+async fn level(observed: &Observed, target: &Target, is_empty: bool) -> Result<Option<LevelInForce>> {
+    match observed.reading() {
+        Some(earlier) if earlier.level_is_known => Ok(Some(earlier.level)),
         // An unknown level is read again: Karapace shows an inherited one only once the subject exists.
-        _ => levels::in_force(target.for_level()).await?,
-    };
-    let mode = match observed.reading() {
-        Some(earlier) => earlier.mode,
-        None if needs_mode => target.session.connection.mode(&target.subject).await?,
-        None => Mode::Readwrite,
-    };
-    Ok((level, mode))
+        _ if is_empty && !has_config(target) => levels::of_new_subject(target.for_level()).await,
+        _ => levels::in_force(target.for_level()).await,
+    }
 }
 
 /// Records and returns the version that an accepted write of the spec became, if this read shows it.
@@ -440,7 +458,6 @@ async fn is_applied(applied: &Applied, target: &Target, stored: &Stored) -> bool
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::SchemaType;
     use crate::schema::SchemaId;
 
     #[test]
