@@ -18,6 +18,9 @@ use crate::schema::json_text::Json;
 /// The limit on nested types in the result, which bounds the recursion.
 const MAX_DEPTH: usize = 100;
 
+/// The limit on the result. It is twice what a Schema may have, because `lookup` also reads texts that other tools registered.
+const MAX_MIB: usize = 1;
+
 /// A schema with its shared types written out.
 #[derive(Clone)]
 pub struct Inlined {
@@ -211,6 +214,13 @@ impl<'i, 'a> Writer<'i, 'a> {
         self.inputs.insert(&file.plain.path);
 
         let span = definition.span();
+        // Before it is copied, because hundreds of files may use it.
+        if self.text.len() + span.len() > MAX_MIB << 20 {
+            return Err(format!(
+                "with the shared type {name:?} written out, it is larger than {MAX_MIB} MiB; remove the indentation of its \
+                 types, or split them and set avroTypes: References in registrar.yaml"
+            ));
+        }
         let mut inner = Cursor { file, offset: span.start };
         // It would otherwise take the namespace of its new place.
         if defined_avro_name(definition, namespace).as_deref() != Some(name) {
