@@ -62,9 +62,10 @@ fn doubling(levels: usize, innermost: &str) -> String {
 }
 
 #[test]
-fn exponentially_many_findings_are_truncated_to_10_000() {
+fn exponentially_many_repeats_are_counted_up_to_10_000_and_not_described() {
     let (old, new) = (schema(&doubling(200, "string")), schema(&doubling(200, "int")));
-    assert_eq!(compare_all(&new, &old).unwrap().len(), 10_000);
+    let findings = compare_all(&new, &old).unwrap();
+    assert_eq!((findings.len(), findings[0].places), (257, 10_000));
 }
 
 /// Builds a chain of records that refer to each other by name. The outermost comes first, so the comparison has to
@@ -87,7 +88,7 @@ fn a_deep_chain_does_not_exhaust_the_stack() {
         assert_eq!(compare_all(&old, &old).unwrap(), []);
         assert!(matches!(compare_all(&new, &old), Err(Failure::Unsupported(_))));
         let (old, new) = (schema(&chain(450, "string")), schema(&chain(450, "int")));
-        assert_eq!(compare_all(&new, &old).unwrap().len(), 450);
+        assert_eq!(compare_all(&new, &old).unwrap().len(), 257);
     };
     thread.spawn(compare_chains).unwrap().join().unwrap();
 }
@@ -111,10 +112,10 @@ fn long_chain_of_causes_keeps_only_the_root_cause() {
         let found = compare_all(&new, &old).unwrap();
         assert_eq!(
             (found.len(), found[0].rule.name(), &*found[0].path),
-            (600, "TYPE_MISMATCH", "/fields/0/type/fields/0/type")
+            (257, "TYPE_MISMATCH", "/fields/0/type/fields/0/type")
         );
-        let last = &found[599];
-        assert_eq!((last.rule.name(), &*last.path), ("MISSING_UNION_BRANCH", "/fields/599/type/fields/0/type/0"));
+        let last = &found[256];
+        assert_eq!((last.rule.name(), &*last.path), ("MISSING_UNION_BRANCH", "/fields/256/type/fields/0/type/0"));
         let reason = last.because.as_ref().unwrap();
         assert_eq!(
             (reason.rule.name(), &*reason.facts.subject.to_string(), &reason.because),

@@ -17,6 +17,9 @@ use crate::schema::avro::{Kind, Schema, TypeId};
 /// The limit on findings. Java's checker repeats findings for shared types, so its list can be exponentially long.
 const MAX_FINDINGS: usize = 10_000;
 
+/// The limit on findings that only repeat the cause of another. Further ones are counted, but not described.
+const MAX_DUPLICATES: usize = 256;
+
 /// The maximum number of branches or symbols named in one finding. Thousands of findings may each have a long list.
 const MAX_LISTED: usize = 20;
 
@@ -36,12 +39,13 @@ pub(crate) fn differences(
         fits
     };
     let listed = findings.list(outcome, MAX_FINDINGS);
-    let mut all: Vec<Finding> = listed.iter().map(|listed| teller.describe_listed(listed)).take_while(fits).collect();
-    count_places(&mut all, |at| {
-        let Listed { finding, whole } = listed[at];
-        (cause(findings, whole.unwrap_or(finding)), cause(findings, finding))
-    });
-    all
+    let mut duplicates = 0;
+    let is_described = |(_, places): &(_, u32)| {
+        duplicates += usize::from(*places == 0);
+        *places > 0 || duplicates <= MAX_DUPLICATES
+    };
+    let described = listed.iter().zip(count_places(findings, &listed)).filter(is_described);
+    described.map(|(listed, places)| Finding { places, ..teller.describe_listed(listed) }).take_while(fits).collect()
 }
 
 /// Identifies the root cause of a finding.
@@ -63,19 +67,24 @@ fn cause(findings: &Findings, finding: &RawFinding) -> Cause {
     (rule(part.breach), field, part.reader, writer)
 }
 
-/// Picks one finding per root cause, preferably a leaf, and counts its occurrences.
-fn count_places(all: &mut [Finding], causes: impl Fn(usize) -> (Cause, Cause)) {
+/// Picks one finding per root cause, preferably a leaf, and counts its occurrences. The others get 0.
+fn count_places(findings: &Findings, listed: &[Listed]) -> Vec<u32> {
+    let is_leaf = |Listed { finding, whole }: &Listed| match finding.breach {
+        Breach::Branch { reason, .. } => whole.is_some() || findings.first(reason).is_none(),
+        _ => true,
+    };
+    let mut places = vec![0; listed.len()];
     let mut first = HashMap::new();
-    for at in 0..all.len() {
-        let (cause, own) = causes(at);
-        let (reported, counted) = *first.entry(cause).or_insert((at, own));
-        all[at].places = 0;
-        all[reported].places += u32::from(own == counted);
-        if all[reported].because.is_some() && all[at].because.is_none() {
-            all[at].places = std::mem::take(&mut all[reported].places);
-            first.insert(cause, (at, own));
+    for (at, Listed { finding, whole }) in listed.iter().enumerate() {
+        let (root, own) = (cause(findings, whole.unwrap_or(finding)), cause(findings, finding));
+        let (reported, counted) = *first.entry(root).or_insert((at, own));
+        places[reported] += u32::from(own == counted);
+        if !is_leaf(&listed[reported]) && is_leaf(&listed[at]) {
+            places[at] = std::mem::take(&mut places[reported]);
+            first.insert(root, (at, own));
         }
     }
+    places
 }
 
 fn rule(breach: Breach) -> Rule {
