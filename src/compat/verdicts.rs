@@ -86,6 +86,18 @@ pub fn evaluate_lazily<P: Borrow<Past>>(
     Evaluation { verdict: compared.under(level, live), levels, budget }
 }
 
+/// Like [`evaluate_lazily`], for one level, and so only in its directions.
+pub(crate) fn evaluate_level<P: Borrow<Past>>(
+    candidate: &Result<Parsed, Unreadable>,
+    live: &[Version],
+    past: impl Iterator<Item = P>,
+    level: Level,
+    profile: &Profile,
+    policy: Policy,
+) -> Verdict {
+    compare_all(candidate, past, levels::directions(level), profile, policy, &mut Budget::default()).under(level, live)
+}
+
 /// Lists the versions that violate a level against their predecessors. `history` is in ascending order. At a limit, the
 /// oldest are unknown.
 pub fn evaluate_history(history: &[Past], level: Level, profile: &Profile, policy: Policy) -> Vec<(Version, Verdict)> {

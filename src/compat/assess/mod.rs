@@ -137,11 +137,6 @@ impl Request<'_> {
         formats::read(schema_type, text, references, self.reading, profile)
     }
 
-    /// The verdict alone, without the cost of explanations and advice.
-    pub(crate) fn verdict(&self) -> Verdict {
-        self.compare_all(&self.parse(self.terms.profile)).0.verdict
-    }
-
     fn past(&self, version: Version) -> Option<Past> {
         self.history.parse(version, self.terms.profile)
     }

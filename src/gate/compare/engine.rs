@@ -12,8 +12,8 @@ use crate::compat::model::profile::{Policy, Profile};
 use crate::compat::verdicts::Answer;
 use crate::findings::Sentence;
 use crate::reconcile::interface::{
-    AffectedConsumer, ComparisonInput, Evaluation, Explained, History, borrowed, contract, is_key, may_override,
-    next_group,
+    AffectedConsumer, ComparisonInput, Evaluation, Explained, History, ParsedTexts, borrowed, contract, is_key,
+    may_override, next_group,
 };
 use crate::registry::Comparison;
 use crate::repository::past::levels;
@@ -93,20 +93,18 @@ pub(super) struct EngineResult<'a> {
 }
 
 /// Whether a text certainly breaks the level that `placed` has after `versions`, and has no override for that.
-pub fn breaks_level(placed: &PlacedSchema, text: &Snapshot, versions: &[Version], assumptions: Assumptions) -> bool {
+pub fn breaks_level(
+    placed: &PlacedSchema,
+    text: &Snapshot,
+    versions: &[Version],
+    assumptions: Assumptions,
+    parsed: &mut ParsedTexts,
+) -> bool {
     let Some(review) = SchemaReview::of_text(placed, text, assumptions) else { return false };
-    let (levels, mut work) = (review.levels_to_pass(), review.comparison_with(versions));
-    let may_break = |level: &Level| {
-        work.level = *level;
-        work.may_be_incompatible()
-    };
-    if !levels.iter().any(may_break) {
-        return false;
-    }
-    let EngineResult { latest, work, evaluation } = review.evaluate_levels(versions, levels);
-    evaluation.answer == Answer::Incompatible
-        && review.override_effect(latest, &work) == OverrideEffect::Absent
-        && placed.catalog.external_reference(text).is_none()
+    review.rejected_by_level(versions, parsed).is_some_and(|work| {
+        review.override_effect(versions.last(), &work) == OverrideEffect::Absent
+            && placed.catalog.external_reference(text).is_none()
+    })
 }
 
 /// Whether a text has a loss after `versions` that `placed` neither acknowledges nor overrides.
@@ -120,6 +118,10 @@ pub fn loses_data(placed: &PlacedSchema, text: &Snapshot, versions: &[Version], 
 /// Whether a text passes after `versions`, with the settings that `placed` has.
 pub fn passes_after(placed: &PlacedSchema, text: &Snapshot, versions: &[Version], assumptions: Assumptions) -> bool {
     let Some(review) = SchemaReview::of_text(placed, text, assumptions) else { return false };
+    // Nobody would read the hints.
+    if let Some(work) = review.rejected_by_level(versions, &mut ParsedTexts::default()) {
+        return review.override_effect(versions.last(), &work) == OverrideEffect::Granted;
+    }
     let EngineResult { latest, work, evaluation } = review.evaluate_levels(versions, review.levels_to_pass());
     let is_held = |old: &Version| {
         consumers::judge_change(placed, None, &old.snapshot, text).affected.iter().any(AffectedConsumer::blocks)
@@ -287,6 +289,20 @@ impl<'a> SchemaReview<'a> {
             level: Level::None,
             profile: self.assumptions.profile,
         }
+    }
+
+    /// The engine's input at the first level that the change does not pass, if that certainly rejects it.
+    pub(super) fn rejected_by_level(&self, versions: &[Version], parsed: &mut ParsedTexts) -> Option<ComparisonInput> {
+        let mut work = self.comparison_with(versions);
+        for level in self.levels_to_pass().into_iter().filter(|level| *level != Level::None) {
+            work.level = level;
+            match work.answer(parsed) {
+                Answer::Compatible => {}
+                Answer::Incompatible => return Some(work),
+                Answer::RegistryError | Answer::Unknown => return None,
+            }
+        }
+        None
     }
 
     /// Evaluates at each level, and stops at the first that the change does not pass.

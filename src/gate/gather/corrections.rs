@@ -2,7 +2,7 @@
 //!
 //! A change is still compared with the base, unless an entry of `acknowledge` names the [suspect](suspects) commit.
 
-use std::cell::LazyCell;
+use std::cell::{LazyCell, RefCell};
 use std::collections::HashSet;
 
 use crate::gate::compare::engine;
@@ -33,8 +33,9 @@ pub fn prepare(
     let Some(history) = base.history() else { return Vec::new() };
     let with_losses = head.schemas.iter().filter(|placed| losing.contains(&placed.resource.id));
     let losing_subjects: HashSet<_> = with_losses.map(|placed| &placed.subject).collect();
+    let parsed = RefCell::default();
     let breaks = |placed: &PlacedSchema, text: &Snapshot, versions: &[Version]| {
-        engine::breaks_level(placed, text, versions, assumptions)
+        engine::breaks_level(placed, text, versions, assumptions, &mut parsed.borrow_mut())
             || (losing_subjects.contains(&placed.subject) && engine::loses_data(placed, text, versions, assumptions))
     };
     let is_acknowledged = |placed: &PlacedSchema, hash: &str| {

@@ -67,7 +67,7 @@ pub fn replay(versions: &[Version], start: usize, breaks: Breaks<'_>) -> Vec<Rej
         let before = is_rejected(version, &registered, breaks)
             .then(|| without_older_breaks(&registered, &version.placed, breaks));
         let is_registered = is_among(version, &registered);
-        match before.filter(|before| is_rejected(version, before, breaks)) {
+        match before.filter(|before| before.len() == registered.len() || is_rejected(version, before, breaks)) {
             // The later text stays the registry's latest version. A return across an override is rejected too.
             Some(_) if is_registered && !is_latest_overridden => continue,
             Some(before) if is_registered || !is_among(version, &versions[..position]) => {

@@ -33,7 +33,7 @@ const CACHED_BYTES: usize = 256 << 10;
 pub const MAX_BYTES_FOR_WRITES: usize = 64 << 20;
 
 /// The limit on text that is parsed at once. The parsed form is many times larger.
-const MAX_PARSED_BYTES: usize = 4 << 20;
+pub(crate) const MAX_PARSED_BYTES: usize = 4 << 20;
 
 /// Fewer versions than this are read by name.
 const MIN_LISTED: usize = 3;

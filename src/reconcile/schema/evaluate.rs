@@ -315,11 +315,7 @@ impl ComparisonInput {
                 (evaluation.advice, evaluation.losses) = (estimate.advice, estimate.losses);
                 evaluation.questions = estimate.questions;
             }
-        } else if evaluation.answer == EngineAnswer::Incompatible
-            && self.schema_type == SchemaType::Json
-            && is_recursive_in_newer_draft(&self.text)
-        {
-            // The engine is inexact for such schemas, so it leaves a rejection to the registry.
+        } else if evaluation.answer == EngineAnswer::Incompatible && self.is_rejection_inexact() {
             let rejection_to_unknown =
                 |verdict| if verdict == LevelVerdict::Incompatible { LevelVerdict::Unknown } else { verdict };
             evaluation.answer = EngineAnswer::Unknown;
@@ -357,10 +353,9 @@ impl ComparisonInput {
         }
     }
 
-    /// A cheaper test than [`evaluate`](Self::evaluate). If it is false, that does not answer `Incompatible` either.
-    pub(crate) fn may_be_incompatible(&self) -> bool {
-        let references = borrowed(&self.references);
-        EngineAnswer::from(&self.request(self.profile, &references).verdict()) == EngineAnswer::Incompatible
+    /// The engine is inexact for such schemas, so it leaves a rejection to the registry.
+    pub(super) fn is_rejection_inexact(&self) -> bool {
+        self.schema_type == SchemaType::Json && is_recursive_in_newer_draft(&self.text)
     }
 
     pub(crate) fn assess_with(&self, profile: &Profile) -> Assessment {

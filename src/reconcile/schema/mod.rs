@@ -1,6 +1,7 @@
 //! Observes, plans and applies one `Schema`. Start with `drive`, then `plan`.
 
 mod adoption;
+pub mod answer;
 pub mod apply;
 pub mod blocking_consumers;
 pub mod bulk;
