@@ -8,6 +8,7 @@ use serde_json::Value;
 use serde_saphyr::DuplicateKeyPolicy;
 
 use super::manifest;
+use super::outline::Locator;
 use super::outline::OriginalText;
 use super::outline::{Outline, SchemaFile};
 use super::pinpoint::Location;
@@ -248,16 +249,25 @@ impl Document {
 
     /// The location of a byte of a string field. Exact in a literal block or a plain file; otherwise that of the field.
     pub fn locate_within(&self, pointer: &str, offset: usize) -> Location {
+        self.locator(pointer)(offset)
+    }
+
+    /// [`locate_within`](Self::locate_within) for many bytes of one field.
+    pub fn locator(&self, pointer: &str) -> Box<dyn Fn(usize) -> Location + '_> {
         if let Some(file) = &self.schema_file {
-            let (name, position) = file.file_and_position(offset);
-            return Location { file: name.to_owned(), position };
+            let locator = Locator::new(file);
+            return Box::new(move |offset| {
+                let (name, position) = locator.file_and_position(offset);
+                Location { file: name.to_owned(), position }
+            });
         }
         let (field, DocumentOrigin { text, lines_before, .. }) = (self.locate_field(pointer), &*self.origin);
         let start: usize = text.split_inclusive('\n').take(field.position.line - lines_before - 1).map(str::len).sum();
-        let lines = manifest::LineStarts::find(&text[start..], self.text(pointer));
-        lines.map_or(field, |lines| {
-            self.location_at(LineIndex::of(text).position_of(start + lines.span_in_file(&(offset..offset)).start))
-        })
+        let Some(lines) = manifest::LineStarts::find(&text[start..], self.text(pointer)) else {
+            return Box::new(move |_| field.clone());
+        };
+        let index = LineIndex::of(text);
+        Box::new(move |offset| self.location_at(index.position_of(start + lines.span_in_file(&(offset..offset)).start)))
     }
 
     /// Whether its schema was converted from Avro IDL.

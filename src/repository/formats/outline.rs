@@ -1,5 +1,6 @@
 //! Maps a place in parsed content back to the YAML or IDL text that it was written in.
 
+use std::cell::{OnceCell, RefCell};
 use std::collections::HashMap;
 use std::rc::Rc;
 
@@ -46,41 +47,64 @@ impl SchemaFile {
     /// The position of a finding about the whole schema.
     pub fn start_position(&self) -> Position {
         match self.original {
-            Some(OriginalText::Rendered(_)) => self.position_in_file(0),
+            Some(OriginalText::Rendered(_)) => Locator::new(self).position_in_file(0),
             _ => Position { line: 1, column: 1 },
         }
     }
+}
+
+/// Finds any number of places in one file, and reads it only once.
+pub struct Locator<'a> {
+    file: &'a SchemaFile,
+    json: OnceCell<Option<Json<'a>>>,
+    lines: OnceCell<LineIndex<'a>>,
+    outline: OnceCell<Outline>,
+    /// For the files that an inlined text is joined from.
+    of_parts: RefCell<HashMap<*const SchemaFile, Locator<'a>>>,
+}
+
+impl<'a> Locator<'a> {
+    pub fn new(file: &'a SchemaFile) -> Locator<'a> {
+        let (json, lines, outline, of_parts) = Default::default();
+        Locator { file, json, lines, outline, of_parts }
+    }
+
+    fn json(&self) -> Option<&Json<'a>> {
+        self.json.get_or_init(|| Json::read(&self.file.text).ok()).as_ref()
+    }
 
     /// The file that a byte of the text was written in, with its position there.
-    pub fn file_and_position(&self, offset: usize) -> (&str, Position) {
-        if let Some(OriginalText::Inlined(parts)) = &self.original
-            && let Some(part) = parts.iter().rfind(|part| part.start <= offset)
+    pub fn file_and_position(&self, offset: usize) -> (&'a str, Position) {
+        if let Some(OriginalText::Inlined(parts)) = &self.file.original
+            && let Some(part) = parts[..parts.partition_point(|part| part.start <= offset)].last()
         {
-            return part.file.file_and_position(part.offset_in_file + offset - part.start);
+            let mut of_parts = self.of_parts.borrow_mut();
+            let locator = of_parts.entry(Rc::as_ptr(&part.file)).or_insert_with(|| Locator::new(&part.file));
+            return locator.file_and_position(part.offset_in_file + offset - part.start);
         }
-        if let Some(OriginalText::Idl(files)) = &self.original
-            && let Ok(json) = Json::read(&self.text)
+        if let Some(OriginalText::Idl(files)) = &self.file.original
+            && let Some(json) = self.json()
         {
-            let nodes = nodes_from_root(&json, offset);
+            let nodes = nodes_from_root(json, offset);
             let texts: Vec<_> = files.iter().map(|file| &*file.text).collect();
             let (number, offset) = super::idl::place_of_node(&texts, &nodes);
-            let name = if number == 0 { &self.name } else { &files[number].name };
+            let name = if number == 0 { &self.file.name } else { &files[number].name };
             return (name, LineIndex::of(texts[number]).position_of(offset));
         }
-        (&self.name, self.position_in_file(offset))
+        (&self.file.name, self.position_in_file(offset))
     }
 
     fn position_in_file(&self, offset: usize) -> Position {
-        let json = Json::read(&self.text).ok();
-        match (&self.original, &json) {
-            (Some(OriginalText::Rendered(file)), _) => {
-                LineIndex::of(file).position_of(offset_in_copy(&self.text, offset, file).unwrap_or_default())
+        let text = &self.file.text;
+        match &self.file.original {
+            Some(OriginalText::Rendered(file)) => {
+                LineIndex::of(file).position_of(offset_in_copy(text, offset, file).unwrap_or_default())
             }
-            (Some(OriginalText::Yaml(file)), Some(json)) => {
-                let outline = serde_saphyr::from_str::<Outline>(file).unwrap_or_default();
+            Some(OriginalText::Yaml(file)) if let Some(json) = self.json() => {
+                let outline = self.outline.get_or_init(|| serde_saphyr::from_str(file).unwrap_or_default());
                 outline.position_of_path(nodes_down_to_offset(json, offset).iter().map(|(step, _)| &**step))
             }
-            _ => LineIndex::of(&self.text).position_of(offset),
+            _ => self.lines.get_or_init(|| LineIndex::of(text)).position_of(offset),
         }
     }
 }

@@ -1,8 +1,9 @@
 //! Audits the Schemas and schema files of a repository. Git has their earlier versions.
 
+use std::cell::LazyCell;
+
 use super::input::Input;
 use super::report::Audit;
-use crate::gate::compare::locations::location_in_text;
 use crate::gate::compare::policies::{as_version, past_of};
 use crate::gate::input::needed;
 use crate::policy;
@@ -60,7 +61,12 @@ fn audit_schema(placed: &PlacedSchema, scope: &policy::PolicyScope, mut history:
     history.pop_if(|latest| !is_new_version(&latest.snapshot, &snapshot));
     let past = past_of(placed, &history, &[]);
     let violations = policy::audit(scope, &as_version(placed, &snapshot, None), &past);
-    let locate = |offset| Some(location_in_text(&placed.catalog, &placed.resource, offset));
+    let (holder, pointer) = placed.catalog.text_holder(&placed.resource);
+    let locator = LazyCell::new(|| holder.document.locator(&pointer));
+    let locate = |offset: Option<usize>| match offset {
+        Some(offset) => Some(locator(offset)),
+        None => Some(holder.document.locate_field(&pointer)),
+    };
     audit.add_subject(&placed.subject, scope, violations, locate);
 }
 
