@@ -6,6 +6,7 @@ use std::rc::Rc;
 
 use super::json_links::Links;
 use super::outline::{OriginalText, nodes_from_root};
+use super::shape::AVRO_PRIMITIVES;
 use crate::api::SchemaType;
 use crate::reconcile::common::naming::record_name;
 use crate::schema::json_text::Json;
@@ -41,7 +42,7 @@ pub struct SchemaBody {
     pub record: Option<String>,
     /// The Avro types that it defines.
     pub defines: BTreeSet<String>,
-    /// The Avro types or Protobuf imports that it uses.
+    /// The named Avro types or Protobuf imports that it uses.
     pub uses: BTreeSet<String>,
     pub links: Links,
     /// Whether it has a doc of several lines, and comes from Avro IDL in which such a comment has CRLF.
@@ -83,7 +84,6 @@ impl SchemaBody {
     }
 
     fn visit_avro(&mut self, node: &Json, namespace: &str) {
-        self.uses.extend(node.as_text().map(|name| full_avro_name(namespace, name)));
         if let Some(name) = defined_avro_name(node, namespace) {
             for field in
                 node.get("fields").and_then(Json::as_list).into_iter().flatten().filter_map(|field| field.get("type"))
@@ -92,7 +92,10 @@ impl SchemaBody {
             }
             self.defines.insert(name);
         } else {
-            let parts = ["type", "items", "values"].into_iter().filter_map(|key| node.get(key));
+            let used = used_avro_name(node).filter(|name| !AVRO_PRIMITIVES.contains(name));
+            self.uses.extend(used.map(|name| full_avro_name(namespace, name)));
+            let nested = node.get("type").filter(|inner| inner.as_text().is_none());
+            let parts = [nested, node.get("items"), node.get("values")].into_iter().flatten();
             parts.chain(node.as_list().into_iter().flatten()).for_each(|part| self.visit_avro(part, namespace));
         }
     }
@@ -111,6 +114,11 @@ pub fn defined_avro_name(node: &Json, namespace: &str) -> Option<String> {
     let is_definition = matches!(node.get_text("type")?, "record" | "error" | "enum" | "fixed");
     let name = node.get_text("name")?;
     is_definition.then(|| full_avro_name(node.get_text("namespace").unwrap_or(namespace), name))
+}
+
+/// The name in `"Money"` or `{"type": "Money"}`.
+pub fn used_avro_name<'j>(node: &'j Json) -> Option<&'j str> {
+    node.as_text().or_else(|| node.get_text("type").filter(|name| !matches!(*name, "array" | "map")))
 }
 
 /// The types of a record's fields, of an array's items, of a map's values, or of a union's branches.

@@ -10,7 +10,6 @@ use serde_json::json;
 
 use crate::api::SchemaType;
 use crate::repository::formats::plain::{PlainFile, References};
-use crate::repository::formats::shape::AVRO_PRIMITIVES;
 use crate::repository::formats::source::extension;
 use crate::repository::paths;
 use crate::repository::project::{FILE_NAME, Project};
@@ -48,7 +47,7 @@ impl<'a> AvroNeighbours<'a> {
     pub fn remedy(&mut self, file: &'a PlainFile) -> Option<String> {
         let uses = file.body.uses.iter().filter(|_| file.body.schema_type == SchemaType::Avro);
         let missing = uses.filter(|name| !self.known_types.contains(name)).filter_map(|name| name.rsplit('.').next());
-        let mut missing = missing.filter(|name| !AVRO_PRIMITIVES.contains(name)).peekable();
+        let mut missing = missing.peekable();
         missing.peek()?;
         let directory = paths::parent(&file.path);
         let files = self.by_directory.entry(directory).or_insert_with(|| {

@@ -12,6 +12,7 @@ use std::path::{Path, PathBuf};
 
 use super::lineage::{Version, input_files};
 use super::loader::Loader;
+use super::narrow::PlainFiles;
 use super::returns::ReturnSearches;
 use super::revision::{PlacedSchema, Revision, RevisionPair, is_new_version};
 use crate::api::{DeletionPolicy, Level, Override};
@@ -297,6 +298,7 @@ impl GitHistory<'_> {
         let Some(passed_by_all) = open.iter().map(|id| searches[*id].passed_commits).min() else { return Ok(()) };
 
         let mut index = SearchIndex::of_searches(searches, &open);
+        let plain_files = PlainFiles::new(self.tip);
         self.walk(|step| {
             if step.number < passed_by_all {
                 return Ok(ControlFlow::Continue(()));
@@ -306,7 +308,7 @@ impl GitHistory<'_> {
                 changes.flat_map(|change| index.affected_searches(change, step.parent, self.loader)).collect();
             affected.retain(|id| searches[*id].passed_commits <= step.number);
             if !affected.is_empty() {
-                step.advance(searches, &affected)?;
+                step.advance(searches, &affected, &plain_files)?;
                 open.retain(|id| !affected.contains(id) || is_open(*id, &searches[*id]));
                 index = SearchIndex::of_searches(searches, &open);
                 limit.revisions -= 1;
@@ -421,7 +423,12 @@ impl Step<'_> {
     }
 
     /// Moves the affected searches to the parent commit.
-    fn advance(&self, searches: &mut [HistorySearch], affected: &BTreeSet<usize>) -> Result<(), CommandError> {
+    fn advance(
+        &self,
+        searches: &mut [HistorySearch],
+        affected: &BTreeSet<usize>,
+        plain_files: &PlainFiles<'_>,
+    ) -> Result<(), CommandError> {
         let mut continuing = Vec::new();
         for &search_id in affected {
             let search = &mut searches[search_id];
@@ -437,7 +444,13 @@ impl Step<'_> {
             return Ok(());
         }
 
-        let earlier = self.loader.load(self.parent)?;
+        let followed: Vec<_> = continuing.iter().map(|search_id| &searches[*search_id].current).collect();
+        let is_any_absent = continuing.iter().any(|search_id| searches[*search_id].position == SearchPosition::Absent);
+        let narrow = if is_any_absent { None } else { plain_files.load_for(&followed, self.parent, self.loader)? };
+        let earlier = match narrow {
+            Some(revision) => revision,
+            None => self.loader.load(self.parent)?,
+        };
         let mut pending = Vec::new();
         for search_id in continuing {
             let search = &mut searches[search_id];

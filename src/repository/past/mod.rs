@@ -10,6 +10,7 @@ pub mod levels;
 pub mod lineage;
 pub mod loader;
 pub mod matcher;
+mod narrow;
 pub mod origin;
 pub mod policies;
 mod relatives;

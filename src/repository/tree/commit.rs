@@ -77,6 +77,10 @@ impl Commit {
         }
     }
 
+    pub fn paths(&self) -> impl Iterator<Item = &PathBuf> {
+        self.nodes.keys()
+    }
+
     /// Whether the commits before it may be missing.
     pub fn is_in_shallow_clone(&self) -> bool {
         self.unread.answer(git::is_shallow(&self.top)).unwrap_or(true)
