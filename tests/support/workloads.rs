@@ -9,7 +9,7 @@ use crate::harness::workspace::{Workspace, record};
 
 /// A repository whose last commit is yet to be applied to a registry.
 pub struct Workload {
-    workspace: Workspace,
+    pub workspace: Workspace,
     pub registry: Fake,
     /// A part of the output of `apply`.
     pub summary: String,
@@ -47,19 +47,35 @@ impl Workload {
         workload.committed(format!("{} changed", importers + 1))
     }
 
-    /// Avro files with one version each get a field.
-    pub async fn edited_files(registry: Fake, files: usize) -> Workload {
-        let workload = Workload::new(registry, "");
-        let write = |fields| {
-            for number in 0..files {
-                let text = record(&format!("S{number}"), fields);
-                workload.workspace.write(&format!("schemas/s{number}-value.avsc"), text);
+    /// Registered Avro files, of which the first `edits` get a field. `prefix` starts each subject.
+    pub fn few_edits(registry: Fake, prefix: &str, files: usize, edits: usize, level: Option<&str>) -> Workload {
+        let of_level = level.map(|level| format!("compatibility: {level}")).unwrap_or_default();
+        let workload = Workload::new(registry, &format!("subject: '{prefix}{{stem}}'\n{of_level}"));
+        for number in 0..files {
+            let (subject, text) = (format!("{prefix}s{number}-value"), workload.write_numbered(number, "id:string"));
+            let registry = &workload.registry;
+            assert_eq!(
+                registry.behind("POST", &format!("/subjects/{subject}/versions"), json!({"schema": text})).status,
+                200
+            );
+            if let Some(level) = level {
+                registry.behind("PUT", &format!("/config/{subject}"), json!({"compatibility": level}));
             }
-        };
-        write("id:string");
-        workload.register_all().await;
-        write("id:string b:int=0");
-        workload.committed(format!("{files} changed"))
+        }
+        workload.workspace.commit();
+        for number in 0..edits {
+            workload.write_numbered(number, "id:string b:int=0");
+        }
+        workload.committed(format!("{edits} changed"))
+    }
+
+    /// Avro files with a level, none of which is registered.
+    pub fn new_files(registry: Fake, files: usize, level: &str) -> Workload {
+        let workload = Workload::new(registry, &format!("compatibility: {level}"));
+        for number in 0..files {
+            workload.write_numbered(number, "id:string");
+        }
+        workload.committed(format!("{files} new"))
     }
 
     /// An Avro file gets one more field, as in each of its versions. Long field names make a large history.
@@ -112,6 +128,13 @@ impl Workload {
     }
 
     /// Returns the text.
+    fn write_numbered(&self, number: usize, fields: &str) -> String {
+        let text = record(&format!("S{number}"), fields);
+        self.workspace.write(&format!("schemas/s{number}-value.avsc"), &text);
+        text
+    }
+
+    /// Returns the text.
     fn write_order(&self, fields: usize, name_length: usize) -> String {
         let fields: Vec<_> = (0..fields).map(|number| format!("f{number:0name_length$}:int=0")).collect();
         let text = record("Order", &fields.join(" "));
@@ -128,7 +151,8 @@ impl Workload {
         self.workspace.write(&format!("schemas/{name}.proto"), text);
     }
 
-    fn line(&self) -> String {
+    /// The arguments of `apply`.
+    pub fn line(&self) -> String {
         let is_empty = self.registry.backup().everything().next().is_none();
         format!(
             "apply --registry {} --timeout 120{}",

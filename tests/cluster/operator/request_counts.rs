@@ -54,7 +54,7 @@ async fn a_write_right_after_another_has_its_own_data_loss_check() {
 }
 
 #[tokio::test]
-async fn edit_of_a_subject_with_a_large_history_reads_each_version_once() {
+async fn edit_of_a_subject_with_a_large_history_lists_its_versions() {
     const VERSIONS: i64 = 20;
     // Together they exceed what the operator keeps between reconciles.
     let text = |version: i64| {
@@ -73,7 +73,44 @@ async fn edit_of_a_subject_with_a_large_history_reads_each_version_once() {
 
     stage.register("orders", &text(VERSIONS + 1), VERSIONS + 1).await;
 
-    // The latest is read under that name, and by its number in the data-loss check.
-    assert_eq!(fake.count("GET /subjects/{}/versions/{}"), VERSIONS as usize);
+    // The latest is read by its number in the data-loss check.
+    assert_eq!((fake.count(DATA_LOSS_CHECK), fake.count("GET /schemas")), (1, 1), "{:#?}", fake.routes());
+    stage.end_without_vetting().await;
+}
+
+#[tokio::test]
+async fn chain_of_imports_looks_each_one_up_once() {
+    const CHAIN: usize = 12;
+    let (stage, fake) = Stage::with_fake("import-chain", Flavour::Confluent84).await;
+    stage.connect_and_wait(json!({})).await;
+    let path = |at: usize| format!("chain/m{at}.proto");
+    fake.clear_log();
+
+    for at in 0..CHAIN {
+        let (import, references) = match at.checked_sub(1) {
+            Some(below) => (
+                format!(
+                    "import \"{}\";
+",
+                    path(below)
+                ),
+                json!([{"name": path(below), "schemaRef": {"name": format!("m{below}")}}]),
+            ),
+            None => (String::new(), json!([])),
+        };
+        let text = format!(
+            "syntax = \"proto3\";
+{import}message M{at} {{
+  string id = 1;
+}}
+"
+        );
+        let spec = json!({"subject": path(at), "schemaType": "PROTOBUF", "references": references});
+        stage.apply_schema(&format!("m{at}"), &text, spec).await;
+        stage.until_version(&format!("m{at}"), 1).await;
+    }
+
+    let lookups = fake.count("POST /subjects/{}");
+    assert!((CHAIN..=4 * CHAIN).contains(&lookups), "{:#?}", fake.routes());
     stage.end_without_vetting().await;
 }

@@ -10,7 +10,7 @@ use test_support::harness::{TIMEOUT, until};
 use super::size;
 use crate::behaviour::commands::export_and_adopt;
 use crate::behaviour::references::node;
-use crate::fixture::stage::Stage;
+use crate::fixture::stage::{Stage, with_spec};
 use crate::fixture::world::World;
 
 #[tokio::test]
@@ -42,7 +42,10 @@ async fn restart_and_drift_checks_of_200_schemas_leave_karapace_to_its_applicati
     let url = std::env::var("SCALE_KARAPACE_URL").unwrap_or_else(|_| fake.url());
     let stage = Stage::bare(&world, "scale-karapace", &url).await.with_real_timings();
     stage.connect_and_wait(json!({"driftCheckSeconds": 600})).await;
-    let schema = |at| stage.schema(&format!("s{at}"), &record(&format!("R{at}"), "id:string"));
+    let schema = |at| {
+        let level = if at % 4 == 0 { json!({"compatibility": "FULL"}) } else { json!({}) };
+        with_spec(stage.schema(&format!("s{at}"), &record(&format!("R{at}"), "id:string")), level)
+    };
     stage.apply_all(&Vec::from_iter((0..SCHEMAS).map(schema))).await;
     stage.until_all_are_ready(SCHEMAS).await;
 
@@ -67,6 +70,8 @@ async fn restart_and_drift_checks_of_200_schemas_leave_karapace_to_its_applicati
     fake.clear_log();
     let other = json!({"schema": record("R7", "id:string note:int=0")});
     fake.behind("POST", &format!("/subjects/{}/versions", stage.subject("s7")), other);
+    let level = format!("/config/{}", stage.subject("s8"));
+    fake.behind("PUT", &level, json!({"compatibility": "NONE"}));
     stage.until_schema_is("s7", "False", "Drifted").await;
     listings(1).await;
 
@@ -74,6 +79,13 @@ async fn restart_and_drift_checks_of_200_schemas_leave_karapace_to_its_applicati
     let span = log[log.len() - 1].at - log[0].at;
     assert!(log.len() < SCHEMAS, "{:?}", fake.routes());
     assert!(span > Duration::from_secs(10), "{span:?}");
+    // A Schema with a level costs one read, unless it is due for a full reconcile.
+    let with_level = Vec::from_iter((0..SCHEMAS).step_by(4).map(|at| stage.subject(&format!("s{at}"))));
+    let is_reconcile = |logged: &&Logged| {
+        logged.route.ends_with("/latest") && with_level.iter().any(|subject| logged.request.path.contains(subject))
+    };
+    assert!(log.iter().filter(is_reconcile).count() < with_level.len() / 2, "{:?}", fake.routes());
+    fake.until_count("PUT /config/{}", 1).await;
     stage.end_without_vetting().await;
 }
 

@@ -69,6 +69,8 @@ impl Flavour {
 pub enum Fault {
     /// Responds normally after a delay.
     Delay(Duration),
+    /// Like `Delay`, and all such requests share a limit.
+    Throttle { delay: Duration, per_second: u32 },
     /// Responds normally once [`Fake::release`] is called.
     Hold,
     /// Hangs without applying the request.
@@ -127,6 +129,8 @@ struct Inner {
     judge: Judge,
     faults: Vec<(String, usize, Fault)>,
     queued: Vec<Request>,
+    /// When [`Fault::Throttle`] lets the next request pass.
+    next_slot: Instant,
     /// By user name. Any other user may do everything.
     accounts: HashMap<String, Account>,
     log: Vec<Logged>,
@@ -149,6 +153,7 @@ impl Fake {
             judge: Arc::new(simple),
             faults: Vec::new(),
             queued: Vec::new(),
+            next_slot: Instant::now(),
             accounts: HashMap::new(),
             log: Vec::new(),
             connections: Vec::new(),
@@ -477,6 +482,16 @@ async fn answer(
         None => response(handle()),
         Some(Fault::Delay(delay)) => {
             tokio::time::sleep(delay).await;
+            response(handle())
+        }
+        Some(Fault::Throttle { delay, per_second }) => {
+            let slot = {
+                let mut state = state();
+                let slot = state.next_slot.max(Instant::now());
+                state.next_slot = slot + Duration::from_secs(1) / per_second;
+                slot
+            };
+            tokio::time::sleep(slot.saturating_duration_since(Instant::now()) + delay).await;
             response(handle())
         }
         Some(Fault::Hold) => {

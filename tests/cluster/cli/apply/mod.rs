@@ -13,6 +13,7 @@ mod inlined_types;
 mod input;
 mod level_entries;
 mod levels;
+mod listings;
 mod losses;
 mod merged_settings;
 mod new_registry;

@@ -8,32 +8,19 @@ use test_support::harness::Preset;
 use test_support::harness::workspace::record;
 use test_support::workloads::Workload;
 
-use super::{A, B, C, Setting, registry};
+use super::{A, B, Setting, registry};
 
 const SCHEMAS: usize = 40;
 const VERSIONS: usize = 40;
 
+/// The probes, the listings, and the reads that concurrent writes share.
+const SHARED: usize = 40;
+
+#[rstest]
 #[tokio::test]
-async fn new_schema_takes_nine_requests_and_an_unchanged_one_two() {
-    let setting = Setting::new().await;
-    setting.workspace.write("registrar.yaml", "include: [schemas]\ncompatibility: FULL\n");
-    let apply = async |count, fields| {
-        for number in 0..count {
-            setting.workspace.write(&format!("schemas/s{number}-value.avsc"), record(&format!("S{number}"), fields));
-        }
-        setting.workspace.commit();
-        setting.fake.clear_log();
-        setting.apply("--new-registry", 0, "registered").await;
-        setting.fake.routes()
-    };
-
-    // The rest are the probes, and the reads that concurrent writes share.
-    let first = apply(SCHEMAS, A).await;
-    assert!(first.len() <= 9 * SCHEMAS + 80, "{}: {first:#?}", first.len());
-
-    apply(SCHEMAS, B).await;
-    let one_edit = apply(1, C).await;
-    assert!(one_edit.len() <= 2 * SCHEMAS + 65, "{}: {one_edit:#?}", one_edit.len());
+async fn new_file_with_a_level_takes_seven_requests(#[values("BACKWARD", "FULL")] level: &str) {
+    // Only beyond 100 new subjects does a list of names save the plan's read of each.
+    apply_within(Workload::new_files(confluent().await, SCHEMAS, level), (7 + 1) * SCHEMAS + SHARED).await;
 }
 
 #[rstest]
@@ -66,7 +53,7 @@ async fn plan_reads_the_registry_once(
 }
 
 async fn confluent() -> Fake {
-    registry(Flavour::Confluent).await
+    registry(Flavour::Confluent84).await
 }
 
 async fn apply_within(workload: Workload, limit: usize) {
@@ -98,19 +85,20 @@ async fn importer_of_an_edited_type_takes_twenty_requests() {
 }
 
 #[tokio::test]
-async fn edited_file_takes_twenty_requests() {
-    apply_within(Workload::edited_files(confluent().await, SCHEMAS).await, 20 * SCHEMAS).await;
+async fn edited_file_takes_nine_requests() {
+    apply_within(Workload::few_edits(confluent().await, "", SCHEMAS, SCHEMAS, None), 9 * SCHEMAS + SHARED).await;
 }
 
 #[rstest]
 #[case::small_texts(1)]
 #[case::more_text_than_the_operator_keeps(600)]
 #[tokio::test]
-async fn edit_of_a_long_lived_subject_reads_each_version_once(#[case] name_length: usize) {
-    apply_within(Workload::edited_subject(confluent().await, VERSIONS, name_length), 25 + VERSIONS).await;
+async fn edit_of_a_long_lived_subject_lists_its_versions(#[case] name_length: usize) {
+    let with_two_versions = Workload::edited_subject(confluent().await, 2, name_length).apply().await.len();
+    apply_within(Workload::edited_subject(confluent().await, VERSIONS, name_length), with_two_versions + 5).await;
 }
 
 #[tokio::test]
-async fn stricter_level_reads_each_version_once() {
-    apply_within(Workload::stricter_level(confluent().await, VERSIONS), 25 + VERSIONS).await;
+async fn stricter_level_lists_the_versions() {
+    apply_within(Workload::stricter_level(confluent().await, VERSIONS), 30).await;
 }

@@ -237,5 +237,15 @@ pub fn all_latest(store: &Store, request: &Request) -> Answer {
         (request.param("subjectPrefix").unwrap_or_default(), |key| request.param(key).and_then(|it| it.parse().ok()));
     let names = store.names(prefix, |name| context(name) == context(prefix) && store.is_live(name));
     let page = names.iter().skip(number("offset").unwrap_or(0)).take(number("limit").unwrap_or(1000));
-    Answer::ok(page.filter_map(|name| Some(stored(name, store.latest(name)?, true))).collect())
+    let visible = page.filter(|name| store.deployment.filtered_prefix.is_none_or(|prefix| !name.starts_with(prefix)));
+    let entry = |name: &String| {
+        let mut body = stored(name, store.latest(name)?, true);
+        let aliases = store.configs.iter().filter(|(_, config)| config.get("alias").is_some_and(|alias| alias == name));
+        let aliases = Vec::from_iter(aliases.map(|(alias, _)| alias));
+        if request.flag("aliases") && !aliases.is_empty() {
+            body["aliases"] = json!(aliases);
+        }
+        Some(body)
+    };
+    Answer::ok(visible.filter_map(entry).collect())
 }
