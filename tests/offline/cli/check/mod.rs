@@ -6,6 +6,7 @@ mod bindings;
 mod checkouts;
 mod consumers;
 mod corrections;
+mod costs;
 mod default_base;
 mod drafts;
 mod fail_on;
