@@ -37,7 +37,7 @@ pub(crate) use super::consumer::readability::{self, Writer, parse_reader};
 pub(crate) use super::consumer::source::ConsumerSchema;
 pub(crate) use super::history::for_policies::policy_version;
 pub(crate) use super::history::references::{self, NamedReference, Unresolved, borrowed};
-pub(crate) use super::history::{History, MAX_VERSIONS, next_group};
+pub(crate) use super::history::{History, MAX_VERSIONS, Texts, next_group};
 pub(crate) use super::schema::answer::ParsedTexts;
 pub(crate) use super::schema::contract::{self, Difference};
 pub(crate) use super::schema::evaluate::ComparisonInput;

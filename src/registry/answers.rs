@@ -106,9 +106,9 @@ impl Answers {
             let mut state = lock(&self.0);
             (state.replies.remove(&question), state.confirmed.get(subject).copied())
         };
-        let has_query = question.url.query().is_some_and(|query| !query.is_empty());
+        let query = question.url.query().unwrap_or_default();
         match planned.as_ref().and_then(|cell| cell.get()).zip(confirmed) {
-            Some((reply, confirmed)) if still_holds(confirmed, route, has_query, reply.status) => Ok(reply.clone()),
+            Some((reply, confirmed)) if still_holds(confirmed, route, query, reply.status) => Ok(reply.clone()),
             _ => ask.await,
         }
     }
@@ -183,14 +183,14 @@ fn confirm(planned: Option<&Reply>, read: &Reply) -> Option<Confirmed> {
 }
 
 /// Lists the answers that a write may take from its plan.
-fn still_holds(confirmed: Confirmed, route: Route, has_query: bool, status: u16) -> bool {
+fn still_holds(confirmed: Confirmed, route: Route, query: &str, status: u16) -> bool {
     match confirmed {
         // Only a new version could end a miss. A version that was deleted since only makes the check stricter.
         Confirmed::SameLatest => {
-            matches!((route, has_query, status), (Route::LOOKUP, _, 404) | (Route::VERSIONS, false, 200))
+            matches!((route, query, status), (Route::LOOKUP, "" | "normalize=true", 404) | (Route::VERSIONS, "", 200))
         }
-        // No level rejects a first version.
-        Confirmed::Absent => (route, has_query, status) == (Route::GET_LEVEL, false, 404),
+        // No level rejects a first version, and a declared level would replace one that was set since.
+        Confirmed::Absent => (route, query, status) == (Route::GET_LEVEL, "", 404),
     }
 }
 
@@ -207,22 +207,23 @@ mod tests {
     use super::*;
 
     #[rstest::rstest]
-    #[case::missed_lookup(SameLatest, Route::LOOKUP, true, 404, true)]
-    #[case::found_version_may_be_deleted(SameLatest, Route::LOOKUP, false, 200, false)]
-    #[case::live_versions(SameLatest, Route::VERSIONS, false, 200, true)]
-    #[case::deleted_versions(SameLatest, Route::VERSIONS, true, 200, false)]
-    #[case::level_for_a_next_version(SameLatest, Route::GET_LEVEL, false, 404, false)]
-    #[case::version_that_proves_an_id(SameLatest, Route::VERSION, false, 200, false)]
-    #[case::no_config_before_a_first_version(Absent, Route::GET_LEVEL, false, 404, true)]
-    #[case::config_before_a_first_version(Absent, Route::GET_LEVEL, false, 200, false)]
-    #[case::versions_of_a_deleted_subject(Absent, Route::VERSIONS, false, 200, false)]
+    #[case::missed_lookup(SameLatest, Route::LOOKUP, "normalize=true", 404, true)]
+    #[case::lookup_among_deleted_versions(SameLatest, Route::LOOKUP, "deleted=true", 404, false)]
+    #[case::found_version_may_be_deleted(SameLatest, Route::LOOKUP, "", 200, false)]
+    #[case::live_versions(SameLatest, Route::VERSIONS, "", 200, true)]
+    #[case::deleted_versions(SameLatest, Route::VERSIONS, "deleted=true", 200, false)]
+    #[case::level_for_a_next_version(SameLatest, Route::GET_LEVEL, "", 404, false)]
+    #[case::version_that_proves_an_id(SameLatest, Route::VERSION, "", 200, false)]
+    #[case::no_config_before_a_first_version(Absent, Route::GET_LEVEL, "", 404, true)]
+    #[case::config_before_a_first_version(Absent, Route::GET_LEVEL, "", 200, false)]
+    #[case::versions_of_a_deleted_subject(Absent, Route::VERSIONS, "", 200, false)]
     fn write_reuses_only_what_the_latest_version_confirms(
         #[case] confirmed: Confirmed,
         #[case] route: Route,
-        #[case] has_query: bool,
+        #[case] query: &str,
         #[case] status: u16,
         #[case] is_reused: bool,
     ) {
-        assert_eq!(still_holds(confirmed, route, has_query, status), is_reused);
+        assert_eq!(still_holds(confirmed, route, query, status), is_reused);
     }
 }

@@ -5,7 +5,9 @@
 
 use std::sync::atomic::Ordering;
 
+use serde::Deserialize;
 use serde::de::DeserializeOwned;
+use serde_json::value::RawValue;
 
 use super::base_url::segment;
 use super::calls::Route;
@@ -27,7 +29,7 @@ pub(crate) const VERSIONS_PER_READ: usize = 50;
 /// The position in a listing.
 pub(crate) struct Pager {
     pub offset: usize,
-    limit: usize,
+    pub limit: usize,
     /// Whether an empty page has shown the end.
     pub is_at_end: bool,
 }
@@ -80,15 +82,27 @@ impl Client {
     ) -> Vec<Stored> {
         let listing = self.dialect().listing;
         let is_known = self.has_answer(&versions_path(subject, Some(&last.to_string())), "");
-        if !listing.lists_latest_versions || listing.method != ListMethod::Pages || is_known {
+        let has_failed = &self.inner.has_history_listing_failed;
+        let can_list = listing.lists_latest_versions && listing.method == ListMethod::Pages;
+        if !can_list || is_known || has_failed.load(Ordering::Relaxed) {
             return Vec::new();
         }
         // A subject sorts before the others that have its name as a prefix.
         let name = subject.without_default_context();
         let query = format!("subjectPrefix={}", segment(name));
         let mut pager = Pager { limit: most.min(count).min(PAGE), ..Pager::default() };
-        let page = pager.next(|_, limit| self.page(&query, count - limit, limit, stored)).await;
-        page.into_iter().flatten().filter(|stored| stored.subject == name).collect()
+        let page = pager.next(|_, limit| self.page(&query, count - limit, limit, entry)).await;
+        has_failed.fetch_or(page.is_none() && !pager.is_at_end, Ordering::Relaxed);
+        let mut versions = Vec::new();
+        for reply in page.into_iter().flatten() {
+            if let Ok(version) = reply.object().and_then(|body| stored(&reply, body))
+                && version.subject == name
+            {
+                self.add_answer(&[versions_path(subject, Some(&version.version.to_string()))], "", reply);
+                versions.push(version);
+            }
+        }
+        versions
     }
 
     /// Every version, including the soft-deleted ones, of a registry that lists them at once.
@@ -125,6 +139,14 @@ impl Client {
             reply => entries(&reply?, convert),
         }
     }
+}
+
+#[derive(Deserialize)]
+pub(super) struct RawEntry(Box<RawValue>);
+
+/// An entry has the form of the answer for that version.
+pub(super) fn entry(page: &Reply, RawEntry(body): RawEntry) -> Result<Reply, RegistryError> {
+    Ok(page.with_body(body.get()))
 }
 
 fn entries<B: DeserializeOwned, T>(

@@ -102,6 +102,8 @@ pub(super) struct Inner {
     pub is_for_a_command: AtomicBool,
     /// Whether the listing of a registry that has no pages has exceeded the size limit.
     pub is_listing_too_large: AtomicBool,
+    /// Whether the listing of a subject's versions was denied or has failed, so that it is not worth trying again.
+    pub has_history_listing_failed: AtomicBool,
     pub gate: std::sync::OnceLock<WriteGate>,
     /// Set only for the dry runs of a command.
     pub answers: std::sync::OnceLock<Arc<Answers>>,
@@ -119,6 +121,7 @@ impl Client {
             bucket: Bucket::new(config.requests_per_second),
             is_for_a_command: false.into(),
             is_listing_too_large: false.into(),
+            has_history_listing_failed: false.into(),
             config,
             active_url: AtomicUsize::new(0),
             gate: Default::default(),
@@ -210,7 +213,7 @@ impl Client {
         let _ = self.inner.gate.set(gate);
     }
 
-    /// Sends a read only if `answers` lacks it. They must be closed before a write, which would not change them.
+    /// Sends a read only if `answers` lacks it. They must be closed before a write.
     pub(crate) fn share_answers(&self, answers: Arc<Answers>) {
         let _ = self.inner.answers.set(answers);
     }

@@ -28,7 +28,7 @@ mod listing;
 pub(crate) mod network;
 pub(crate) mod oauth;
 pub(crate) mod own_config;
-pub(crate) mod prefetch;
+mod prefetch;
 mod probe;
 pub(crate) mod products;
 pub(crate) mod profile;

@@ -1,15 +1,12 @@
 //! Answers the reads of a command's dry runs from listings, where that is cheaper than reading each subject by name.
-//!
-//! An entry of a listing has the form of the answer for that version, so the callers do not know the difference.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 
 use serde::Deserialize;
-use serde_json::value::RawValue;
 
 use super::answers::{Answers, Listing};
 use super::base_url::segment;
-use super::bulk::{PAGE, Pager, VERSIONS_PER_READ};
+use super::bulk::{PAGE, Pager, RawEntry, VERSIONS_PER_READ, entry};
 use super::client::Client;
 use super::error::RegistryError;
 use super::products::dialect::ListMethod;
@@ -19,7 +16,7 @@ use crate::schema::Subject;
 use crate::sync::lock;
 
 /// A page may cost a large registry a second, so each must be able to replace this many reads.
-pub(crate) const SUBJECTS_PER_PAGE: usize = 32;
+const SUBJECTS_PER_PAGE: usize = 32;
 /// After this many histories, the command probably needs many more.
 const HISTORIES_BEFORE_LISTING: usize = 8;
 /// The limit on the text that is kept of one listing.
@@ -32,9 +29,6 @@ struct Entry {
 }
 
 #[derive(Deserialize)]
-struct RawEntry(Box<RawValue>);
-
-#[derive(Deserialize)]
 struct Head {
     subject: String,
     version: i64,
@@ -44,8 +38,8 @@ struct Head {
 }
 
 impl Entry {
-    fn new(page: &Reply, RawEntry(body): RawEntry) -> Result<Entry, RegistryError> {
-        let reply = page.with_body(body.get());
+    fn new(page: &Reply, raw: RawEntry) -> Result<Entry, RegistryError> {
+        let reply = entry(page, raw)?;
         Ok(Entry { head: reply.object()?, reply })
     }
 
@@ -65,7 +59,7 @@ impl Client {
         for subject in subjects.iter().filter(|subject| !self.has_answer(&versions_path(subject, Some("latest")), "")) {
             by_context.entry(subject.context()).or_default().insert(subject.without_default_context(), subject);
         }
-        for wanted in by_context.values() {
+        for wanted in by_context.values().filter(|wanted| wanted.len() >= SUBJECTS_PER_PAGE) {
             self.list_latest(wanted, answers).await;
         }
     }
@@ -75,16 +69,21 @@ impl Client {
         self.inner.answers.get().is_some_and(|answers| answers.listing_of(subject).is_some())
     }
 
+    /// Gives up on a registry that has too many other subjects.
     async fn list_latest(&self, wanted: &BTreeMap<&str, &Subject>, answers: &Answers) {
         let (Some(first), Some(last)) = (wanted.keys().next(), wanted.keys().next_back()) else { return };
         let prefix = common_prefix(first, last);
         let query = self.query_for_latest(&prefix) + "&aliases=true";
         let (mut found, mut aliases) = (HashMap::new(), HashSet::new());
         let (mut pager, mut versions, mut bytes) = (Pager::default(), 0_usize, 0);
-        for _ in 0..wanted.len() / SUBJECTS_PER_PAGE {
-            let Some(page) = pager.next(|offset, limit| self.page(&query, offset, limit, Entry::new)).await else {
-                break;
-            };
+        let most_pages = wanted.len() / SUBJECTS_PER_PAGE;
+        let read = |offset, limit| self.page(&query, offset, limit, Entry::new);
+        for number in 0..=most_pages {
+            let Some(page) = pager.next(read).await else { break };
+            let is_full = number == 0 && page.len() == pager.limit;
+            if is_full && !read(most_pages * page.len(), 1).await.is_ok_and(|beyond| beyond.is_empty()) {
+                return;
+            }
             for mut entry in page.into_iter().filter(Entry::is_live) {
                 versions = versions.saturating_add(usize::try_from(entry.head.version).unwrap_or(0));
                 aliases.extend(entry.head.aliases.take().into_iter().flatten());
@@ -93,17 +92,20 @@ impl Client {
                     found.insert(entry.head.subject.clone(), (*subject, entry));
                 }
             }
-            if found.len() == wanted.len() || bytes > MAX_BYTES {
-                break;
+            if bytes > MAX_BYTES {
+                return;
             }
         }
 
-        // By name, an alias answers with another subject, although it may have versions of its own.
+        // By name, an alias answers with another subject, although it may have versions of its own. Any page may name it.
+        if !pager.is_at_end {
+            return;
+        }
         found.retain(|name, _| !aliases.contains(name));
         let mut subjects = HashMap::new();
         for (name, (subject, Entry { head, reply })) in found {
             let paths = ["latest", &head.version.to_string()].map(|version| versions_path(subject, Some(version)));
-            answers.add(paths.iter().filter_map(|path| self.question(path, "")), reply);
+            self.add_answer(&paths, "", reply);
             subjects.insert(name, (subject.clone(), head.version));
         }
         let (with_history, histories) = Default::default();
@@ -126,11 +128,11 @@ impl Client {
             with_history.len()
         };
         if needed > HISTORIES_BEFORE_LISTING && needed * VERSIONS_PER_READ >= listing.versions {
-            listing.histories.get_or_init(|| self.list_histories(&listing, answers)).await;
+            listing.histories.get_or_init(|| self.list_histories(&listing)).await;
         }
     }
 
-    async fn list_histories(&self, listing: &Listing, answers: &Answers) {
+    async fn list_histories(&self, listing: &Listing) {
         let query = format!("deleted=true&subjectPrefix={}", segment(&listing.prefix));
         let mut histories = HashMap::<_, Vec<_>>::new();
         let (mut pager, mut bytes, mut last_subject) = (Pager::default(), 0, String::new());
@@ -160,10 +162,10 @@ impl Client {
             }
             for (query, numbers) in [("", live), ("deleted=true", all)] {
                 let reply = history[0].reply.with_body(&serde_json::json!(numbers).to_string());
-                answers.add(self.question(&versions_path(subject, None), query), reply);
+                self.add_answer(&[versions_path(subject, None)], query, reply);
             }
             for Entry { head, reply } in history.into_iter().filter(Entry::is_live) {
-                answers.add(self.question(&versions_path(subject, Some(&head.version.to_string())), ""), reply);
+                self.add_answer(&[versions_path(subject, Some(&head.version.to_string()))], "", reply);
             }
         }
     }

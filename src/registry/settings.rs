@@ -42,7 +42,7 @@ impl Client {
     /// The level that applies to a subject, and its own config. `global` is a recent result of [`Client::global`].
     ///
     /// `expected` is the level that the caller takes to be the subject's own. If the level in force proves that, the
-    /// config is not read, and None.
+    /// config is not read. It is then None, unless nothing but that level is in force.
     ///
     /// Fails with [`RegistryError::AnotherSubject`] for an alias, whose own level protects nothing.
     pub async fn level_and_config(
@@ -58,8 +58,9 @@ impl Client {
             && let Some(reply) = self.config_of(subject, EFFECTIVE).await?
             && level_in(&reply)? == expected
         {
-            config_unless_alias(&reply, subject)?;
-            return Ok((own_level(expected), None));
+            // If nothing else is in force, the subject has nothing else either.
+            let (in_force, only_level) = (config_unless_alias(&reply, subject)?, OwnConfig::with_level(expected));
+            return Ok((own_level(expected), (in_force == only_level.settings).then_some(only_level)));
         }
 
         let scope = SettingsScope::Subject(subject);

@@ -149,9 +149,16 @@ impl Client {
     }
 
     /// The key of a GET among the answers that a command shares.
-    pub(super) fn question(&self, path: &str, query: &str) -> Option<Question> {
+    fn question(&self, path: &str, query: &str) -> Option<Question> {
         let call = Call::new(Route::VERSION, vec![self.base().call(path, query)], None);
         Some(call.as_question(&*self.channel().ok()?))
+    }
+
+    /// Lets the dry runs of a command take this reply for a GET of any of the paths.
+    pub(super) fn add_answer(&self, paths: &[String], query: &str, reply: Reply) {
+        if let Some(answers) = self.inner.answers.get().filter(|answers| !answers.is_closed()) {
+            answers.add(paths.iter().filter_map(|path| self.question(path, query)), reply);
+        }
     }
 
     pub(super) fn has_answer(&self, path: &str, query: &str) -> bool {

@@ -10,9 +10,9 @@ use crate::backoff::Backoff;
 use crate::gate::matching::local::LocalSchema;
 use crate::gate::matching::outcome::LookupOutcome;
 use crate::gate::matching::search::VersionSearch;
+use crate::gate::matching::search::as_latest;
 use crate::reconcile::{Connection, RegistryFailure};
 use crate::registry::answers::Answers;
-use crate::registry::prefetch::SUBJECTS_PER_PAGE;
 use crate::repository::error::CommandError;
 
 /// The longest pause delays the start of a pod, so it is short.
@@ -29,14 +29,8 @@ pub async fn look_up_all(
     let mut lookups: Vec<_> = schemas.iter().map(Lookup::new).collect();
     let mut is_error_announced = false;
     let mut retries = 0;
-    let answers = Arc::<Answers>::default();
-    // Otherwise no answer is kept, because an init container has little memory.
-    if schemas.len() > SUBJECTS_PER_PAGE {
-        connection.share_answers(answers.clone());
-    }
     loop {
-        answers.clear();
-        let result = poll(connection, &mut lookups).await;
+        let result = poll(connection, &mut lookups, /* may_list */ retries == 0).await;
         let remaining = wait.saturating_sub(start.elapsed());
 
         match result {
@@ -106,13 +100,15 @@ enum PollError {
 }
 
 /// Searches once for each schema that has not been found.
-async fn poll(connection: &Connection, lookups: &mut [Lookup<'_>]) -> Result<(), PollError> {
-    let open = Vec::from_iter(lookups.iter_mut().filter(|lookup| !lookup.is_found()));
-    let subjects = Vec::from_iter(open.iter().map(|lookup| lookup.schema.subject.clone()));
-    for (position, lookup) in open.into_iter().enumerate() {
+async fn poll(connection: &Connection, lookups: &mut [Lookup<'_>], may_list: bool) -> Result<(), PollError> {
+    for position in 0..lookups.len() {
         // The first search has shown that the credentials work, and which product answers.
-        if position == 1 {
-            connection.prefetch(&subjects[1..]).await;
+        if position == 1 && may_list {
+            find_in_listing(connection, &mut lookups[1..]).await;
+        }
+        let lookup = &mut lookups[position];
+        if lookup.is_found() {
+            continue;
         }
         let schema = lookup.schema;
         let outcome =
@@ -125,6 +121,19 @@ async fn poll(connection: &Connection, lookups: &mut [Lookup<'_>]) -> Result<(),
         }
     }
     Ok(())
+}
+
+/// Finds the schemas that are the latest version of their subject, if they are many. The search reports any error.
+async fn find_in_listing(connection: &Connection, lookups: &mut [Lookup<'_>]) {
+    let answers = Arc::<Answers>::default();
+    connection.share_answers(answers.clone());
+    connection.prefetch(&Vec::from_iter(lookups.iter().map(|lookup| lookup.schema.subject.clone()))).await;
+    for lookup in lookups.iter_mut().filter(|lookup| connection.is_listed(&lookup.schema.subject)) {
+        lookup.outcome = as_latest(connection, lookup.schema).await.ok().flatten().map(Ok);
+    }
+    // Later polls need new answers, and an init container has little memory.
+    answers.clear();
+    answers.close();
 }
 
 fn classify(failure: RegistryFailure, schema: &LocalSchema, connection: &Connection) -> PollError {

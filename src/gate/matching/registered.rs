@@ -5,6 +5,7 @@ use super::local::local_schema;
 use super::outcome::Mismatch;
 use crate::api::Follow;
 use crate::reconcile::interface::MAX_VERSIONS;
+use crate::reconcile::interface::Texts;
 use crate::reconcile::{Connection, Result};
 use crate::registry::Stored;
 use crate::repository::inventory::Inventory;
@@ -16,13 +17,19 @@ pub async fn live_versions(subject: &Subject, connection: &Connection) -> Result
     let numbers = connection.versions(subject).await?;
     // A dry run has asked for the newest under this name, and shares its answer.
     let mut latest = if numbers.is_empty() { None } else { connection.latest(subject).await? };
-    let mut versions = Vec::new();
-    for number in &numbers[numbers.len().saturating_sub(MAX_VERSIONS)..] {
-        match latest.take_if(|latest| latest.version == *number) {
-            Some(latest) => versions.push(latest),
+    let (mut versions, mut texts) = (Vec::new(), Texts::default());
+    for (position, number) in numbers.iter().enumerate().rev().take(MAX_VERSIONS) {
+        if let Some(latest) = latest.take_if(|latest| latest.version == *number) {
+            versions.push(latest);
+            continue;
+        }
+        texts.list(connection, subject, &numbers[..=position], MAX_VERSIONS - versions.len()).await;
+        match texts.get(*number) {
+            Some(listed) => versions.push(listed.clone()),
             None => versions.extend(connection.version(subject, *number).await?),
         }
     }
+    versions.reverse();
     Ok(versions)
 }
 

@@ -6,6 +6,7 @@ use super::comparison::{Match, VersionMatcher};
 use super::local::LocalSchema;
 use super::outcome::{FoundVersion, Likeness, LookupOutcome, Mismatch, Missing};
 use crate::reconcile::{Connection, Result};
+use crate::registry::Stored;
 use crate::schema::{SchemaId, Version};
 
 #[derive(Default)]
@@ -17,13 +18,6 @@ pub struct VersionSearch {
 impl VersionSearch {
     /// Finds the newest version that equals the schema, or else the newest of those that are most like it.
     pub async fn run(&mut self, connection: &Connection, local: &LocalSchema) -> Result<LookupOutcome> {
-        if connection.is_listed(&local.subject)
-            && let Some(stored) = connection.latest(&local.subject).await?
-            && let Match::Found(likeness @ Likeness::Equal) =
-                VersionMatcher::new(connection, local).compare(&stored).await?
-        {
-            return Ok(Ok(FoundVersion { version: stored.version, id: stored.id, latest: stored.version, likeness }));
-        }
         let versions = connection.versions(&local.subject).await?;
         // Only now, so that a wrong password costs one failed login.
         connection.identify().await;
@@ -68,6 +62,15 @@ impl VersionSearch {
         let closest = self.different.iter().max_by_key(|(version, (_, why))| (why.has_same_text(), **version));
         closest.map(|(&version, (_, mismatch))| Missing::Version { version, mismatch: mismatch.clone() })
     }
+}
+
+/// The latest version, if it equals the schema.
+pub async fn as_latest(connection: &Connection, local: &LocalSchema) -> Result<Option<FoundVersion>> {
+    let Some(stored) = connection.latest(&local.subject).await? else { return Ok(None) };
+    let is_equal =
+        matches!(VersionMatcher::new(connection, local).compare(&stored).await?, Match::Found(Likeness::Equal));
+    let Stored { version, id, .. } = stored;
+    Ok(is_equal.then_some(FoundVersion { version, id, latest: version, likeness: Likeness::Equal }))
 }
 
 /// Whether a soft-deleted version has the schema's text. Its references may be deleted too, and are not compared.

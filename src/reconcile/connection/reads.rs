@@ -270,7 +270,7 @@ impl Connection {
         Ok(self.level_and_config(subject, global, None).await?.0)
     }
 
-    /// Like [`level`](Self::level), with the subject's own config. That is None if it has the `expected` level.
+    /// Like [`level`](Self::level), with the subject's own config. That may be None if it has the `expected` level.
     pub(crate) async fn level_and_config(
         &self,
         subject: &Subject,

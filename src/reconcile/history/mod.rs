@@ -35,8 +35,8 @@ pub const MAX_BYTES_FOR_WRITES: usize = 64 << 20;
 /// The limit on text that is parsed at once. The parsed form is many times larger.
 pub(crate) const MAX_PARSED_BYTES: usize = 4 << 20;
 
-/// Fewer versions than this are read by name.
-const MIN_LISTED: usize = 3;
+/// Fewer versions than this are read by name, because a listing also scans the subjects whose names start with this one.
+const MIN_LISTED: usize = 6;
 
 /// The versions of one subject that have been read.
 #[derive(Debug, Default)]
@@ -94,6 +94,10 @@ impl Texts {
     pub fn only_registered(mut self) -> Texts {
         self.versions.retain(|_, stored| stored.id != PLANNED_ID);
         self
+    }
+
+    pub fn get(&self, version: Version) -> Option<&Stored> {
+        self.versions.get(&version)
     }
 
     pub fn is_empty(&self) -> bool {

@@ -129,6 +129,9 @@ impl Target {
     /// The settings in force for the subject. One without a config needs no request of its own.
     async fn own_or_parent_settings(&self) -> Result<Settings> {
         let connection = &self.session.connection;
+        if let Some(in_force) = lock(&self.own_config).as_ref().and_then(|own| own.in_force.clone()) {
+            return Ok(in_force);
+        }
         let inherits =
             connection.has_settings() && lock(&self.own_config).as_ref().is_some_and(|own| own.settings.is_empty());
         if inherits && let Some(parent) = self.session.parent_config(&self.subject).await? {

@@ -89,22 +89,12 @@ async fn chain_of_imports_looks_each_one_up_once() {
     for at in 0..CHAIN {
         let (import, references) = match at.checked_sub(1) {
             Some(below) => (
-                format!(
-                    "import \"{}\";
-",
-                    path(below)
-                ),
+                format!("import \"{}\";\n", path(below)),
                 json!([{"name": path(below), "schemaRef": {"name": format!("m{below}")}}]),
             ),
             None => (String::new(), json!([])),
         };
-        let text = format!(
-            "syntax = \"proto3\";
-{import}message M{at} {{
-  string id = 1;
-}}
-"
-        );
+        let text = format!("syntax = \"proto3\";\n{import}message M{at} {{\n  string id = 1;\n}}\n");
         let spec = json!({"subject": path(at), "schemaType": "PROTOBUF", "references": references});
         stage.apply_schema(&format!("m{at}"), &text, spec).await;
         stage.until_version(&format!("m{at}"), 1).await;

@@ -6,7 +6,6 @@ use crate::reconcile::schema::level_denial::LevelDenial;
 use crate::reconcile::schema::observe::levels;
 use crate::reconcile::schema::observed::Levels;
 use crate::reconcile::schema::{Declarer, LevelTarget, Observed, SchemaState, Update};
-use crate::registry::own_config::OwnConfig;
 use crate::sync::lock;
 
 /// Sends one write, and reads the levels again.
@@ -21,11 +20,9 @@ pub async fn write(
     *lock(target.own_config) = None;
     if let Levels { due: Some(level), step: Some(step), found, owner, .. } = &observed.settings.levels {
         match levels::task(target, *level, None).apply(step, found, writer, &mut state.writes.settings).await {
-            // The config has nothing but this level, so one read shows all of it.
+            // One read usually shows all of a config that has only this level. After an error, `observe` reads again.
             Ok(_) if found.merges && found.own.is_none() && target.declared_level == Some(*level) => {
-                if levels::in_force(target).await.is_ok_and(|read| read.is_some_and(|read| read.own == Some(*level))) {
-                    lock(target.own_config).get_or_insert_with(|| OwnConfig::with_level(*level));
-                }
+                let _ = levels::in_force(target).await;
             }
             Ok(_) => {}
             // The operator can enforce a declared level itself, but not the reset of a removed one.

@@ -78,6 +78,7 @@ pub async fn observe(
     state.timers.timeouts.begin(&session.connection, is_requested);
     if is_requested {
         state.rejection = None;
+        env.import_lookups.forget(None);
     }
     state.timers.override_pause.take_if(|pause| is_requested || pause.is_over(observed.generation));
 

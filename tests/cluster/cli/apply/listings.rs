@@ -78,14 +78,19 @@ async fn changes_behind_unchanged_files_are_reported(
     assert_eq!(writes(registry), [""; 0]);
 }
 
+#[rstest]
+#[case::target_on_the_first_page(1)]
+#[case::target_on_a_later_page(1000)]
 #[tokio::test]
-async fn subject_that_has_become_an_alias_is_read_by_name() {
+async fn subject_that_has_become_an_alias_is_read_by_name(#[case] others: usize) {
     let workload = one_edit(Flavour::Confluent84, "", None).await;
-    workload.registry.behind("PUT", "/config/s20-value", json!({"alias": "s21-value"}));
+    (0..others).for_each(|number| workload.registry.store_verbatim(&format!("sz{number:04}"), "AVRO", r#""int""#));
+    workload.registry.behind("PUT", "/config/s20-value", json!({"alias": format!("sz{:04}", others - 1)}));
 
     let ran = workload.workspace.pipe(&workload.line(), "").await;
 
     assert!(ran.code != 0 && (ran.stdout.clone() + &ran.stderr).contains("alias"), "{}{}", ran.stdout, ran.stderr);
+    assert_eq!(workload.registry.count(LISTING), 2);
 }
 
 fn packed(body: &[u8]) -> Answer {
@@ -117,7 +122,7 @@ async fn subjects_are_read_by_name_without_a_listing(#[case] answer: Answer) {
 async fn listing_may_be_packed(#[case] padding: usize, #[case] is_used: bool) {
     let workload = one_edit(Flavour::Karapace, "", None).await;
     let listing = workload.registry.behind("GET", "/schemas?latestOnly=true&deleted=true", Value::Null).body;
-    workload.registry.fail(LISTING, usize::MAX, Fault::Reply(packed(&[listing, vec![b' '; padding]].concat())));
+    workload.registry.fail(LISTING, 1, Fault::Reply(packed(&[listing, vec![b' '; padding]].concat())));
 
     workload.apply().await;
 
@@ -136,10 +141,10 @@ async fn few_subjects_are_read_by_name() {
 async fn history_lists_only_the_versions_that_it_shows() {
     let Workload { workspace, registry, .. } = &Workload::edited_subject(registry(Flavour::Confluent84).await, 12, 1);
 
-    workspace.expect(&format!("history orders-value --last 5 {}", flags(&registry.url())), 0, "5 of 12 versions").await;
+    workspace.expect(&format!("history orders-value --last 8 {}", flags(&registry.url())), 0, "8 of 12 versions").await;
 
     let listings = registry.log().into_iter().filter(|logged| logged.route == LISTING);
     let pages = listings.map(|logged| ["offset", "limit"].map(|key| logged.request.param(key).map(str::to_owned)));
-    assert_eq!(Vec::from_iter(pages), [[Some("7".to_owned()), Some("5".to_owned())]]);
+    assert_eq!(Vec::from_iter(pages), [[Some("4".to_owned()), Some("8".to_owned())]]);
     assert_eq!(registry.count("GET /subjects/{}/versions/{}"), 0);
 }

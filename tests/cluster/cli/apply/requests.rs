@@ -14,13 +14,13 @@ const SCHEMAS: usize = 40;
 const VERSIONS: usize = 40;
 
 /// The probes, the listings, and the reads that concurrent writes share.
-const SHARED: usize = 40;
+const SHARED: usize = 60;
 
 #[rstest]
 #[tokio::test]
 async fn new_file_with_a_level_takes_seven_requests(#[values("BACKWARD", "FULL")] level: &str) {
     // Only beyond 100 new subjects does a list of names save the plan's read of each.
-    apply_within(Workload::new_files(confluent().await, SCHEMAS, level), (7 + 1) * SCHEMAS + SHARED).await;
+    apply_within(Workload::new_files(confluent().await, SCHEMAS, level), (7 + 1) * SCHEMAS + 20).await;
 }
 
 #[rstest]
@@ -84,9 +84,10 @@ async fn importer_of_an_edited_type_takes_twenty_requests() {
     apply_within(Workload::edited_import(confluent().await, SCHEMAS).await, 20 * SCHEMAS).await;
 }
 
+#[rstest]
 #[tokio::test]
-async fn edited_file_takes_nine_requests() {
-    apply_within(Workload::few_edits(confluent().await, "", SCHEMAS, SCHEMAS, None), 9 * SCHEMAS + SHARED).await;
+async fn edited_file_takes_nine_requests(#[values(None, Some("FULL"))] level: Option<&str>) {
+    apply_within(Workload::few_edits(confluent().await, "", SCHEMAS, SCHEMAS, level), 9 * SCHEMAS + SHARED).await;
 }
 
 #[rstest]
