@@ -72,11 +72,11 @@ pub fn affirms(directory: &Path, arguments: &[&str]) -> Result<bool, CommandErro
 pub fn repository_root(path: &Path) -> Result<PathBuf, CommandError> {
     let directory = path.ancestors().find(|directory| directory.is_dir()).unwrap_or(path);
     let top = PathBuf::from(run(directory, &["rev-parse", "--show-toplevel"])?);
-    let superproject = run(&top, &["rev-parse", "--show-superproject-working-tree"])?;
-    if superproject.is_empty() || paths::current_directory().starts_with(&top) {
+    if paths::current_directory().starts_with(&top) {
         return Ok(top);
     }
-    repository_root(Path::new(&superproject))
+    let superproject = run(&top, &["rev-parse", "--show-superproject-working-tree"])?;
+    if superproject.is_empty() { Ok(top) } else { repository_root(Path::new(&superproject)) }
 }
 
 /// The hash of a revision. None for HEAD before the first commit.
