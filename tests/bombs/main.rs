@@ -69,6 +69,10 @@ fn pathological_schemas_stay_within_time_and_memory_limits() {
                 let name = format!("{schema_type} {} ({})", bomb.name, profile.name);
                 let expected = outcomes.next().and_then(|line| line.strip_prefix(&format!("{name}: "))).expect(&name);
                 wrong.extend(measure(&name, expected, &|| bomb.judge(schema_type, profile)));
+                // These repeat that comparison, so one profile shows their own cost.
+                if profile != PROFILES[0] {
+                    continue;
+                }
                 wrong.extend(measure(&format!("{name}, hints"), "", &|| bomb.fix(schema_type, profile)));
                 wrong.extend(measure(&format!("{name}, frozen"), "", &|| bomb.freeze(schema_type, profile)));
             }
