@@ -153,7 +153,7 @@ fn why_there_is_no_verdict(catalog: &Catalog, resource: &Resource) -> Option<Str
     {
         return Some(unknown.to_string());
     }
-    let problem = resource.source.problem.as_ref()?;
+    let problem = resource.source.problem.as_ref().filter(|_| !resource.source.is_too_large)?;
     let body = &resource.source.plain.as_ref()?.body;
     // A syntax error explains more, and is reported later.
     CanonicalForm::read(body.schema_type, &body.text).is_ok().then(|| problem.clone())
@@ -174,6 +174,10 @@ fn first_problem(catalog: &Catalog, resource: &Resource) -> Option<Problem> {
             message: why.to_sentence(),
             field: "/metadata",
         });
+    }
+    if let Some(why) = resource.source.problem.as_ref().filter(|_| resource.source.is_too_large) {
+        let message = why.to_sentence();
+        return Some(Problem::Invalid { reason: Reason::InvalidResource, message, field: "/spec/schema" });
     }
     if let Some(duplicate) = duplicate_name(catalog, resource) {
         return Some(duplicate);

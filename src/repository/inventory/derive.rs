@@ -18,6 +18,7 @@ use crate::repository::formats::validate::API_VERSION;
 use crate::repository::paths;
 use crate::repository::project::{AvroTypes, Project, RuleReference, SubjectPlacement, resource_name};
 use crate::repository::references::imports::ImportIndex;
+use crate::repository::references::inline::InlineError;
 use crate::repository::resources::resource::{Resource, ResourceSource, Role, Usage};
 use crate::repository::tree::Tree;
 
@@ -37,7 +38,13 @@ pub struct ProjectMember {
     /// The files that its text comes from.
     pub inputs: Vec<PathBuf>,
     /// Why its shared types cannot be written out.
-    pub problem: Option<String>,
+    pub problem: Option<InlineError>,
+}
+
+impl ProjectMember {
+    fn is_too_large(&self) -> bool {
+        matches!(self.problem, Some(InlineError::TooLarge(_)))
+    }
 }
 
 /// One of the Schemas that a file becomes.
@@ -142,7 +149,7 @@ impl<'a> DerivedSubject<'a> {
     fn source(&self, project: &Rc<Project>, reference_problem: Option<String>) -> ResourceSource {
         let plain = &self.member.plain;
         let role = if self.is_duplicate { Role::Incidental } else { self.member.role };
-        let problem = match self.member.problem.clone().or(reference_problem) {
+        let problem = match self.member.problem.as_ref().map(InlineError::to_string).or(reference_problem) {
             None if self.lacks_record => Some(NO_RECORD_NAME.to_owned()),
             problem => problem,
         };
@@ -153,6 +160,7 @@ impl<'a> DerivedSubject<'a> {
             has_default_subject: self.is_default,
             usage: self.usage,
             problem,
+            is_too_large: self.member.is_too_large(),
             ..ResourceSource::new(&plain.path, role)
         }
     }
@@ -196,7 +204,9 @@ pub fn derive_resources(
         } else {
             None
         };
-        let found = imports.into_iter().map(|(name, target)| (name, names_by_file[&target.key()].as_str())).collect();
+        // Otherwise each user of a type that is too large would be parsed with it.
+        let imports = imports.into_iter().filter(|_| !derived.member.is_too_large());
+        let found = imports.map(|(name, target)| (name, names_by_file[&target.key()].as_str())).collect();
         let mut references = references_as_json(found, project.references_of(plain), &names_by_subject);
         let too_many = (references.len() > MAX_REFERENCES).then(|| {
             format!(

@@ -9,7 +9,7 @@ use crate::api::SchemaType;
 use crate::repository::formats::plain::{PlainFile, SchemaBody};
 use crate::repository::project::Project;
 use crate::repository::references::imports::ImportIndex;
-use crate::repository::references::inline::{Inlined, Inliner};
+use crate::repository::references::inline::{InlineError, Inlined, Inliner};
 
 /// A file's path, its record in an IDL file, its name in messages, and the address of its content.
 type SourceKey = (PathBuf, Option<String>, String, *const SchemaBody);
@@ -17,7 +17,7 @@ type SourceKey = (PathBuf, Option<String>, String, *const SchemaBody);
 /// The results of inlining, by the files that went into them. Most are the same in every commit.
 #[derive(Default)]
 pub struct InlinedTexts {
-    results: HashMap<Vec<SourceKey>, Result<Option<Inlined>, String>>,
+    results: HashMap<Vec<SourceKey>, Result<Option<Inlined>, InlineError>>,
     /// Keeps the addresses in the keys from being used again.
     contents: Vec<Rc<SchemaBody>>,
 }

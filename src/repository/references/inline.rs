@@ -12,6 +12,7 @@ use crate::api::SchemaType;
 use crate::repository::formats::outline::{CopiedPart, OriginalText, SchemaFile};
 use crate::repository::formats::plain::{
     PlainFile, SchemaBody, collect_definitions, defined_avro_name, full_avro_name, inner_types, namespace_of,
+    used_avro_name,
 };
 use crate::schema::json_text::Json;
 
@@ -20,6 +21,23 @@ const MAX_DEPTH: usize = 100;
 
 /// The limit on the result. It is twice what a Schema may have, because `lookup` also reads texts that other tools registered.
 const MAX_MIB: usize = 1;
+
+/// Why the shared types of a schema cannot be written out.
+#[derive(Clone, Debug, PartialEq, thiserror::Error)]
+pub enum InlineError {
+    #[error("{0}")]
+    Ambiguous(String),
+    #[error(
+        "with its shared types written out, it nests deeper than {MAX_DEPTH} levels; set avroTypes: References in \
+         registrar.yaml"
+    )]
+    TooDeep,
+    #[error(
+        "with the shared type {0:?} written out, it is larger than {MAX_MIB} MiB; remove the indentation of its types, \
+         or split them and set avroTypes: References in registrar.yaml"
+    )]
+    TooLarge(String),
+}
 
 /// A schema with its shared types written out.
 #[derive(Clone)]
@@ -70,7 +88,7 @@ impl<'a> Inliner<'a> {
     }
 
     /// Returns None if the file uses no type of another file. Unknown names are left for the parser to report.
-    pub fn inline(&self, plain: &'a PlainFile) -> Result<Option<Inlined>, String> {
+    pub fn inline(&self, plain: &'a PlainFile) -> Result<Option<Inlined>, InlineError> {
         let Some(file) = self.parsed(plain) else { return Ok(None) };
         let mut writer = Writer {
             inliner: self,
@@ -154,15 +172,12 @@ impl<'i, 'a> Writer<'i, 'a> {
         node: &'i Json<'a>,
         namespace: &str,
         depth: usize,
-    ) -> Result<(), String> {
+    ) -> Result<(), InlineError> {
         if depth > MAX_DEPTH {
-            return Err(format!(
-                "with its shared types written out, it nests deeper than {MAX_DEPTH} levels; set avroTypes: References \
-                 in registrar.yaml"
-            ));
+            return Err(InlineError::TooDeep);
         }
         let Some(name) = defined_avro_name(node, namespace) else {
-            return match used_name(node) {
+            return match used_avro_name(node) {
                 Some(name) => self.visit_use(cursor, node, &full_avro_name(namespace, name), namespace, depth),
                 None => inner_types(node).try_for_each(|inner| self.visit(cursor, inner, namespace, depth + 1)),
             };
@@ -182,7 +197,7 @@ impl<'i, 'a> Writer<'i, 'a> {
         node: &'i Json<'a>,
         name: &str,
         depth: usize,
-    ) -> Result<(), String> {
+    ) -> Result<(), InlineError> {
         self.written.entry(name.to_owned()).or_insert(node);
         inner_types(node).try_for_each(|inner| self.visit(cursor, inner, namespace_of(name), depth + 1))
     }
@@ -195,11 +210,13 @@ impl<'i, 'a> Writer<'i, 'a> {
         name: &str,
         namespace: &str,
         depth: usize,
-    ) -> Result<(), String> {
-        let Some(file) = self.inliner.definer(cursor.file, name)? else { return Ok(()) };
+    ) -> Result<(), InlineError> {
+        let Some(file) = self.inliner.definer(cursor.file, name).map_err(InlineError::Ambiguous)? else {
+            return Ok(());
+        };
         if file.plain.body.record.as_deref() == Some(name) {
             let first = *self.whole_files.entry(name.to_owned()).or_insert(file.plain);
-            ambiguity(name, &[first, file.plain]).map_or(Ok(()), Err)?;
+            ambiguity(name, &[first, file.plain]).map_or(Ok(()), |why| Err(InlineError::Ambiguous(why)))?;
         }
         if self.written.contains_key(name) {
             return Ok(());
@@ -216,10 +233,7 @@ impl<'i, 'a> Writer<'i, 'a> {
         let span = definition.span();
         // Before it is copied, because hundreds of files may use it.
         if self.text.len() + span.len() > MAX_MIB << 20 {
-            return Err(format!(
-                "with the shared type {name:?} written out, it is larger than {MAX_MIB} MiB; remove the indentation of its \
-                 types, or split them and set avroTypes: References in registrar.yaml"
-            ));
+            return Err(InlineError::TooLarge(name.to_owned()));
         }
         let mut inner = Cursor { file, offset: span.start };
         // It would otherwise take the namespace of its new place.
@@ -231,11 +245,6 @@ impl<'i, 'a> Writer<'i, 'a> {
         self.copy_until(&mut inner, span.end);
         Ok(())
     }
-}
-
-/// The name in `"Money"` or `{"type": "Money"}`.
-fn used_name<'j>(node: &'j Json) -> Option<&'j str> {
-    node.as_text().or_else(|| node.get_text("type").filter(|name| !matches!(*name, "array" | "map")))
 }
 
 #[cfg(test)]
@@ -260,7 +269,7 @@ mod tests {
     }
 
     /// Inlines the first schema.
-    fn inlined(schemas: &[Value]) -> Result<Option<Value>, String> {
+    fn inlined(schemas: &[Value]) -> Result<Option<Value>, InlineError> {
         let file = |(at, schema): (usize, &Value)| {
             let body = Rc::new(SchemaBody::new(SchemaType::Avro, &format!("{schema:#}"), None));
             PlainFile { path: format!("/{at}.avsc").into(), name: format!("{at}.avsc"), part: None, body }
@@ -312,12 +321,12 @@ mod tests {
     #[test]
     fn ambiguous_name_is_an_error() {
         let error = inlined(&[record("O", &[json!("E")]), unit("E"), record("E", &[])]).unwrap_err();
-        assert!(error.contains("is defined in both"), "{error}");
+        assert!(error.to_string().contains("is defined in both"), "{error}");
     }
 
     #[test]
     fn long_chain_of_files_is_refused() {
         let chain: Vec<_> = (0..200).map(|at| record(&format!("R{at}"), &[json!(format!("R{}", at + 1))])).collect();
-        assert!(inlined(&chain).unwrap_err().contains("deeper than 100 levels"));
+        assert!(inlined(&chain).unwrap_err().to_string().contains("deeper than 100 levels"));
     }
 }

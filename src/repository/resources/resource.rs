@@ -67,6 +67,8 @@ pub struct ResourceSource {
     pub plain: Option<Rc<PlainFile>>,
     /// Why no reliable resource can be derived from the plain file.
     pub problem: Option<String>,
+    /// Whether that problem is the size of its text, for which the API server would refuse it.
+    pub is_too_large: bool,
     /// How to provide the Protobuf imports that it lacks, if they seem to mean files of the repository.
     pub import_remedy: Option<String>,
     /// Whether its compatibility level is a variable without a known value, such as Flux's `${LEVEL}`.
@@ -153,6 +155,7 @@ impl ResourceSource {
             project: None,
             plain: None,
             problem: None,
+            is_too_large: false,
             import_remedy: None,
             has_unknown_level: false,
             unfilled_fields: Vec::new(),
