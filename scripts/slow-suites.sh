@@ -11,15 +11,14 @@ scripts/remove-old-scratch.sh
 export KEEP_SCRATCH=1
 
 status=0
-# Makes these targets side by side.
+# Makes these targets, up to three at a time.
 step() {
-    scripts/timed.sh "$*" make --no-print-directory --keep-going --jobs BINARY="$binary" "$@" || status=$?
+    scripts/timed.sh "$*" make --no-print-directory --keep-going --jobs=3 BINARY="$binary" "$@" || status=$?
 }
 
 step test-rest
 step extra-binary
 step test-stress
-# The first suite of each pair often waits, and the second one mostly computes. Those of similar length are paired.
-step test-fakes test-generated
-step test-pod test-release
+# The first two often wait, and the others mostly compute. The first one lasts about as long as all the rest.
+step test-pod test-fakes test-release test-generated
 exit "$status"
