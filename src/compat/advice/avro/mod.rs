@@ -126,7 +126,7 @@ fn render(change: &Change<'_>, risk: Risk) -> Option<Advice> {
             (
                 message,
                 format!(
-                    "the new type has no value {}, so make sure that readers expect {}",
+                    "its type has no value {}, so make sure that readers expect {}",
                     operands.writer, operands.reader
                 )
                 .into(),

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use crate::api::{Level, Reason, SchemaType};
-use crate::codes::Code;
+use crate::codes::{Audience, Code};
 use crate::compat::advice::Loss;
 use crate::compat::assess::Assessed;
 use crate::compat::assess::Versions;
@@ -15,6 +15,7 @@ use crate::compat::model::direction::Direction;
 use crate::compat::model::finding_id::FindingId;
 use crate::compat::model::levels::directions;
 use crate::compat::model::profile::CONFLUENT_7_9;
+use crate::compat::model::rule::avro::Rule;
 use crate::compat::source::path::offset_of_path;
 use crate::findings::Line;
 use crate::findings::Phrase;
@@ -139,16 +140,16 @@ impl Details<'_> {
         all.iter().take(MAX_LISTED).map(error).collect()
     }
 
-    /// A warning for each advice.
-    pub fn advice(&self, all: &[Warning]) -> Vec<Diagnostic> {
+    /// A warning for each advice. `violations` are those that are reported with it.
+    pub fn advice(&self, all: &[Warning], violations: &[Explained]) -> Vec<Diagnostic> {
         let warning = |advice: &Warning| {
             let location = self.at(advice.path.as_ref().and_then(|path| self.offset_in_text(path)));
             let line = Line { subject: None, code: advice.code, path: advice.path.clone() };
             let acknowledgement = self.acknowledgement(self.facts.subject.as_deref(), line);
-            Diagnostic {
-                acknowledgement,
-                ..Diagnostic::from_warning(&with_own_remedy(advice, &self.facts.resource), location)
-            }
+            let warning = Diagnostic::from_warning(&with_own_remedy(advice, &self.facts.resource), location);
+            let repeats_error = violations.iter().take(MAX_LISTED).any(|violation| is_same_rename(advice, violation));
+            let audience = if repeats_error { Audience::RepeatsError } else { warning.audience };
+            Diagnostic { acknowledgement, audience, ..warning }
         };
         all.iter().take(MAX_LISTED).map(warning).collect()
     }
@@ -187,6 +188,14 @@ impl Details<'_> {
         let is_avro = work.schema_type == SchemaType::Avro && stored.schema_type == SchemaType::Avro;
         is_avro.then(|| WantedExample { work: work.clone(), version: stored.version, direction })
     }
+}
+
+/// Whether both are about the new name of one Avro type. Once an alias ends the error, the warning is shown.
+fn is_same_rename(advice: &Warning, violation: &Explained) -> bool {
+    let renamed_type = violation.path.as_deref().and_then(|path| path.strip_suffix("/name"));
+    advice.code == Code::FullNameChanged
+        && violation.rule.as_deref() == Some(Rule::NameMismatch.name())
+        && renamed_type.is_some_and(|path| Some(path) == advice.path.as_deref().map(|path| path.trim_end_matches('/')))
 }
 
 /// Whether the path of a loss names a field of a named type, so that it means the same in each subject.

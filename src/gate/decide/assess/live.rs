@@ -75,7 +75,7 @@ pub fn assess(unit: &Facts<'_>, facts: &ResourceFacts<'_>, prediction: &Predicti
     );
     findings.extend(affected::findings(details, consumers, is_rejected));
     findings.extend(policies.into_iter().flat_map(|policies| policies.findings(details)));
-    findings.extend(details.advice(&advice));
+    findings.extend(details.advice(&advice, violations));
     findings.extend(estimated);
     examples.extend(details.lost_value(losses, &advice).into_iter().chain(estimated_examples));
 

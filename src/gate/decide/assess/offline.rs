@@ -126,7 +126,7 @@ fn findings_and_examples(
     findings.extend(earlier_version(details, changed));
     findings.extend(affected::findings(details, &changed.consumers.affected, changed.consumers.blocks()));
     findings.extend(affected::unchecked(details, &changed.consumers.unchecked));
-    findings.extend(details.advice(&changed.advice));
+    findings.extend(details.advice(&changed.advice, &changed.violations));
     (findings, examples)
 }
 

@@ -30,6 +30,8 @@ pub const RULES: &[Rule] = &[
 /// A plain file's new name or rule gives it another subject.
 fn changed_subject(case: &Case<'_>) -> Option<Diagnostic> {
     let ((placed, past), old) = case.with_past().zip(case.predecessor())?;
+    // If the file was invalid since it was moved, its last version still has the old subject.
+    let old = if old.subject == placed.subject { &past.latest()?.placed } else { old };
     let (from, to) = (&old.subject, &placed.subject);
     if keeps_subject(placed, past) || old.resource.source.usage == Usage::Part || has_left_its_rule(case) {
         return None;

@@ -3,7 +3,7 @@
 use rstest::rstest;
 use serde_json::{Value, json};
 use test_support::changes::{self, aliased, object, optional, text};
-use test_support::harness::workspace::{Workspace, consumer, manifest};
+use test_support::harness::workspace::{Workspace, consumer, manifest, record};
 
 use crate::cli::repository::{CHECK, avro, committed};
 
@@ -59,6 +59,36 @@ async fn rename_with_an_alias_warns_that_old_readers_lose_the_field(#[case] old:
     workspace.expect(&format!("{CHECK} --fail-on OldReadersLoseField"), 1, "error[OldReadersLoseField]").await;
     workspace.write("billing.yaml", consumer("billing", "orders-value", "", &changes::avro(&[])));
     workspace.expect(CHECK, 0, "0 warnings").await;
+}
+
+#[rstest]
+#[case::outermost("Order")]
+#[case::nested("Money")]
+#[tokio::test]
+async fn rejected_name_gets_its_warning_once_it_has_an_alias(#[case] name: &str) {
+    let money: Value = record("Money", "cents:long").parse().unwrap();
+    let old = json!({"type": "record", "name": "Order", "fields": [{"name": "total", "type": money}]}).to_string();
+    let workspace = committed(&[(ORDERS, &old)]);
+    workspace.write(ORDERS, old.replace(name, "Other"));
+
+    let output = workspace.expect(CHECK, 1, "error[NAME_MISMATCH]").await;
+
+    assert!(!output.contains("FullNameChanged"), "{output}");
+    workspace.expect(&format!("{CHECK} --verbose"), 1, "warning[FullNameChanged]").await;
+    workspace.write(ORDERS, old.replace(name, &format!(r#"Other", "aliases": ["{name}"], "doc": ""#)));
+    workspace.expect(CHECK, 0, "warning[FullNameChanged]").await;
+}
+
+#[tokio::test]
+async fn repair_of_a_moved_file_names_the_subject_that_it_had() {
+    let fields = "id:int name:string note:string total:long";
+    let workspace = committed(&[(ORDERS, &avro(fields))]);
+    workspace.remove(ORDERS);
+    workspace.write("sales-value.avsc", avro(&format!("{fields} tax:Unknown")));
+    workspace.commit();
+    workspace.write("sales-value.avsc", avro(fields));
+
+    workspace.expect(CHECK, 1, r#"changes from "orders-value" (in orders-value.avsc) to "sales-value""#).await;
 }
 
 #[tokio::test]

@@ -41,7 +41,7 @@ async fn idl_file_may_repeat_an_imported_type(#[case] symbols: &str, #[case] cod
 }
 
 #[rstest]
-#[case::avro("a-value.avsc", avro("a:int=0"), avro(r#"a:string="x""#), "the new type has no value 0")]
+#[case::avro("a-value.avsc", avro("a:int=0"), avro(r#"a:string="x""#), "its type has no value 0")]
 #[case::same_type("a-value.avsc", avro("a:int=0"), avro("a:long=1"), "keep the default 0")]
 #[tokio::test]
 async fn old_default_is_advised_only_if_it_fits(
