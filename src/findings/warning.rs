@@ -46,12 +46,12 @@ impl Warning {
         Warning { limit: Some(limit), ..self }
     }
 
-    /// The cause, and then the remedy.
+    /// The cause, and then the remedy. Each keeps half of the limit, if it needs that.
     pub(crate) fn message(&self) -> Sentence {
-        let message = self.remedy.iter().fold(self.cause.clone(), |cause, remedy| cause + "; " + remedy);
+        let remedy = self.remedy.iter().fold(Sentence::default(), |start, remedy| start + "; " + remedy);
         match self.limit {
-            Some(limit) => message.shortened(limit),
-            None => message,
+            Some(limit) => self.cause.clone().cut_before(remedy, limit, limit / 2).shortened(limit),
+            None => self.cause.clone() + &remedy,
         }
     }
 

@@ -92,6 +92,16 @@ async fn repair_of_a_moved_file_names_the_subject_that_it_had() {
 }
 
 #[tokio::test]
+async fn long_cause_leaves_room_for_the_remedy() {
+    let state = |count: usize| {
+        let symbols = Vec::from_iter((0..count).map(|number| format!("NOTIFICATION_RESCHEDULED_{number}")));
+        json!({"name": "state", "type": {"type": "enum", "name": "State", "symbols": symbols}})
+    };
+
+    changed(&[state(1)], &[state(21)]).expect(CHECK, 0, "…; upgrade all readers before").await;
+}
+
+#[tokio::test]
 async fn plain_removal_gets_no_warning() {
     changed(&[text("note")], &[]).expect(CHECK, 0, "0 warnings").await;
 }
