@@ -59,7 +59,7 @@ impl<'world> Runner<'world> {
         // No write arrives late here, so a round need not sit out the real wait for one.
         stage.set_timings(|timings| timings.late_write_window = timings.readback_timeout);
         // The model knows nothing of caches, so it must hold without them too.
-        stage.set_timings(|timings| timings.keeps_caches = seed % 2 == 0);
+        stage.set_timings(|timings| timings.keeps_caches = seed.is_multiple_of(2));
         let gateway = Gateway::start(registry).await;
         let (journal, model, state) = (Journal::new(seed), Model::new(seed), gateway.take_writes().await.1);
         let (settings, statuses, round) = Default::default();
