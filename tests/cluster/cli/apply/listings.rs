@@ -73,8 +73,9 @@ async fn changes_behind_unchanged_files_are_reported(
         let is_meant = |entry: &&Value| entry["subject"] == format!("{prefix}s{number}-value");
         report["resources"].as_array().and_then(|all| all.iter().find(is_meant)).map(|entry| entry["action"].clone())
     };
-    let is_unchanged = [20, 21, 22, 23].map(|number| action(number).is_some_and(|action| action == "unchanged"));
-    assert_eq!((is_unchanged, registry.count(LISTING) > 0), ([false, false, false, true], true), "{report:#}");
+    let is_unchanged = [20, 21, 22, 23].map(|number| action(number).map(|action| action == "unchanged"));
+    assert_eq!(is_unchanged, [false, false, false, true].map(Some), "{report:#}");
+    assert!(registry.count(LISTING) > 0);
     assert_eq!(writes(registry), [""; 0]);
 }
 

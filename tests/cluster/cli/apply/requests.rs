@@ -18,7 +18,7 @@ const SHARED: usize = 60;
 
 #[rstest]
 #[tokio::test]
-async fn new_file_with_a_level_takes_seven_requests(#[values("BACKWARD", "FULL")] level: &str) {
+async fn new_file_with_a_level_takes_eight_requests(#[values("BACKWARD", "FULL")] level: &str) {
     // Only beyond 100 new subjects does a list of names save the plan's read of each.
     apply_within(Workload::new_files(confluent().await, SCHEMAS, level), (7 + 1) * SCHEMAS + 20).await;
 }
